@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
-import io.tagbahn.concurrent.Threads;
 import io.tagbahn.concurrent.Watchdog;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.NodeStatus;
@@ -11,8 +10,6 @@ import io.tagbahn.net.LoopLoad;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcServerStats;
 import io.tagbahn.rpc.RpcService;
-import io.tagbahn.server.changes.ChangeLogs;
-import io.tagbahn.server.changes.Retention;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.view.ClusterMember;
@@ -33,19 +30,14 @@ import io.tagbahn.server.edge.thrift.ThriftEdge;
 import io.tagbahn.server.edge.thrift.ThriftMeter;
 import io.tagbahn.server.health.HealthStats;
 import io.tagbahn.server.inference.InferenceEngine;
+import io.tagbahn.server.limits.ServiceLimits;
 import io.tagbahn.server.node.config.BindFailure;
 import io.tagbahn.server.node.config.DnsSettings;
 import io.tagbahn.server.node.config.NodeSettings;
 import io.tagbahn.server.node.disk.AuditFile;
 import io.tagbahn.server.node.disk.AuditRouter;
-import io.tagbahn.server.node.disk.CheckpointFile;
 import io.tagbahn.server.node.disk.DataDirectory;
 import io.tagbahn.server.node.disk.DiskWriter;
-import io.tagbahn.server.node.disk.LeaseEventFile;
-import io.tagbahn.server.node.disk.OntologyFolder;
-import io.tagbahn.server.node.disk.OperatorStatusFile;
-import io.tagbahn.server.node.disk.PersistentLog;
-import io.tagbahn.server.protocol.Checkpoint;
 import io.tagbahn.server.security.ClusterKeys;
 import io.tagbahn.server.service.Services;
 import io.tagbahn.server.service.admin.NamespaceService;
@@ -53,7 +45,6 @@ import io.tagbahn.server.service.gateway.Audit;
 import io.tagbahn.server.service.gateway.NodeData;
 import io.tagbahn.server.service.gateway.Phase;
 import io.tagbahn.server.service.gateway.RequestGuard;
-import io.tagbahn.server.limits.ServiceLimits;
 import io.tagbahn.server.service.lookup.CallersService;
 import io.tagbahn.server.service.lookup.DiscoveryService;
 import io.tagbahn.server.service.lookup.QueryService;
@@ -62,8 +53,6 @@ import io.tagbahn.server.service.lookup.WatchService;
 import io.tagbahn.server.service.ontology.OntologyService;
 import io.tagbahn.server.service.registration.NodeInfo;
 import io.tagbahn.server.service.registration.RegistryService;
-import io.tagbahn.server.store.EntryListener;
-import io.tagbahn.server.store.StoreLimits;
 import io.tagbahn.server.swim.SwimCounter;
 import io.tagbahn.server.trace.Tracing;
 import java.io.UncheckedIOException;
@@ -143,117 +132,30 @@ public final class Node implements AutoCloseable {
             this.id = resources.id();
             this.keys = resources.keys();
             this.access = resources.access();
-            OperatorStatusFile statuses = opened.add(new OperatorStatusFile(directory));
-            PersistentLog registrations = opened.add(new PersistentLog(directory));
-            LeaseEventFile leaseEvents = opened.add(new LeaseEventFile(directory));
-            CheckpointFile checkpoint = opened.add(new CheckpointFile(directory, sources.clock()));
-            CompletableFuture<Optional<Checkpoint>> loaded = load(config, checkpoint);
-            LocalStore store = opened.add(new LocalStore(
-                    config.limits().store(),
-                    config.lease(),
-                    config.limits().writesQueuedMax(),
-                    sources.ticker(),
-                    sources.clock(),
-                    statuses.load(),
-                    statuses));
-            InferenceEngine inference = opened.add(new InferenceEngine(
-                    config.ontologies(),
-                    new OntologyFolder(directory),
-                    Runtime.getRuntime().availableProcessors(),
-                    config.limits().service().answerBytesMax(),
-                    sources.ticker()));
-            ChangeLogs changeLogs = new ChangeLogs(
-                    sources.random().nextLong(),
-                    Retention.of(
-                            config.watches().changesMax(),
-                            config.watches().changeBytesMax(),
-                            config.limits().service().answerBytesMax()),
-                    sources.ticker());
-            store.onEntries(EntryListener.both(inference.indexer(), changeLogs));
-            store.restorePersistent(registrations.load(), registrations);
-            store.leaseEvents()
-                    .restore(leaseEvents.load(), leaseEvents, sources.ticker().getAsLong());
-            inference.start();
-            store.start();
-            this.guard = new RequestGuard(access.access(), data(store), id, sources.ticker());
+            NodeStorage storage = NodeStorage.open(resources, opened);
+            this.guard = new RequestGuard(access.access(), data(storage.store()), id, sources.ticker());
             this.callers = opened.add(new CallerParts(resources, guard));
-            NodeInfo info = new NodeInfo(
-                    id,
-                    version(),
-                    startedNanos,
-                    () -> joined.replicas(config.cluster().replicas()),
-                    joined::clusterId);
-            this.services = services(info, config.limits().service());
-            Audit audit = new AuditRouter(
-                    opened.add(new AuditFile(directory.file("audit.log"), directory.writer())),
-                    opened.add(new AuditFile(directory.file("denied.log"), directory.writer())),
-                    sources.ticker());
+            this.services = services(config, startedNanos);
+            Audit audit = openAudit(directory, sources);
             guard.audit(audit);
-            this.admission = new AdmissionController(
-                    config.admission(),
-                    joined::hasOtherNodes,
-                    (context, caller) ->
-                            !config.quotas().isLimited() || joined.hasQuota(guard.quotaAccount(context, caller)),
-                    sources.ticker(),
-                    () -> forked(sources.random()));
+            this.admission = admission(config, sources);
             this.tracing = config.tracing().map(settings -> opened.add(new Tracing(settings, id, version())));
             EventLoops loops = opened.add(config.rpc().startLoops(sources.ticker()));
             this.compat = new CompatApis(config, services, this::advertised, directory, watchdog, sources, opened);
             CallMeters meters = new CallMeters();
-            this.metrics = new NodeMetrics(parts(store, inference, meters, directory.writer()), watchdog);
+            this.metrics =
+                    new NodeMetrics(parts(storage.store(), storage.inference(), meters, directory.writer()), watchdog);
             DegradedCause.register(metrics.metrics(), joined);
             CredentialMetrics.register(metrics.metrics(), access, keys, sources.clock());
-            ThriftAdmission thriftAdmission = new ThriftAdmission(admission);
 
             ConnectionBudget connections = connections(config);
-            this.server = BindFailure.naming(
-                    NodeSettings.LISTEN,
-                    () -> RpcServer.start(
-                            loops,
-                            config.listen().socketAddress(),
-                            ThriftMeter.metered(
-                                    traced(publicMethods(config, thriftAdmission, sources)), meters, sources.ticker()),
-                            config.rpc().limits().toBuilder()
-                                    .connectionsMax(connections.rpc())
-                                    .build(),
-                            thriftAdmission,
-                            access.tls()));
+            this.server = openThrift(config, sources, loops, meters, connections);
             opened.add(() -> server.close(config.drain()));
             this.advertised = AdvertisedAddress.of(config, server.address().getPort());
-            this.http = HttpPort.open(
-                    config,
-                    connections.http(),
-                    services,
-                    compat,
-                    webResources(config, sources),
-                    admission,
-                    meters,
-                    access.tls(),
-                    tracing,
-                    watchdog,
-                    sources);
-            http.ifPresent(opened::add);
-            server.adviseHttpClients(http.map(port -> "The HTTP API and the console are on port "
-                            + port.address().getPort() + ".")
-                    .orElse("HTTP is disabled on this node; set http.listen to enable it."));
-            Runnable evicted = () -> guard.phase(Phase.STOPPING);
-            LoopLoad rpcLoad = loops.load();
-            Optional<LoopLoad> httpLoad = http.map(HttpPort::load);
-            keepCheckpoint(config, store, checkpoint, loaded.join());
-            new ClusterStartup(
-                            resources,
-                            advertised,
-                            loops,
-                            () -> rpcLoad.isBusy()
-                                    || httpLoad.filter(LoopLoad::isBusy).isPresent(),
-                            tracing,
-                            connections.probes(),
-                            guard.namespaces(),
-                            callers,
-                            joined,
-                            evicted,
-                            opened)
-                    .join(joining, store, changeLogs, inference);
+            this.http = openHttp(config, sources, meters, connections);
+
+            storage.restoreLeases(resources);
+            join(joining, storage, loops, connections);
             compat.start();
             this.dns = config.dns()
                     .map(settings -> opened.add(dns(settings.withConnectionsMax(connections.dns()), sources)));
@@ -272,29 +174,79 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** Reads the checkpoint on another thread, while this one builds the rest of the node. */
-    private CompletableFuture<Optional<Checkpoint>> load(NodeConfig config, CheckpointFile file) {
-        if (!config.lease().checkpoint()) {
-            file.remove();
-            return CompletableFuture.completedFuture(Optional.empty());
-        }
-        StoreLimits limits = config.limits().store();
-        CompletableFuture<Optional<Checkpoint>> loaded = CompletableFuture.supplyAsync(
-                () -> file.load(config.lease().tombstone(), (long) limits.instancesMax() + limits.tombstonesMax()),
-                task -> Threads.daemon("checkpoint-reader", task).start());
-        // A start that fails must not unlock the directory before that thread has ended.
-        CompletableFuture<Void> ended = loaded.handle((checkpoint, error) -> null);
-        opened.add((AutoCloseable) ended::join);
-        return loaded;
+    private Audit openAudit(DataDirectory directory, Sources sources) {
+        return new AuditRouter(
+                opened.add(new AuditFile(directory.file("audit.log"), directory.writer())),
+                opened.add(new AuditFile(directory.file("denied.log"), directory.writer())),
+                sources.ticker());
     }
 
-    private void keepCheckpoint(NodeConfig config, LocalStore store, CheckpointFile file, Optional<Checkpoint> loaded) {
-        if (config.lease().checkpoint()) {
-            store.keepCheckpoint(loaded, file, config.lease().tombstone());
-        }
-        if (loaded.isEmpty() && resources.directory().lastUse().isPresent()) {
-            store.restartedWithoutCheckpoint();
-        }
+    private AdmissionController admission(NodeConfig config, Sources sources) {
+        return new AdmissionController(
+                config.admission(),
+                joined::hasOtherNodes,
+                (context, caller) ->
+                        !config.quotas().isLimited() || joined.hasQuota(guard.quotaAccount(context, caller)),
+                sources.ticker(),
+                () -> forked(sources.random()));
+    }
+
+    private RpcServer openThrift(
+            NodeConfig config, Sources sources, EventLoops loops, CallMeters meters, ConnectionBudget connections) {
+        ThriftAdmission thriftAdmission = new ThriftAdmission(admission);
+        return BindFailure.naming(
+                NodeSettings.LISTEN,
+                () -> RpcServer.start(
+                        loops,
+                        config.listen().socketAddress(),
+                        ThriftMeter.metered(
+                                traced(publicMethods(config, thriftAdmission, sources)), meters, sources.ticker()),
+                        config.rpc().limits().toBuilder()
+                                .connectionsMax(connections.rpc())
+                                .build(),
+                        thriftAdmission,
+                        access.tls()));
+    }
+
+    private Optional<HttpPort> openHttp(
+            NodeConfig config, Sources sources, CallMeters meters, ConnectionBudget connections) {
+        Optional<HttpPort> started = HttpPort.open(
+                config,
+                connections.http(),
+                services,
+                compat,
+                webResources(config, sources),
+                admission,
+                meters,
+                access.tls(),
+                tracing,
+                resources.watchdog(),
+                sources);
+        started.ifPresent(opened::add);
+        server.adviseHttpClients(started.map(port -> "The HTTP API and the console are on port "
+                        + port.address().getPort() + ".")
+                .orElse("HTTP is disabled on this node; set http.listen to enable it."));
+        return started;
+    }
+
+    private void join(Optional<Joining> joining, NodeStorage storage, EventLoops loops, ConnectionBudget connections) {
+        Runnable evicted = () -> guard.phase(Phase.STOPPING);
+        LoopLoad rpcLoad = loops.load();
+        Optional<LoopLoad> httpLoad = http.map(HttpPort::load);
+        new ClusterStartup(
+                        resources,
+                        advertised,
+                        loops,
+                        () -> rpcLoad.isBusy()
+                                || httpLoad.filter(LoopLoad::isBusy).isPresent(),
+                        tracing,
+                        connections.probes(),
+                        guard.namespaces(),
+                        callers,
+                        joined,
+                        evicted,
+                        opened)
+                .join(joining, storage.store(), storage.changeLogs(), storage.inference());
     }
 
     private static ConnectionBudget connections(NodeConfig config) {
@@ -322,7 +274,15 @@ public final class Node implements AutoCloseable {
                 () -> joined.parts().health());
     }
 
-    private Services services(NodeInfo info, ServiceLimits limits) {
+    private Services services(NodeConfig config, long startedNanos) {
+        ServiceLimits limits = config.limits().service();
+        NodeInfo info = new NodeInfo(
+                id,
+                version(),
+                startedNanos,
+                () -> joined.replicas(config.cluster().replicas()),
+                joined::clusterId);
+
         return new Services(
                 guard,
                 new RegistryService(guard, info, limits),
