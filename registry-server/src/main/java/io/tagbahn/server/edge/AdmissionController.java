@@ -212,6 +212,8 @@ public final class AdmissionController {
 
         private final LoopAdmission loop;
         private Criticality current = Criticality.NORMAL;
+        private long burstBeganNanos;
+        private long burstEndsNanos = ticker.getAsLong();
 
         private LoopGate(LoopAdmission loop) {
             this.loop = loop;
@@ -227,7 +229,7 @@ public final class AdmissionController {
             current = operation.criticality().orElseThrow();
             AdmissionDecision decision = operation == Operation.HEARTBEAT
                     ? decideRenewal(waitedNanos, nowNanos)
-                    : decide(waitedNanos, nowNanos);
+                    : decide(operation, waitedNanos, nowNanos);
             counts.count(decision, current);
             if (decision == AdmissionDecision.ADMITTED) {
                 return Optional.empty();
@@ -241,10 +243,26 @@ public final class AdmissionController {
             return Optional.of(new Rejection(elsewhere, WAIT_MILLIS * loop.excess()));
         }
 
-        private AdmissionDecision decide(long waitedNanos, long nowNanos) {
-            return limitFor(current).hasCapacity(current)
-                    ? loop.decide(current, waitedNanos, nowNanos)
-                    : AdmissionDecision.CROWDED;
+        private AdmissionDecision decide(Operation operation, long waitedNanos, long nowNanos) {
+            if (!limitFor(current).hasCapacity(current)) {
+                return AdmissionDecision.CROWDED;
+            }
+            AdmissionDecision decision = loop.decide(current, waitedNanos, nowNanos);
+            boolean shedsWatch = decision != AdmissionDecision.ADMITTED && operation == Operation.WATCH;
+            return shedsWatch && !isBusy() && extendBurst(nowNanos) ? AdmissionDecision.ADMITTED : decision;
+        }
+
+        /**
+         * Watches that open together queue behind each other, and would only return if they were shed. Returns false once
+         * such a burst has lasted for half the time that a heartbeat behind it may wait.
+         */
+        private boolean extendBurst(long nowNanos) {
+            long burstNanosMax = config.criticalDelayMax().toNanos() / 2;
+            if (nowNanos - burstEndsNanos >= 0) {
+                burstBeganNanos = nowNanos;
+            }
+            burstEndsNanos = nowNanos + burstNanosMax;
+            return nowNanos - burstBeganNanos < burstNanosMax;
         }
 
         /**

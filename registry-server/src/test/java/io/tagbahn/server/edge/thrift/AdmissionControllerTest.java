@@ -105,6 +105,43 @@ final class AdmissionControllerTest {
                 .isEqualTo(1);
     }
 
+    /** Offers watches that have arrived together and take a millisecond each. Returns how many are admitted. */
+    private int openWatches(int count) {
+        long arrivedNanos = nowNanos;
+        int admitted = 0;
+        for (int i = 0; i < count; i++) {
+            if (door.reject("watch", nowNanos - arrivedNanos, nowNanos).isEmpty()) {
+                admitted++;
+                nowNanos += MILLI;
+            }
+        }
+        return admitted;
+    }
+
+    @Test
+    void idleNodeAdmitsEachBurstOfWatches() {
+        for (int burst = 0; burst < 3; burst++) {
+            assertThat(openWatches(500)).isEqualTo(500);
+            nowNanos += 1_000 * MILLI;
+        }
+        assertThat(front.counts().counted(AdmissionDecision.ADMITTED, Criticality.SHEDDABLE))
+                .isEqualTo(1_500);
+    }
+
+    @Test
+    void watchesOfAReturningFleetAreShedBeforeAHeartbeatIsLate() {
+        long arrivedNanos = nowNanos;
+        assertThat(openWatches(50_000)).isBetween(1_000, 1_200);
+        assertThat(door.reject("heartbeat", nowNanos - arrivedNanos, nowNanos)).isEmpty();
+        assertThat(openWatches(50_000)).as("their retries are no new burst").isLessThan(200);
+    }
+
+    @Test
+    void nodeThatShedsLookupsAdmitsNoBurstOfWatches() {
+        overload(door, "tagDiscover");
+        assertThat(openWatches(500)).isLessThan(200);
+    }
+
     @Test
     void callersAreRedirectedIfOtherNodesHaveCapacityAndOtherwiseWait() {
         keepBusy(door);
