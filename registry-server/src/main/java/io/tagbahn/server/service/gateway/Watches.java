@@ -125,7 +125,7 @@ public final class Watches {
                         target.terms().isEmpty() ? MeaningSince.EVER : target.since(),
                         poll.token().isEmpty(),
                         () -> poll(target, poll),
-                        update -> update.answer().stream().flatMap(WatchAnswer::instances));
+                        update -> update.answer().map(WatchAnswer::instances).orElseGet(Stream::empty));
     }
 
     private static RecordedQuery query(WatchTarget target) {
