@@ -50,6 +50,7 @@ import io.tagbahn.server.ring.RingMember;
 import io.tagbahn.server.service.gateway.TermUsage;
 import io.tagbahn.server.trace.Span;
 import io.tagbahn.server.trace.Tracing;
+import io.tagbahn.server.watch.NodeLoad;
 import io.tagbahn.server.watch.WatchHub;
 import io.tagbahn.server.watch.WatchPeer;
 import java.net.InetSocketAddress;
@@ -66,7 +67,6 @@ import org.slf4j.LoggerFactory;
  * features on top of it.
  *
  * @param advertised the address at which clients reach the node
- * @param isBusy whether the loops that serve clients are busy; for one thread only
  * @param tracing empty if tracing is off
  * @param probesMax maximum concurrent health probes, including those that other nodes request
  * @param namespaces is kept up to date with the replicated definitions
@@ -77,7 +77,7 @@ record ClusterStartup(
         NodeResources resources,
         HostPort advertised,
         EventLoops loops,
-        BooleanSupplier isBusy,
+        NodeLoad load,
         Optional<Tracing> tracing,
         int probesMax,
         Namespaces namespaces,
@@ -189,8 +189,8 @@ record ClusterStartup(
         Quotas quotas =
                 new Quotas(config.quotas(), cluster.context(), connections.roleUnlessStalled(PeerClient::features));
         HealthChecker health = healthChecker(cluster, connections.roleUnlessStalled(PeerClient::features));
-        WatchHub watches = opened.add(new WatchHub(
-                cluster, inference, ontologies, config.watches(), isBusy, ticker, watchedThread("watches")));
+        WatchHub watches = opened.add(
+                new WatchHub(cluster, inference, ontologies, config.watches(), load, ticker, watchedThread("watches")));
         PeerLookup<WatchPeer> watchPeers = connections.roleUnlessStalled(PeerClient::features);
 
         engine.repository()

@@ -21,6 +21,7 @@ import io.tagbahn.server.node.config.HttpSettings;
 import io.tagbahn.server.service.Services;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.trace.Tracing;
+import io.tagbahn.server.watch.NodeLoad;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -45,8 +46,10 @@ final class HttpPort implements AutoCloseable {
         this.drain = drain;
     }
 
-    LoopLoad load() {
-        return loops.load();
+    /** Starts measuring the load on this port, together with that on the Thrift port. */
+    NodeLoad loadWith(LoopLoad rpc) {
+        LoopLoad http = loops.load();
+        return new NodeLoad(() -> rpc.isBusy() || http.isBusy(), server::streamsOpen);
     }
 
     /**

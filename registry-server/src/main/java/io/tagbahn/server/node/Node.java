@@ -55,6 +55,7 @@ import io.tagbahn.server.service.registration.NodeInfo;
 import io.tagbahn.server.service.registration.RegistryService;
 import io.tagbahn.server.swim.SwimCounter;
 import io.tagbahn.server.trace.Tracing;
+import io.tagbahn.server.watch.NodeLoad;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -232,13 +233,12 @@ public final class Node implements AutoCloseable {
     private void join(Optional<Joining> joining, NodeStorage storage, EventLoops loops, ConnectionBudget connections) {
         Runnable evicted = () -> guard.phase(Phase.STOPPING);
         LoopLoad rpcLoad = loops.load();
-        Optional<LoopLoad> httpLoad = http.map(HttpPort::load);
+        NodeLoad load = http.map(port -> port.loadWith(rpcLoad)).orElse(new NodeLoad(rpcLoad::isBusy, () -> 0));
         new ClusterStartup(
                         resources,
                         advertised,
                         loops,
-                        () -> rpcLoad.isBusy()
-                                || httpLoad.filter(LoopLoad::isBusy).isPresent(),
+                        load,
                         tracing,
                         connections.probes(),
                         guard.namespaces(),

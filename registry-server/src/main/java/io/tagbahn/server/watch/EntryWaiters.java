@@ -39,10 +39,9 @@ final class EntryWaiters {
         }
     }
 
-    /** @param interval the least time between two notifications */
-    EntryWaiters(Cluster cluster, WatchThread thread, Duration interval, LongSupplier ticker) {
+    EntryWaiters(Cluster cluster, WatchThread thread, LongSupplier ticker) {
         this.thread = thread;
-        ThrottledTask wake = new ThrottledTask(thread::later, ticker, interval, this::wake);
+        ThrottledTask wake = new ThrottledTask(thread::later, ticker, WatchPacer.QUERY_INTERVAL_MIN, this::wake);
         this.feed = cluster.feed(ChangeLogs.Log.ENTRIES, new LogFollower.Listener() {
             @Override
             public void changed(List<LoggedChange> changes) {

@@ -29,7 +29,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -51,14 +50,6 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(WatchHub.class);
 
-    /**
-     * The first change reruns a query at once. While changes keep coming, it runs once per interval. The interval grows
-     * with the number of readers, to limit the response rate.
-     */
-    private static final Duration COALESCE = Duration.ofMillis(50);
-
-    private static final Duration COALESCE_PER_READER = Duration.ofNanos(100_000);
-    private static final Duration COALESCE_MAX = Duration.ofSeconds(1);
     /** How long a subscription without readers is kept for the next poll. */
     private static final Duration IDLE_RETENTION = Duration.ofSeconds(15);
     /** How long an incomplete result is withheld from readers that already have one. Longer than the query timeout. */
@@ -92,7 +83,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
     private final WatchDependencies index = new WatchDependencies();
     private final LinkedHashSet<Subscription> due = new LinkedHashSet<>();
     private final ResultHistory history = new ResultHistory();
-    private final ResponsePacer pacer;
+    private final WatchPacer pacer;
     private String closureVersion = "";
     private int runningQueries;
     private int readers;
@@ -103,16 +94,13 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
     private boolean stopping;
     private long polledNanos;
 
-    /**
-     * @param isBusy whether the node is short of time for its clients; see {@link ResponsePacer}
-     * @param timer runs all tasks, one at a time; the hub does not close it
-     */
+    /** @param timer runs all tasks, one at a time; the hub does not close it */
     public WatchHub(
             Cluster cluster,
             ClusterInference inference,
             OntologyReplicator ontologies,
             WatchTerms config,
-            BooleanSupplier isBusy,
+            NodeLoad load,
             LongSupplier ticker,
             Scheduler timer) {
         this.queries = new WatchQueries(cluster, inference, ontologies);
@@ -122,10 +110,10 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
         this.targets = new SharedLimit(config.targetsMax());
         this.targetBytes = new SharedLimit(config.bytesMax());
         this.polls = new SharedLimit(config.readersMax());
-        this.pacer = new ResponsePacer(isBusy);
+        this.pacer = new WatchPacer(load, ticker.getAsLong());
         this.ticker = ticker;
         this.thread = new WatchThread(timer);
-        this.entryWaiters = new EntryWaiters(cluster, thread, COALESCE, ticker);
+        this.entryWaiters = new EntryWaiters(cluster, thread, ticker);
         this.feed = cluster.feed(ChangeLogs.Log.TOUCHES, new LogFollower.Listener() {
             @Override
             public void changed(List<LoggedChange> changes) {
@@ -358,7 +346,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
     }
 
     private void timeOut(Subscription subscription, Subscription.Reader reader) {
-        Optional<ResponsePacer.Held> held = pacer.remove(reader);
+        Optional<WatchPacer.Held> held = pacer.remove(reader);
         if (held.isPresent()) {
             send(subscription, reader, held.get().result());
             return;
@@ -496,14 +484,13 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
     }
 
     private void runQuery(Subscription subscription) {
+        long nowNanos = ticker.getAsLong();
+        pacer.charge(runningQueries > 0, nowNanos);
         runningQueries++;
         subscription.running = true;
         subscription.epoch = cluster.epoch();
         subscription.rerun = false;
-        long nowNanos = ticker.getAsLong();
-        subscription.throttle.record(
-                nowNanos,
-                Math.min(COALESCE_MAX.toNanos(), COALESCE.toNanos() + readers * COALESCE_PER_READER.toNanos()));
+        subscription.throttle.record(nowNanos, pacer.queryIntervalNanos());
         long deadlineNanos = nowNanos + QUERY_TIMEOUT.toNanos();
         CompletionStage<WatchAnswer> result;
         try {
@@ -525,6 +512,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
         } else {
             onResult(subscription, result, nowNanos);
         }
+        pacer.charge(true, ticker.getAsLong());
         runDue();
     }
 

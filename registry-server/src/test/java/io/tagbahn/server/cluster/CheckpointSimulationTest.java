@@ -18,6 +18,7 @@ import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.sim.Seeds;
 import io.tagbahn.server.sim.SwimCluster;
+import io.tagbahn.server.watch.NodeLoad;
 import io.tagbahn.server.watch.WatchHub;
 import io.tagbahn.server.watch.WatchTarget;
 import io.tagbahn.server.watch.Watcher;
@@ -132,7 +133,7 @@ class CheckpointSimulationTest {
                 node.inference,
                 node.ontologies,
                 NodeConfig.defaults().watches(),
-                () -> false,
+                NodeLoad.IDLE,
                 cluster::nowNanos,
                 node::schedule);
         Function<String, CompletableFuture<WatchHub.Update>> poll = token -> hub.watch(

@@ -23,6 +23,7 @@ import io.tagbahn.server.service.lookup.WatchService;
 import io.tagbahn.server.service.ontology.OntologyService;
 import io.tagbahn.server.service.registration.NodeInfo;
 import io.tagbahn.server.service.registration.RegistryService;
+import io.tagbahn.server.watch.NodeLoad;
 import io.tagbahn.server.watch.WatchHub;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -39,7 +40,7 @@ record SimulatedServices(NamespaceReplicator replicator, WatchHub hub, Services 
                 node.inference,
                 node.ontologies,
                 NodeConfig.defaults().watches(),
-                () -> false,
+                NodeLoad.IDLE,
                 context.ticker(),
                 node::schedule);
         NodeData data = new NodeData(

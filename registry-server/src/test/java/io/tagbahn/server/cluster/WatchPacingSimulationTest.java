@@ -13,6 +13,7 @@ import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.watch.DeltaRequest;
+import io.tagbahn.server.watch.NodeLoad;
 import io.tagbahn.server.watch.WatchAnswer;
 import io.tagbahn.server.watch.WatchHub;
 import io.tagbahn.server.watch.WatchTarget;
@@ -24,7 +25,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A node with so many other readers that it holds a poll for two seconds while it is busy. */
+/** A node with so many other readers and streams that it holds a poll for two seconds while it is busy. */
 class WatchPacingSimulationTest {
 
     private static final WatchTarget CARDS = new WatchTarget.Entries(List.of("cards"));
@@ -46,12 +47,12 @@ class WatchPacingSimulationTest {
                 node.inference,
                 node.ontologies,
                 NodeConfig.defaults().watches(),
-                () -> busy,
+                new NodeLoad(() -> busy, () -> 5_000),
                 cluster::nowNanos,
                 node::schedule);
         WatchTarget quiet = new WatchTarget.Entries(List.of("quiet"));
         Optional<String> quietToken = Optional.of(first(quiet).token());
-        for (int i = 0; i < 10_000; i++) {
+        for (int i = 0; i < 5_000; i++) {
             var unused = poll(quiet, quietToken, LONG);
         }
         register(1);

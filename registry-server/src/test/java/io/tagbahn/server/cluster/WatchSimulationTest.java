@@ -28,6 +28,7 @@ import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.sim.Seeds;
 import io.tagbahn.server.watch.Delta;
 import io.tagbahn.server.watch.DeltaRequest;
+import io.tagbahn.server.watch.NodeLoad;
 import io.tagbahn.server.watch.WatchAnswer;
 import io.tagbahn.server.watch.WatchHub;
 import io.tagbahn.server.watch.WatchStats;
@@ -65,7 +66,7 @@ class WatchSimulationTest {
 
     private static WatchHub hub(SimulatedCluster cluster, SimulatedNode at, WatchTerms terms) {
         return new WatchHub(
-                at.cluster, at.inference, at.ontologies, terms, () -> false, cluster::nowNanos, (delay, task) -> {
+                at.cluster, at.inference, at.ontologies, terms, NodeLoad.IDLE, cluster::nowNanos, (delay, task) -> {
                     boolean[] cancelled = new boolean[1];
                     cluster.at(delay, () -> {
                         if (!cancelled[0]) {
@@ -209,33 +210,6 @@ class WatchSimulationTest {
         cluster.run(Duration.ofMillis(200));
 
         assertThat(done(woken)).isTrue();
-    }
-
-    @Test
-    void continuousChangesAreCoalescedAndTheLastOneArrives() {
-        SimulatedCluster cluster = started(1, 1);
-        WatchHub hub = hub(cluster, cluster.node("n0"));
-        WatchTarget target = new WatchTarget.Entries(List.of(Tag.parse(tag(1)).spelling()));
-        String token = first(cluster, hub, target);
-        CompletableFuture<WatchHub.Update> update = watch(hub, target, Optional.of(token), LONG);
-        int updates = 0;
-        for (int millis = 0; millis < 1_100; millis++) {
-            if (millis < 1_000) {
-                cluster.node("n0")
-                        .cluster
-                        .coordinator()
-                        .register(RegisterCommand.of(request(millis, tag(1), Map.of())), cluster.deadline());
-            }
-            cluster.run(Duration.ofMillis(1));
-            if (update.isDone()) {
-                updates++;
-                token = update.join().token();
-                update = watch(hub, target, Optional.of(token), LONG);
-            }
-        }
-
-        assertThat(updates).isBetween(15, 25);
-        assertThat(token).isEqualTo(first(cluster, hub, target));
     }
 
     @Test

@@ -45,11 +45,6 @@ public record Events(Object query, Source source, Function<CompletionStage<?>, S
      *
      * @param key the cache key; equal keys must produce the same JSON
      * @param part writes the JSON
-     * @param isDelta whether it has only the changes to a result, and so is cheap to send
      */
-    public record Data(Object key, Json.Part part, boolean isDelta) {
-        public Data(Object key, Json.Part part) {
-            this(key, part, false);
-        }
-    }
+    public record Data(Object key, Json.Part part) {}
 }

@@ -122,6 +122,10 @@ public final class HttpServer implements AutoCloseable {
         return shared.counters.snapshot();
     }
 
+    public int streamsOpen() {
+        return shared.counters.streams.get();
+    }
+
     private void open(Channel channel) {
         HttpConnection connection = new HttpConnection(shared, channel);
         connections.add(channel, connection);

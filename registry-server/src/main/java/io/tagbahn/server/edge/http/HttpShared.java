@@ -99,8 +99,8 @@ final class HttpShared {
     StreamGroups streamGroups(EventLoop loop) {
         StreamGroups ofLoop = streamGroups.get();
         if (ofLoop == null) {
-            ofLoop = new StreamGroups(
-                    loop, new StreamScheduler(loop, ticker, failure -> logFailure("event stream", failure)));
+            ofLoop =
+                    new StreamGroups(new StreamScheduler(loop, ticker, failure -> logFailure("event stream", failure)));
             streamGroups.set(ofLoop);
         }
         return ofLoop;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.http;
 
-import io.netty.channel.EventLoop;
 import io.tagbahn.server.edge.http.Events.Event;
 import java.time.Duration;
 import java.util.HashMap;
@@ -12,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Groups the waiting event streams of one event loop, so that streams with the same query and token share one long
@@ -21,23 +19,11 @@ import java.util.concurrent.TimeUnit;
  * <p>A group stays together from event to event, and no long-lived object is allocated per stream and event: references
  * from old objects to young ones lengthen garbage collection pauses.
  */
-// Scheduled tasks report their failures to the waiting streams.
-@SuppressWarnings("FutureReturnValueIgnored")
 final class StreamGroups {
 
     /** The interval of keep-alive comments on an idle stream. */
     private static final Duration HEARTBEAT = Duration.ofSeconds(15);
 
-    /**
-     * The delay between a change and the next poll. It grows with the number of streams. It begins when all streams have a
-     * whole result, but when the first has a delta: sending deltas takes time only because the scheduler spreads them out.
-     */
-    private static final Duration PAUSE = Duration.ofMillis(50);
-
-    private static final Duration PAUSE_PER_STREAM = Duration.ofNanos(100_000);
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
-
-    private final EventLoop loop;
     private final StreamScheduler scheduler;
     /** The groups that are waiting. A group is absent while an event is being delivered to it. */
     private final Map<Position, Group> waiting = new HashMap<>();
@@ -66,9 +52,7 @@ final class StreamGroups {
         }
     }
 
-    /** @param scheduler the scheduler of the same loop */
-    StreamGroups(EventLoop loop, StreamScheduler scheduler) {
-        this.loop = loop;
+    StreamGroups(StreamScheduler scheduler) {
         this.scheduler = scheduler;
     }
 
@@ -76,7 +60,7 @@ final class StreamGroups {
     void add(Events events, String token, Waiter waiter) {
         Group alone = new Group(events);
         join(alone, waiter);
-        await(alone, token, 0);
+        await(alone, token);
     }
 
     /** Stops delivering events to the waiter. */
@@ -92,14 +76,14 @@ final class StreamGroups {
         groups.put(waiter, group);
     }
 
-    private void await(Group group, String token, long pauseNanos) {
+    private void await(Group group, String token) {
         if (group.members.isEmpty()) {
             return;
         }
         Position position = new Position(group.events.query(), token);
         Group there = waiting.putIfAbsent(position, group);
         if (there == null) {
-            loop.schedule(() -> scheduler.add(() -> poll(group, position)), pauseNanos, TimeUnit.NANOSECONDS);
+            scheduler.add(() -> poll(group, position));
         } else {
             group.members.forEach(member -> join(there, member));
         }
@@ -115,14 +99,14 @@ final class StreamGroups {
         next.whenComplete((event, error) -> scheduler.add(() -> {
             waiting.remove(position);
             if (error == null) {
-                deliver(group, event, !event.token().equals(position.token()));
+                deliver(group, event);
             } else {
                 fail(group, error);
             }
         }));
     }
 
-    private void deliver(Group group, Event event, boolean changed) {
+    private void deliver(Group group, Event event) {
         for (Waiter member : group.members) {
             scheduler.add(() -> {
                 if (group.members.contains(member) && !member.arrived(event)) {
@@ -130,13 +114,8 @@ final class StreamGroups {
                 }
             });
         }
-        long pauseNanos = Math.min(PAUSE_MAX.toNanos(), PAUSE.toNanos() + groups.size() * PAUSE_PER_STREAM.toNanos());
-        boolean isDelta = event.data().filter(Events.Data::isDelta).isPresent();
-        long beganNanos = scheduler.nanos();
-        scheduler.add(() -> {
-            long passedNanos = isDelta ? scheduler.nanos() - beganNanos : 0;
-            await(group, event.token(), changed ? Math.max(0, pauseNanos - passedNanos) : 0);
-        });
+        // The next poll follows the last delivery, so the changes in the meantime become one event.
+        scheduler.add(() -> await(group, event.token()));
     }
 
     private void fail(Group group, Throwable failure) {

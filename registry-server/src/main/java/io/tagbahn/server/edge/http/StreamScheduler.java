@@ -14,26 +14,17 @@ import java.util.function.LongSupplier;
  * Runs the stream tasks of one event loop in short batches, so that a change sent to thousands of streams does not
  * delay requests on the same loop.
  *
- * <p>A loop that runs for milliseconds also keeps lookup threads off its processor. Batches are therefore as small as
- * the backlog allows, with pauses between them. Any thread may add tasks; at most one per stream is pending.
+ * <p>Any thread may add tasks; at most one per stream is pending.
  */
 // Each batch reports its own failures.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class StreamScheduler {
 
     /** The maximum number of tasks per batch. */
-    static final int TASKS_MAX = 64;
+    static final int TASKS_MAX = 8;
 
     /** A batch starts no further task after this time. */
     static final long BATCH_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
-
-    private static final int TASKS_MIN = 3;
-
-    /** A batch grows by one task per this many queued, so that a change reaches 1,000 streams in 0.1 s. */
-    private static final int BACKLOG_PER_TASK = 16;
-
-    /** The pause after a batch. It is skipped after a full batch, because the backlog is large. */
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final EventLoop loop;
     private final LongSupplier ticker;
@@ -46,11 +37,6 @@ final class StreamScheduler {
         this.loop = loop;
         this.ticker = ticker;
         this.failed = failed;
-    }
-
-    /** Returns the time of the scheduler's clock. */
-    long nanos() {
-        return ticker.getAsLong();
     }
 
     /** Returns the number of queued tasks. */
@@ -73,8 +59,7 @@ final class StreamScheduler {
 
     private void runBatch() {
         long beganNanos = ticker.getAsLong();
-        int tasks = Math.min(TASKS_MAX, TASKS_MIN + waiting.size() / BACKLOG_PER_TASK);
-        for (int i = 0; i < tasks && ticker.getAsLong() - beganNanos < BATCH_NANOS_MAX; i++) {
+        for (int i = 0; i < TASKS_MAX && ticker.getAsLong() - beganNanos < BATCH_NANOS_MAX; i++) {
             Runnable task = waiting.poll();
             if (task == null) {
                 break;
@@ -87,8 +72,8 @@ final class StreamScheduler {
         }
         isDue.set(false);
         if (!waiting.isEmpty() && isDue.compareAndSet(false, true)) {
-            boolean wasFull = tasks == TASKS_MAX || ticker.getAsLong() - beganNanos >= BATCH_NANOS_MAX;
-            loop.schedule(this::runBatch, wasFull ? 0 : PAUSE_NANOS, TimeUnit.NANOSECONDS);
+            // Unlike execute, this lets the loop read its sockets first.
+            loop.schedule(this::runBatch, 0, TimeUnit.NANOSECONDS);
         }
     }
 }

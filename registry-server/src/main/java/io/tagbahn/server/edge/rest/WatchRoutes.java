@@ -127,8 +127,7 @@ final class WatchRoutes {
                                     update.changed()
                                             ? Optional.of(new Events.Data(
                                                     new EventKey(update, explained, joined),
-                                                    json -> write(json, update, explained, joined),
-                                                    update.delta().isPresent()))
+                                                    json -> write(json, update, explained, joined)))
                                             : Optional.empty())));
         }
         return poll.next(new WatchService.Position(call.token(), takesDelta), call.millis("waitMillis"), call.context())
