@@ -25,6 +25,7 @@ adaptToOpenShift: true
 
 nodes:
   replicas: 3
+  # Give 10,000 clients 2Gi. With a request of 1Gi or more, the heap starts at half of it, unless jvmOptions sizes the heap.
   resources:
     requests: {cpu: 250m, memory: 512Mi}
     limits: {memory: 512Mi}

@@ -1,5 +1,20 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
 
+{{/*
+The JVM options of the nodes. Growing the heap would slow the return of a large fleet after a restart, so a node that requests
+at least 1 GiB starts with half of that as its heap. Options that size the heap, or a file that might, turn this off.
+*/}}
+{{- define "tagbahn.nodeJvmOptions" -}}
+{{- $request := .resources.requests | default dict | dig "memory" "" | toString }}
+{{- $unit := regexFind "[A-Za-z]*$" $request }}
+{{- $unitBytes := get (dict "" 1 "k" 1e3 "M" 1e6 "G" 1e9 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824) $unit | default 0 }}
+{{- $mebibytes := div (mulf (trimSuffix $unit $request | float64) $unitBytes | int64) 1048576 }}
+{{- if and (ge $mebibytes 1024) (not (regexMatch "-Xm[nsx]|HeapSize|AggressiveHeap|RAM|NewSize|NewRatio|@|OptionsFile|Flags=" .jvmOptions)) }}
+  {{- printf "-Xms%dm -Xmn128m " (div $mebibytes 2) }}
+{{- end }}
+{{- .jvmOptions }}
+{{- end }}
+
 {{/* The pod template of the nodes. */}}
 {{- define "tagbahn.nodeTemplate" -}}
 {{- $name := include "tagbahn.name" . }}
@@ -87,7 +102,7 @@ spec:
       env:
         # Cache DNS results for 5 s instead of 30 s.
         - name: TAGBAHN_JVM_OPTS
-          value: {{ include "tagbahn.literal" (printf "-Dsun.net.inetaddr.ttl=5 %s" $nodes.jvmOptions | trim) }}
+          value: {{ include "tagbahn.literal" (printf "-Dsun.net.inetaddr.ttl=5 %s" (include "tagbahn.nodeJvmOptions" $nodes) | trim) }}
         - name: POD_NAME
           valueFrom: {fieldRef: {fieldPath: metadata.name}}
         - name: POD_NAMESPACE
