@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -48,13 +49,18 @@ class CheckpointTest {
     /** How far the node's wall clock is ahead. */
     private volatile Duration skew = Duration.ZERO;
 
+    private final AtomicLong skippedNanos = new AtomicLong();
+
     private void start(Map<String, String> more) {
         Map<String, String> settings = new HashMap<>(TestingConsul.SETTINGS);
         settings.putAll(Map.of("node.listen", "127.0.0.1:0", "node.drain", "0s", "node.data-dir", folder.toString()));
         settings.putAll(more);
         node = Node.start(
                 NodeConfig.parse(settings),
-                new Node.Sources(System::nanoTime, () -> Instant.now().plus(skew), new SecureRandom()));
+                new Node.Sources(
+                        () -> System.nanoTime() + skippedNanos.get(),
+                        () -> Instant.now().plus(skew),
+                        new SecureRandom()));
         web = new TestingWeb(node.httpAddress().orElseThrow());
     }
 
@@ -304,11 +310,16 @@ class CheckpointTest {
     @Test
     void gracefulRestartRenewsNoLease() {
         register("cards-1");
-        eventually(() -> leftMillis("cards-1") < 3_598_000);
-        node.close();
-        start();
+        for (int restarts = 0; restarts < 3; restarts++) {
+            long beforeMillis = leftMillis("cards-1");
 
-        assertThat(leftMillis("cards-1")).isLessThan(3_598_000);
+            // This time passes after the store's last tick.
+            skippedNanos.addAndGet(Duration.ofMillis(300).toNanos());
+            node.close();
+            start();
+
+            assertThat(leftMillis("cards-1")).isLessThanOrEqualTo(beforeMillis - 300);
+        }
     }
 
     @ParameterizedTest

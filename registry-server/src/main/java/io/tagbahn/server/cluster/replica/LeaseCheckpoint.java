@@ -50,7 +50,7 @@ public final class LeaseCheckpoint {
     private final long touchNanos;
     private final AtomicReference<@Nullable Checkpoint> loaded;
 
-    /** Completes with the time of the last tick, once the store's writer has stopped. */
+    /** Completes with the time at which the store's writer has stopped. */
     private final CompletableFuture<Now> closed = new CompletableFuture<>();
 
     private volatile Map<Namespace, Long> epochs = Map.of();

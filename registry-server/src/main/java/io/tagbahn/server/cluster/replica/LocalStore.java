@@ -92,7 +92,7 @@ public final class LocalStore implements AutoCloseable {
     private volatile Runnable rejectionListener = () -> {};
 
     // Confined to the writer until it has stopped.
-    private Now ticked;
+    private volatile Now ticked;
     private final ExpiryLog expiryLog;
     private volatile int leases;
     private volatile boolean hasOverrides;
@@ -549,6 +549,8 @@ public final class LocalStore implements AutoCloseable {
     /** Executes the queued writes, persists the status overrides, the lease events and the checkpoint, and stops. */
     @Override
     public void close() {
+        // With the time of the last tick, the checkpoint would give each lease more time than it has left.
+        writes.submit(ticked.nanos() + Duration.ofDays(1).toNanos(), now -> ticked = now);
         writes.close();
         saver.flush(ticked);
         leaseEvents.flush();
