@@ -13,14 +13,14 @@ public final class HedgeDelay {
     private static final int SHARED_FACTOR = 4;
 
     private final long[] nanos = new long[SAMPLES];
-    private int count;
+    private long count;
     private volatile long hedgeNanos = ClusterConfig.HEDGE_MAX.toNanos();
 
     /** Records the latency of a short call to another node. */
     public synchronized void add(long tookNanos) {
-        nanos[count++ % SAMPLES] = tookNanos;
+        nanos[(int) (count++ % SAMPLES)] = tookNanos;
         if (count % (SAMPLES / 8) == 0) {
-            long[] sorted = Arrays.copyOf(nanos, Math.min(count, SAMPLES));
+            long[] sorted = Arrays.copyOf(nanos, (int) Math.min(count, SAMPLES));
             Arrays.sort(sorted);
             long p95 = sorted[(int) (PERCENTILE * (sorted.length - 1))];
             hedgeNanos = Math.min(ClusterConfig.HEDGE_MAX.toNanos(), Math.max(ClusterConfig.HEDGE_MIN.toNanos(), p95));
