@@ -37,6 +37,9 @@ public final class ReadCache {
     /** A stale read renews an older confirmation in the background, so that later ones need not wait. */
     private static final long REFRESH_NANOS = STALE_MAX.toNanos() / 2;
 
+    /** Reads that have no time to wait for a confirmation start one at this interval, to measure its latency. */
+    private static final long PROBE_NANOS = Duration.ofMillis(100).toNanos();
+
     /** The results are discarded if none has been used for this long. */
     private static final Duration IDLE = Duration.ofMinutes(1);
 
@@ -100,20 +103,28 @@ public final class ReadCache {
             return loader.load();
         }
         if (mode == ReadMode.STALE && all(entry, source -> source.isConfirmedSince(nowNanos - STALE_MAX.toNanos()))) {
-            if (!all(entry, source -> source.wasAskedSince(nowNanos - REFRESH_NANOS))
-                    && all(entry, source -> source.call() == SourceLog.Call.NONE)) {
-                current.confirm(entry.parts());
-            }
+            confirmInBackground(current, entry, nowNanos - REFRESH_NANOS);
             return reuse(read, loader, current, entry, source -> true);
         }
+        if (deadlineNanos - nowNanos < neededNanos()) {
+            // On a node that serves only concepts, nothing else would show that the other nodes respond quickly.
+            confirmInBackground(current, entry, nowNanos - PROBE_NANOS);
+            return load(read, loader);
+        }
         List<Part> valid = current.validParts(entry, source -> source.call() != SourceLog.Call.OVERDUE);
-        if (!isUseful(read, current, entry, valid)
-                || read.needsNextOwner(cluster.hotKeys(), nowNanos)
-                || deadlineNanos - nowNanos < neededNanos()) {
+        if (!isUseful(read, current, entry, valid) || read.needsNextOwner(cluster.hotKeys(), nowNanos)) {
             return load(read, loader);
         }
         return Span.carried(current.confirm(valid))
                 .thenCompose(round -> reuse(read, loader, current, entry, source -> source.isConfirmedIn(round)));
+    }
+
+    /** Starts a confirmation for which no read waits, unless one is running or has started since a time. */
+    private static void confirmInBackground(CachedResults current, Entry<?> entry, long sinceNanos) {
+        if (!all(entry, source -> source.wasAskedSince(sinceNanos))
+                && all(entry, source -> source.call() == SourceLog.Call.NONE)) {
+            current.confirm(entry.parts());
+        }
     }
 
     /**

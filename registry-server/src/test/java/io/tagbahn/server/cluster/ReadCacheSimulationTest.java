@@ -294,6 +294,37 @@ class ReadCacheSimulationTest {
     }
 
     @Test
+    void conceptsAloneHitTheCacheAtTheDefaultDeadlineAlsoAfterASlowSpell() {
+        hitsAtTheDefaultDeadline(100);
+        assertThat(hitsAtTheDefaultDeadline(100)).isEqualTo(100);
+
+        for (int i = 0; i < 128; i++) {
+            reader().cluster.hedgeDelay().add(Duration.ofMillis(500).toNanos());
+        }
+        long confirmations = stats().confirmations();
+        long startNanos = cluster.nowNanos();
+        assertThat(hitsAtTheDefaultDeadline(100)).isZero();
+        long tenths = (cluster.nowNanos() - startNanos) / Duration.ofMillis(100).toNanos();
+        assertThat(stats().confirmations() - confirmations).isLessThanOrEqualTo(3 * (tenths + 1));
+
+        hitsAtTheDefaultDeadline(400);
+        assertThat(hitsAtTheDefaultDeadline(100)).isEqualTo(100);
+    }
+
+    private long hitsAtTheDefaultDeadline(int lookups) {
+        long before = stats().hits();
+        for (int i = 0; i < lookups; i++) {
+            // A request has used a little of its second when it reaches the cache.
+            long deadlineNanos = cluster.nowNanos() + Duration.ofMillis(999).toNanos();
+            await(reader().inference
+                    .in(ReadMode.CONFIRMED)
+                    .match(MatchQuery.parse(PAYMENT), Selector.NONE, Visibility.ALL, deadlineNanos));
+            cluster.run(Duration.ofMillis(20));
+        }
+        return stats().hits() - before;
+    }
+
+    @Test
     void staleReadNeedsNoMessageAndIsAtMostOneSecondOld() {
         assertFound("a");
         byName(ReadMode.CONFIRMED);
