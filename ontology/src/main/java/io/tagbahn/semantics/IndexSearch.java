@@ -56,11 +56,12 @@ final class IndexSearch {
     }
 
     /** @param limit replaces the query's own */
-    MatchResult match(MatchQuery query, int limit) {
+    MatchResult match(MatchQuery query, int limit, Predicate<String> isInUse) {
         List<TagPattern> patterns = closure.concepts().resolve(query.pattern());
         List<String> diagnostics = diagnostics(query.pattern(), patterns.get(0));
         List<Scored> best = bestFirst(query, patterns, limit);
-        List<String> nearMisses = best.isEmpty() ? nearMisses(query, patterns) : List.of();
+        Predicate<Scored> counts = each -> isInUse.test(each.match().tag());
+        List<String> nearMisses = best.stream().noneMatch(counts) ? nearMisses(query, patterns, counts) : List.of();
         diagnostics.addAll(nearMisses);
         return result(query, best, diagnostics, nearMisses);
     }
@@ -121,13 +122,19 @@ final class IndexSearch {
     }
 
     /** Describes what a query without matches would find in other modes. */
-    private List<String> nearMisses(MatchQuery query, List<TagPattern> patterns) {
+    private List<String> nearMisses(MatchQuery query, List<TagPattern> patterns, Predicate<Scored> counts) {
         List<String> found = new ArrayList<>();
         for (MatchMode other : MatchMode.values()) {
             if (other == query.mode() || (other == MatchMode.ANY && !found.isEmpty())) {
                 continue;
             }
             List<Scored> near = bestFirst(query.inMode(other), patterns, NEAR_MISSES_MAX);
+            if (!near.stream().allMatch(counts)) {
+                near = bestFirst(query.inMode(other), patterns, Integer.MAX_VALUE).stream()
+                        .filter(counts)
+                        .limit(NEAR_MISSES_MAX)
+                        .toList();
+            }
             if (!near.isEmpty()) {
                 found.add("nothing matches in mode " + query.mode() + "; mode " + other + " would match "
                         + near.stream()

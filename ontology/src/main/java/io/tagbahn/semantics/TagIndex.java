@@ -135,7 +135,7 @@ public final class TagIndex {
      * @throws io.tagbahn.model.InvalidArgument if the pattern is a short name that is unknown or ambiguous
      */
     public MatchResult match(MatchQuery query) {
-        return search(WorkLimit.NONE).match(query, query.limit());
+        return search(WorkLimit.NONE).match(query, query.limit(), tag -> true);
     }
 
     /**
@@ -146,9 +146,14 @@ public final class TagIndex {
      * @return empty if the query needs more steps
      */
     public Optional<MatchResult> tryMatch(MatchQuery query, int limit, int stepsMax) {
+        return tryMatch(query, limit, stepsMax, tag -> true);
+    }
+
+    /** @param isInUse false for a tag that no instance has any longer. It still matches, but the diagnostics ignore it. */
+    public Optional<MatchResult> tryMatch(MatchQuery query, int limit, int stepsMax, Predicate<String> isInUse) {
         try {
             WorkLimit work = stepsMax == Integer.MAX_VALUE ? WorkLimit.NONE : new WorkLimit(stepsMax);
-            return Optional.of(search(work).match(query, limit));
+            return Optional.of(search(work).match(query, limit, isInUse));
         } catch (WorkLimit.Exceeded e) {
             return Optional.empty();
         }

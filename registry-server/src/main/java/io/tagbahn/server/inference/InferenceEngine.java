@@ -129,7 +129,6 @@ public final class InferenceEngine implements AutoCloseable {
 
     private void compile(Closure closure) {
         long begunNanos = ticker.getAsLong();
-        index.ofFormerPostings().compile(closure);
         index.compile(closure);
         compiledNanos = Math.max(1, ticker.getAsLong() - begunNanos);
         compilations.increment();
@@ -248,11 +247,6 @@ public final class InferenceEngine implements AutoCloseable {
     /** Returns the index if it has all earlier writes, and empty if it must first catch up. Never blocks. */
     Optional<TagIndex> indexIfCurrent(Namespace namespace) {
         return index.ifCurrent(namespace);
-    }
-
-    /** Returns the index of the tags that instances have recently dropped. */
-    LiveIndex formerIndex() {
-        return index.ofFormerPostings();
     }
 
     /** Counts a query that ran on its caller's thread. */

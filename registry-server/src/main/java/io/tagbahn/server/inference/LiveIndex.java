@@ -75,9 +75,6 @@ public final class LiveIndex implements EntryListener {
         }
     }
 
-    @GuardedBy("journalLock")
-    private @Nullable LiveIndex former;
-
     private volatile boolean behind;
     private volatile boolean catchingUp;
     private volatile Indexes indexes;
@@ -110,23 +107,17 @@ public final class LiveIndex implements EntryListener {
 
     @Override
     public void removed(List<String> entries) {
+        // A dropped tag still matches while it has a former posting, which leads a lookup to its instance.
+    }
+
+    @Override
+    public void forgotten(List<String> entries) {
         enqueue(entries, false);
     }
 
     @Override
     public void touched(List<String> entries) {
         // The index holds no instances. They are looked up at query time.
-    }
-
-    /** Returns a second index, for the tags that instances have recently dropped. */
-    @Override
-    public LiveIndex ofFormerPostings() {
-        synchronized (journalLock) {
-            if (former == null) {
-                former = new LiveIndex(closure(), soon, executor, parser);
-            }
-            return former;
-        }
     }
 
     private void enqueue(List<String> entries, boolean there) {

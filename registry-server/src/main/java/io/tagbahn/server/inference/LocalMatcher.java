@@ -3,7 +3,6 @@ package io.tagbahn.server.inference;
 
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Match;
-import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.MatchResult;
@@ -17,7 +16,6 @@ import io.tagbahn.server.protocol.OntologyVersion;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.RestoredLeases;
 import io.tagbahn.server.protocol.RetaggedInstances;
-import io.tagbahn.server.store.FormerPostings;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.Utf8;
 import java.time.Duration;
@@ -112,33 +110,14 @@ public final class LocalMatcher implements InferencePeer {
         Collector collector = new Collector(request, scope, briefly);
         return collector
                 .fill(index.get())
-                .flatMap(result -> retagged(request, briefly)
-                        .map(retagged -> new MatchResponse<>(
-                                collector.status(),
-                                version,
-                                collector.found,
-                                result.diagnostics(),
-                                result.nearMisses(),
-                                true,
-                                retagged)));
-    }
-
-    /** Finds the instances that have recently dropped a matching tag. Call this after reading the postings. */
-    private Optional<RetaggedInstances> retagged(MatchRequest request, boolean briefly) {
-        FormerPostings former = local.formerPostings();
-        if (former.isEmpty()) {
-            return Optional.of(RetaggedInstances.NONE);
-        }
-        Namespace namespace = request.namespace();
-        LiveIndex tags = engine.formerIndex();
-        return (briefly ? tags.ifCurrent(namespace) : Optional.of(tags.current(namespace)))
-                .map(index -> index.withNames(
-                        name -> !StoreKeys.isQualified(name) && former.hasEntry(StoreKeys.key(namespace, name))))
-                .flatMap(index -> index.tryMatch(
-                        request.query(), Integer.MAX_VALUE, briefly ? BRIEF_STEPS_MAX : Integer.MAX_VALUE))
-                .map(result -> former.under(result.matches().stream()
-                        .map(match -> StoreKeys.key(namespace, match.tag()))
-                        .toList()));
+                .map(result -> new MatchResponse<>(
+                        collector.status(),
+                        version,
+                        collector.found,
+                        result.diagnostics(),
+                        result.nearMisses(),
+                        true,
+                        local.formerPostings().under(collector.keysRead)));
     }
 
     /** Collects the best matches that have instances. The others do not use up the query's limit. */
@@ -147,6 +126,7 @@ public final class LocalMatcher implements InferencePeer {
         private final ScanScope scope;
         private final boolean briefly;
         private final List<MatchResponse.Found<InstanceView>> found = new ArrayList<>();
+        private final List<String> keysRead = new ArrayList<>();
         private final RestoredLeases restored = local.restored().all();
         private long bytes;
         private long instances;
@@ -168,13 +148,13 @@ public final class LocalMatcher implements InferencePeer {
         Optional<MatchResult> fill(TagIndex tags) {
             // Each name is checked once, so that repeating the match with a higher limit keeps the order.
             Map<String, Boolean> registered = new HashMap<>();
-            TagIndex index = tags.withNames(name -> registered.computeIfAbsent(name, this::isRegistered));
+            TagIndex index = tags.withNames(name -> registered.computeIfAbsent(name, this::isOrWasInUse));
             int limit =
                     request.exhaustive() ? Integer.MAX_VALUE : request.query().limit();
             int seen = 0;
             for (int asked = limit; ; asked = (int) Math.min(Integer.MAX_VALUE, 4L * asked)) {
-                Optional<MatchResult> result =
-                        index.tryMatch(request.query(), asked, briefly ? BRIEF_STEPS_MAX : Integer.MAX_VALUE);
+                Optional<MatchResult> result = index.tryMatch(
+                        request.query(), asked, briefly ? BRIEF_STEPS_MAX : Integer.MAX_VALUE, this::isInUse);
                 if (result.isEmpty()) {
                     return result;
                 }
@@ -192,12 +172,18 @@ public final class LocalMatcher implements InferencePeer {
         }
 
         /** The name comes from an ontology, which must not reach another namespace by spelling out a key. */
-        private boolean isRegistered(String name) {
-            return !StoreKeys.isQualified(name) && local.hasEntry(StoreKeys.key(request.namespace(), name));
+        private boolean isOrWasInUse(String name) {
+            return !StoreKeys.isQualified(name)
+                    && (isInUse(name) || local.formerPostings().hasEntry(StoreKeys.key(request.namespace(), name)));
+        }
+
+        private boolean isInUse(String tag) {
+            return local.hasEntry(StoreKeys.key(request.namespace(), tag));
         }
 
         private void add(Match match, MatchResult result) {
             String key = StoreKeys.key(request.namespace(), match.tag());
+            keysRead.add(key);
             if (!scope.reportable().test(key)) {
                 return;
             }

@@ -55,8 +55,9 @@ public interface EntryListener {
             }
 
             @Override
-            public EntryListener ofFormerPostings() {
-                return both(one.ofFormerPostings(), other.ofFormerPostings());
+            public void forgotten(List<String> entries) {
+                one.forgotten(entries);
+                other.forgotten(entries);
             }
         };
     }
@@ -73,8 +74,6 @@ public interface EntryListener {
     /** Called, possibly several times per write, when anything about an instance but its lease changes. */
     default void recordChanged(InstanceId id) {}
 
-    /** Returns the listener for the entries of the {@link FormerPostings}. */
-    default EntryListener ofFormerPostings() {
-        return NONE;
-    }
+    /** Called with {@linkplain #removed removed} entries, once they have no {@linkplain FormerPostings former posting} either. */
+    default void forgotten(List<String> entries) {}
 }

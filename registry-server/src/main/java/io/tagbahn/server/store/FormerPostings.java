@@ -12,6 +12,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,31 +48,24 @@ public final class FormerPostings {
 
     private final Map<String, Link> newestByEntry = new ConcurrentHashMap<>();
     private final Deque<Link> oldestFirst = new ArrayDeque<>();
-    private EntryListener listener = EntryListener.NONE;
+    private final Consumer<List<String>> onEnded;
     private volatile long tickedNanos;
 
-    FormerPostings() {}
-
-    void listener(EntryListener newListener) {
-        listener = newListener;
+    /** @param onEnded gets the entries whose last former posting has been discarded */
+    FormerPostings(Consumer<List<String>> onEnded) {
+        this.onEnded = onEnded;
     }
 
     void add(List<String> entries, InstanceId id) {
-        List<String> added = new ArrayList<>();
         for (String entry : entries.subList(0, Math.min(entries.size(), POSTINGS_MAX))) {
             Link link = new Link(entry, id);
             Link older = newestByEntry.get(entry);
-            if (older == null) {
-                added.add(entry);
-            } else {
+            if (older != null) {
                 link.older = older;
                 older.newer = link;
             }
             newestByEntry.put(entry, link);
             oldestFirst.addLast(link);
-        }
-        if (!added.isEmpty()) {
-            listener.added(added);
         }
         discardOld();
     }
@@ -106,7 +100,7 @@ public final class FormerPostings {
             }
         }
         if (!removed.isEmpty()) {
-            listener.removed(removed);
+            onEnded.accept(removed);
         }
     }
 

@@ -21,6 +21,7 @@ final class Postings {
     private volatile NameIndex names = NameIndex.EMPTY;
     private volatile long completedWrites;
     private final SharedLimit entryLimit;
+    final FormerPostings former = new FormerPostings(this::forgetUnused);
     private EntryListener listener = EntryListener.NONE;
 
     /** @param entryLimit is told of added and removed entries */
@@ -75,6 +76,15 @@ final class Postings {
 
     boolean hasEntry(String entry) {
         return byEntry.containsKey(entry);
+    }
+
+    private void forgetUnused(List<String> entries) {
+        List<String> unused = entries.stream()
+                .filter(entry -> !hasEntry(entry) && !former.hasEntry(entry))
+                .toList();
+        if (!unused.isEmpty()) {
+            listener.forgotten(unused);
+        }
     }
 
     /** Counts the entries that are not in the index yet. */
@@ -136,6 +146,7 @@ final class Postings {
             names = names.minus(removed);
             entryLimit.add(StoreKeys.namespace(instance.id()), -removed.size());
             listener.removed(removed);
+            forgetUnused(removed);
         }
         if (removed.size() < entries.size()) {
             listener.touched(entries);

@@ -72,7 +72,6 @@ public final class RegistrationStore {
     /** Sets the listener for entry changes. Call before the first write. */
     public void onEntries(EntryListener listener) {
         state.postings.listener(listener);
-        state.formerPostings.listener(listener.ofFormerPostings());
     }
 
     /** Sets the listener for instances that end. Call before the first write. */
@@ -339,7 +338,7 @@ public final class RegistrationStore {
             }
             state.leases().keepLapsed(stored, now.nanos());
         }
-        state.formerPostings.tick(now.nanos());
+        state.postings.former.tick(now.nanos());
         state.checkpointed.index().tick();
         boolean more = state.showImported(EXPIRED_PER_TICK_MAX) || due.size() == EXPIRED_PER_TICK_MAX;
         if (!more) {
@@ -592,7 +591,7 @@ public final class RegistrationStore {
     }
 
     public FormerPostings formerPostings() {
-        return state.formerPostings;
+        return state.postings.former;
     }
 
     /**

@@ -34,7 +34,7 @@ final class StoreState {
     final LeaseTerms leaseLimits;
     final Postings postings;
     final ListeningClock listening;
-    final FormerPostings formerPostings = new FormerPostings();
+
     final Tombstones tombstones;
     final StatusOverrides overrides;
     final PersistentTable persistent;
@@ -310,7 +310,7 @@ final class StoreState {
             List<String> shared = postings.add(diff.added(), stored);
             if (!diff.removed().isEmpty()) {
                 // An entry that this node no longer owns has moved to another node, and the tags have not changed.
-                formerPostings.add(ownedOf(diff.removed()), stored.id());
+                postings.former.add(ownedOf(diff.removed()), stored.id());
             }
             postings.remove(diff.removed(), stored);
             posted = EntrySets.union(EntrySets.minus(diff.before(), diff.removed()), shared)

@@ -51,7 +51,7 @@ class LiveIndexTest {
         index.added(List.of(NS + "a", NS + "b"));
         failing = true;
         assertThatThrownBy(() -> index.current(DEFAULT)).isInstanceOf(OutOfMemoryError.class);
-        index.removed(List.of(NS + "b"));
+        index.forgotten(List.of(NS + "b"));
         index.added(List.of(NS + "c"));
         failing = false;
         assertThat(index.current(DEFAULT).size())
@@ -63,7 +63,7 @@ class LiveIndexTest {
     void removedAndReaddedTagIsNotParsedAgain() {
         index.added(List.of(NS + "a", NS + "b"));
         assertThat(index.current(DEFAULT).size()).isEqualTo(2);
-        index.removed(List.of(NS + "a", NS + "b", "a name"));
+        index.forgotten(List.of(NS + "a", NS + "b", "a name"));
         index.added(List.of(NS + "a"));
         assertThat(index.current(DEFAULT).size()).isEqualTo(1);
         assertThat(read).containsExactly(NS + "a", NS + "b");
@@ -87,7 +87,7 @@ class LiveIndexTest {
         index.added(IntStream.rangeClosed(0, LiveIndex.JOURNAL_MAX)
                 .mapToObj(i -> NS + i)
                 .toList());
-        index.removed(List.of(NS + 1, NS + 2));
+        index.forgotten(List.of(NS + 1, NS + 2));
         index.added(List.of(NS + 2));
 
         assertThat(index.current(DEFAULT).size()).isEqualTo(LiveIndex.JOURNAL_MAX);
@@ -106,7 +106,7 @@ class LiveIndexTest {
         assertThat(index.current(staging).match(works).matches())
                 .extracting(Match::tag)
                 .containsExactly(NS + "Work", NS + "Book");
-        index.removed(keys);
+        index.forgotten(keys);
         assertThat(index.current(staging)).isSameAs(index.current(new Namespace("unused")));
         assertThat(index.current(DEFAULT).match(works).matches())
                 .extracting(Match::tag)
