@@ -213,6 +213,14 @@ struct LeasesLeft {
   2: required list<i64> leftMillis
 }
 
+/** Adds to Looked.retagged. Earlier releases do not send it. */
+struct DropDetails {
+  /** For each instance, the last generation that had the tag. */
+  1: required map<string, i64> generations
+  /** The milliseconds since the latest change of tags that the node had no room to remember. */
+  2: optional i32 unlistedMillis
+}
+
 struct Looked {
   1: required NodeView node
   2: required list<tagbahn.ServicePeer> peers
@@ -226,6 +234,7 @@ struct Looked {
   6: optional binary fingerprints
   /** The instances that a change of tags has recently removed from the entries, each with the milliseconds since then. */
   7: optional map<string, i32> retagged
+  8: optional DropDetails drops
 }
 
 struct EntryList {
@@ -348,6 +357,7 @@ struct Matched {
   8: optional binary fingerprints
   /** See Looked.retagged. */
   9: optional map<string, i32> retagged
+  10: optional DropDetails drops
 }
 
 /** The metadata of an ontology document. For one IRI the higher version wins, then the greater hash. */

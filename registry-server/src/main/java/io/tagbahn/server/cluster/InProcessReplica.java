@@ -211,7 +211,7 @@ final class InProcessReplica implements Replica {
         return CompletableFuture.completedFuture(new LookupResponse<>(
                 ownership.status().withSelfPreserving(mayHoldDead),
                 found,
-                local.formerPostings().under(entries)));
+                local.formerPostings().under(namespace, entries)));
     }
 
     @Override

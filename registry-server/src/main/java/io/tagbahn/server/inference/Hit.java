@@ -2,13 +2,18 @@
 package io.tagbahn.server.inference;
 
 import io.tagbahn.model.Degree;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Match;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.store.InstanceView;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +36,18 @@ public record Hit(
     /** Returns the hit of a tag or service name that was looked up without inference. */
     static Hit exact(String entry, List<InstanceView> peers) {
         return new Hit(new Match(entry, Degree.EXACT, 0, List.of()), peers, Optional.empty(), Optional.empty());
+    }
+
+    /** Returns a modifiable list of hits for each entry of a lookup. */
+    static List<List<Hit>> ofEach(List<String> entries, LookupResult found) {
+        List<List<Hit>> hits = new ArrayList<>();
+        for (String entry : entries) {
+            List<InstanceView> peers = found.peers().get(hits.size()).stream()
+                    .map(InstanceView::plain)
+                    .toList();
+            hits.add(new ArrayList<>(List.of(exact(entry, peers))));
+        }
+        return hits;
     }
 
     Hit filtered(Predicate<InstanceView> isKept) {
@@ -57,6 +74,10 @@ public record Hit(
 
     static Stream<InstanceView> peers(List<Hit> hits) {
         return hits.stream().flatMap(hit -> hit.peers.stream());
+    }
+
+    static Set<InstanceId> ids(List<Hit> hits) {
+        return peers(hits).map(peer -> peer.instance().id()).collect(Collectors.toSet());
     }
 
     public static long count(List<Hit> hits) {

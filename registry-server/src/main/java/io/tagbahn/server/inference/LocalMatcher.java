@@ -117,7 +117,7 @@ public final class LocalMatcher implements InferencePeer {
                         result.diagnostics(),
                         result.nearMisses(),
                         true,
-                        local.formerPostings().under(collector.keysRead)));
+                        local.formerPostings().under(request.namespace(), collector.keysRead)));
     }
 
     /** Collects the best matches that have instances. The others do not use up the query's limit. */

@@ -3,6 +3,7 @@ package io.tagbahn.server.inference;
 
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.server.protocol.RetaggedInstances.Drop;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,8 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>For a query's excluded terms, it keeps fingerprints. A fingerprint stands for a set of tags, so this never becomes outdated. A node thus
  * reads one record for each set of tags, however many instances have it and however often the query runs.
  *
- * <p>For the terms that a lookup requires, it keeps the instances that have dropped their last matching tag. A home has every version before
- * an owner does, so a record accounts for all tags that were dropped before it was read.
+ * <p>For the terms that a lookup requires, it keeps the instances that have dropped their last matching tag.
  */
 final class MismatchCache {
 
@@ -30,7 +30,7 @@ final class MismatchCache {
     private static final int KEY_WEIGHT = 32;
 
     /** The objects of an instance's entry, counted in fingerprints. */
-    private static final int INSTANCE_WEIGHT = 2;
+    private static final int INSTANCE_WEIGHT = 3;
 
     private record Key(Visibility visibility, String ontologyVersion, List<ResolvedTerm> terms) {}
 
@@ -40,7 +40,7 @@ final class MismatchCache {
     /** The records that meet no term of one list. A request keeps them even if the cache is emptied. */
     final class Mismatches {
         private final Set<Long> fingerprints = ConcurrentHashMap.newKeySet();
-        private final Map<InstanceId, Long> readAfterNanos = new ConcurrentHashMap<>();
+        private final Map<InstanceId, Drop> drops = new ConcurrentHashMap<>();
 
         boolean contains(long fingerprint) {
             return fingerprints.contains(fingerprint);
@@ -52,15 +52,14 @@ final class MismatchCache {
             }
         }
 
-        /** Returns true if the instance's record met no term when it was read, and that was after a time. */
-        boolean containsSince(InstanceId id, long nanos) {
-            Long read = readAfterNanos.get(id);
-            return read != null && read - nanos > 0;
+        /** Returns true if the instance met no term after this drop. The time counts too, because an id's generations can start over. */
+        boolean contains(InstanceId id, Drop drop) {
+            Drop known = drops.get(id);
+            return known != null && known.generation() >= drop.generation() && known.nanos() - drop.nanos() >= 0;
         }
 
-        /** @param nanos a time before the record was requested */
-        void add(InstanceId id, long nanos) {
-            if (readAfterNanos.put(id, nanos) == null) {
+        void add(InstanceId id, Drop drop) {
+            if (drops.put(id, drop) == null) {
                 grow(INSTANCE_WEIGHT + id.value().length() / CHARS_PER_FINGERPRINT);
             }
         }

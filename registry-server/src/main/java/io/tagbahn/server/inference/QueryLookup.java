@@ -22,6 +22,7 @@ import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The terms are not read at one instant, so a row of the join stands only if one version of the instance's record supports
  * it: all its hits have one fingerprint, and that fingerprint is known to meet no excluded term. The {@link RecordCheck}
- * decides the other rows.
+ * decides the other rows. For example, a canary that is registering may be under {@code card}, and not yet under {@code canary}.
  */
 final class QueryLookup {
 
@@ -93,23 +94,23 @@ final class QueryLookup {
 
     /** Returns the result, or empty if the ontologies changed meanwhile. */
     CompletionStage<Optional<QueryLookupResult>> find() {
-        return readAndJoin().whenComplete((result, error) -> memory.close());
-    }
-
-    private CompletionStage<Optional<QueryLookupResult>> readAndJoin() {
-        return reads.readEach(plan.terms())
-                .thenAcceptBoth(exclusionReads.read(plan.excluded()), (found, unwanted) -> {
-                    found.forEach(ofTerm -> hits.add(new ArrayList<>(ofTerm)));
-                    excluded.addAll(unwanted);
-                })
-                .thenCompose(done -> join())
+        return read().thenCompose(done -> join())
                 .thenCompose(rows -> rows.isEmpty() ? afterNoMatch() : CompletableFuture.completedFuture(rows))
-                .thenCompose(rows -> reads.isOutdated() || exclusionReads.isOutdated()
-                        ? CompletableFuture.completedFuture(Optional.empty())
-                        : conclude(rows));
+                .thenCompose(this::rank)
+                .whenComplete((result, error) -> memory.close());
     }
 
-    private CompletionStage<Optional<QueryLookupResult>> conclude(List<QueryJoin.Row> rows) {
+    private CompletionStage<Void> read() {
+        return reads.readEach(plan.terms()).thenAcceptBoth(exclusionReads.read(plan.excluded()), (found, unwanted) -> {
+            found.forEach(ofTerm -> hits.add(new ArrayList<>(ofTerm)));
+            excluded.addAll(unwanted);
+        });
+    }
+
+    private CompletionStage<Optional<QueryLookupResult>> rank(List<QueryJoin.Row> rows) {
+        if (reads.isOutdated() || exclusionReads.isOutdated()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
         Supplier<Optional<QueryLookupResult>> work = () -> Optional.of(result(rows));
         return needsSuggestions() ? engine.submit(deadlineNanos, work) : compute(rows.size(), work);
     }
@@ -126,17 +127,26 @@ final class QueryLookup {
         return joinUntilCertain();
     }
 
-    private record Joined(List<QueryJoin.Row> rows, List<InstanceId> doubtful) {}
-
     private CompletionStage<List<QueryJoin.Row>> joinUntilCertain() {
-        return compute(size(), () -> {
-                    List<QueryJoin.Row> rows = rows(plan.clauses());
-                    List<InstanceId> doubtful = doubtful(rows);
-                    return new Joined(rows, doubtful.isEmpty() ? missed(rows) : doubtful);
-                })
-                .thenCompose(joined -> joined.doubtful().isEmpty()
-                        ? CompletableFuture.completedFuture(joined.rows())
-                        : correct(joined.doubtful()).thenCompose(done -> joinUntilCertain()));
+        return compute(size(), () -> verify(rows(plan.clauses()))).thenCompose(Function.identity());
+    }
+
+    /** Returns the rows if no instance is in doubt. Otherwise it corrects the hits, and joins them again. */
+    private CompletionStage<List<QueryJoin.Row>> verify(List<QueryJoin.Row> rows) {
+        List<InstanceId> doubtful = doubtful(rows);
+        if (!doubtful.isEmpty()) {
+            return correct(doubtful);
+        }
+        // An instance that meets none of the terms may still be a substitute.
+        List<ResolvedTerm> wanted = plan.query().substitutes() ? List.of() : plan.terms();
+        return records.findMissed(
+                        reads.retagged(), reads.by(), wanted, rows.stream().map(QueryJoin.Row::view))
+                .thenCompose(missed -> {
+                    if (records.isIncomplete()) {
+                        reads.markIncomplete();
+                    }
+                    return missed.isEmpty() ? CompletableFuture.completedFuture(rows) : correct(missed);
+                });
     }
 
     /** Returns the instances whose records are needed next. One record usually decides all rows that have its fingerprint. */
@@ -163,31 +173,23 @@ final class QueryLookup {
         return doubtful;
     }
 
-    /** Returns the instances that may be missing from the rows only because their tags changed during the reads. */
-    private List<InstanceId> missed(List<QueryJoin.Row> rows) {
-        // An instance that meets none of the terms may still be a substitute.
-        List<InstanceId> retagged = plan.query().substitutes()
-                ? records.overlapping(reads.retagged(), reads.by())
-                : records.overlapping(reads.retagged(), reads.by(), plan.terms());
-        return records.missed(retagged, rows.stream().map(QueryJoin.Row::view));
-    }
-
-    private CompletionStage<Void> correct(List<InstanceId> doubtful) {
+    private CompletionStage<List<QueryJoin.Row>> correct(List<InstanceId> doubtful) {
         List<List<Hit>> all = new ArrayList<>(hits);
         all.add(excluded);
-        return records.correct(doubtful, all, this::readAgain).thenAccept(used -> {
-            if (records.isIncomplete()) {
-                reads.markIncomplete();
-            }
-            records.rememberMismatches(used, plan.terms(), hits);
-            if (passed != null) {
-                Set<InstanceId> unwanted =
-                        Hit.peers(excluded).map(peer -> peer.instance().id()).collect(Collectors.toSet());
-                used.stream()
-                        .filter(view -> !unwanted.contains(view.instance().id()))
-                        .forEach(view -> passed.add(view.fingerprint()));
-            }
-        });
+        return records.correct(doubtful, all, this::readAgain)
+                .thenAccept(this::rememberPassed)
+                .thenCompose(done -> joinUntilCertain());
+    }
+
+    /** Remembers the fingerprints of the records that meet no excluded term. */
+    private void rememberPassed(List<InstanceView> used) {
+        if (passed != null) {
+            Set<InstanceId> unwanted = Hit.ids(excluded);
+            used.stream()
+                    .filter(view -> !unwanted.contains(view.instance().id()))
+                    .mapToLong(InstanceView::fingerprint)
+                    .forEach(passed::add);
+        }
     }
 
     /** Repeats the reads so far. Returns the hits of each term, and then those of the excluded terms. */

@@ -2,6 +2,7 @@
 package io.tagbahn.server.inference;
 
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.Closure;
@@ -10,23 +11,24 @@ import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.read.RecordBatch;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.RetaggedInstances;
+import io.tagbahn.server.protocol.RetaggedInstances.Drop;
 import io.tagbahn.server.store.ContentHash;
 import io.tagbahn.server.store.InstanceView;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -88,90 +90,83 @@ final class RecordCheck {
     }
 
     /**
-     * Returns the plain ids of the instances whose change of tags may have overlapped the request.
+     * Finds the instances that the reads may have missed because their tags changed. For example, an instance replaces {@code card}
+     * with {@code wallet}. The owner of {@code card} has applied that write when it is read, and the owner of {@code wallet} has not.
      *
      * @param by the nodes that supplied the reads
+     * @param terms an instance that meets none of these is not missed; empty if any instance may be wanted
+     * @return the plain ids to pass to {@link #correct}
      */
-    List<InstanceId> overlapping(RetaggedInstances retagged, Set<String> by) {
-        List<InstanceId> keys = overlappingKeys(retagged, by);
-        return keys.isEmpty() ? keys : keys.stream().map(StoreKeys::plain).toList();
-    }
-
-    /** Like {@link #overlapping(RetaggedInstances, Set)}, without the instances that are known to have met none of the terms after their change. */
-    List<InstanceId> overlapping(RetaggedInstances retagged, Set<String> by, List<ResolvedTerm> terms) {
-        List<InstanceId> keys = overlappingKeys(retagged, by);
-        if (keys.isEmpty()) {
-            return keys;
+    CompletionStage<List<InstanceId>> findMissed(
+            RetaggedInstances retagged, Set<String> by, List<ResolvedTerm> terms, Stream<InstanceView> found) {
+        Map<InstanceId, Drop> missed = overlapping(retagged, by);
+        if (!missed.isEmpty() && !terms.isEmpty()) {
+            MismatchCache.Mismatches known = mismatchesOf(terms);
+            missed.entrySet().removeIf(each -> known.contains(each.getKey(), each.getValue()));
         }
-        MismatchCache.Mismatches known = mismatchesOf(terms);
-        return keys.stream()
-                .filter(key -> !known.containsSince(StoreKeys.plain(key), retagged.nanosOf(key)))
-                .map(StoreKeys::plain)
-                .toList();
+        if (!missed.isEmpty()) {
+            found.forEach(view -> missed.remove(view.instance().id()));
+        }
+        if (missed.isEmpty() || terms.isEmpty() || isLate()) {
+            return CompletableFuture.completedFuture(List.copyOf(missed.keySet()));
+        }
+        long askedNanos = context.nowNanos();
+        return RecordBatch.readNearest(
+                        nextRound(missed.keySet()),
+                        context.view(),
+                        context.peers(),
+                        context.readDeadline(deadlineNanos))
+                .thenCompose(batch -> engine.submit(deadlineNanos, () -> ruleOut(missed, batch, terms, askedNanos)));
     }
 
-    private List<InstanceId> overlappingKeys(RetaggedInstances retagged, Set<String> by) {
+    /** Returns the drops that may have overlapped the request and are not judged yet, by plain id. */
+    private Map<InstanceId, Drop> overlapping(RetaggedInstances retagged, Set<String> by) {
         if (retagged.isEmpty()) {
-            return List.of();
+            return Map.of();
         }
         // A write reaches another owner up to one timeout later, and that owner's result may come from the cache.
-        long lagNanos = isLocal(by)
-                ? 0
-                : context.config()
-                        .peerTimeout()
-                        .plus(ClusterConfig.STALE_READ_MAX)
-                        .toNanos();
-        return retagged.since(startNanos - lagNanos);
+        long sinceNanos =
+                startNanos - context.config().peerTimeout().toNanos() - ClusterConfig.STALE_READ_MAX.toNanos();
+        Predicate<Drop> overlaps =
+                isLocal(by) ? drop -> drop.write() > writesAtStart : drop -> drop.nanos() - sinceNanos >= 0;
+        if (retagged.unlisted().filter(overlaps).isPresent()) {
+            incomplete = true;
+        }
+        Map<InstanceId, Drop> drops = new TreeMap<>();
+        retagged.drops().forEach((key, drop) -> {
+            if (overlaps.test(drop) && !judged.contains(StoreKeys.plain(key))) {
+                drops.put(StoreKeys.plain(key), drop);
+            }
+        });
+        return drops;
+    }
+
+    /**
+     * Rules out the instances that met no term after their drop, and returns the others. One home cannot rule an instance in. It may
+     * lack a deregistration that the owners have, and no later change of a posting would make a watch look again.
+     */
+    private List<InstanceId> ruleOut(
+            Map<InstanceId, Drop> missed, RecordBatch batch, List<ResolvedTerm> terms, long askedNanos) {
+        RecordSource records = new RecordSource(closure, visibility);
+        Map<InstanceId, Drop> ruledOut = new HashMap<>();
+        for (Change.RecordCopy record : batch.present()) {
+            InstanceId id = StoreKeys.plain(record.id());
+            Drop drop = missed.get(id);
+            if (drop != null && record.generation() > drop.generation()) {
+                records.add(viewOf(record), record.plain().entries());
+                ruledOut.put(id, drop.at(askedNanos));
+            }
+        }
+        Hit.peers(readFrom(records, reads -> reads.read(terms)))
+                .forEach(view -> ruledOut.remove(view.instance().id()));
+        ruledOut.forEach(mismatchesOf(terms)::add);
+        judged.addAll(ruledOut.keySet());
+        return missed.keySet().stream().filter(id -> !ruledOut.containsKey(id)).toList();
     }
 
     /** Returns the records that are known to meet none of the terms. */
     MismatchCache.Mismatches mismatchesOf(List<ResolvedTerm> terms) {
         return mismatches.of(terms, closure, visibility);
-    }
-
-    /**
-     * Remembers the instances whose records have left them without a hit.
-     *
-     * @param used the result of {@link #correct}
-     * @param hits for each term
-     */
-    void rememberMismatches(List<InstanceView> used, List<ResolvedTerm> terms, List<List<Hit>> hits) {
-        if (incomplete) {
-            return;
-        }
-        Set<InstanceId> ids =
-                used.stream().map(view -> view.instance().id()).collect(Collectors.toCollection(HashSet::new));
-        hits.stream()
-                .flatMap(Hit::peers)
-                .forEach(view -> ids.remove(view.instance().id()));
-        ids.forEach(id -> mismatchesOf(terms).add(id, startNanos));
-    }
-
-    /**
-     * Adds the hits of instances that the reads of the first term may have missed because their tags changed.
-     *
-     * @param retagged plain ids
-     * @param hits for each term; these lists are changed
-     */
-    CompletionStage<Void> addMissed(List<InstanceId> retagged, List<ResolvedTerm> terms, List<List<Hit>> hits) {
-        List<InstanceId> missed = missed(retagged, Hit.peers(hits.get(0)));
-        return missed.isEmpty()
-                ? CompletableFuture.completedFuture(null)
-                : correct(missed, hits, reads -> reads.readEach(terms)).thenCompose(used -> {
-                    rememberMismatches(used, List.of(terms.get(0)), hits.subList(0, 1));
-                    return addMissed(missed, terms, hits);
-                });
-    }
-
-    /** Returns those of the plain ids that were neither found nor judged by their records. */
-    List<InstanceId> missed(List<InstanceId> retagged, Stream<InstanceView> found) {
-        if (retagged.isEmpty()) {
-            return retagged;
-        }
-        Set<InstanceId> missed = new LinkedHashSet<>(retagged);
-        missed.removeAll(judged);
-        found.forEach(view -> missed.remove(StoreKeys.plain(view.instance().id())));
-        return List.copyOf(missed);
     }
 
     /**
@@ -182,7 +177,7 @@ final class RecordCheck {
         return recovering;
     }
 
-    /** Returns true if an instance may have been left out, because its homes did not respond. */
+    /** Returns true if an instance may have been left out, because its homes did not respond or an owner did not name it. */
     boolean isIncomplete() {
         return incomplete;
     }
@@ -193,7 +188,7 @@ final class RecordCheck {
 
     /**
      * Corrects the hits of terms that an instance must all meet, so that only instances of which one version meets them all are
-     * among the hits of every term.
+     * among the hits of every term. For example, an instance that replaces {@code card} with {@code eu} can be read under both.
      *
      * @param hits for each term; these lists are changed
      */
@@ -246,18 +241,41 @@ final class RecordCheck {
             List<InstanceId> doubtful,
             List<List<Hit>> hits,
             Function<TermReads, CompletionStage<List<List<Hit>>>> read) {
-        if (deadlineNanos - context.nowNanos() <= 0) {
+        if (isLate()) {
             incomplete = true;
             judged.addAll(doubtful);
             remove(Set.copyOf(doubtful), hits);
             return CompletableFuture.completedFuture(List.of());
         }
-        List<InstanceId> keys = doubtful.stream()
+        List<InstanceId> keys = nextRound(doubtful);
+        return RecordBatch.read(keys, context.view(), context.peers(), context.readDeadline(deadlineNanos))
+                .thenCompose(batch -> engine.submit(deadlineNanos, () -> replace(keys, batch, hits, read)));
+    }
+
+    private boolean isLate() {
+        return deadlineNanos - context.nowNanos() <= 0;
+    }
+
+    /** Returns the store keys of the first plain ids. */
+    private List<InstanceId> nextRound(Collection<InstanceId> ids) {
+        return ids.stream()
                 .limit(ROUND_MAX)
                 .map(id -> StoreKeys.key(visibility.namespace(), id))
                 .toList();
-        return RecordBatch.read(keys, context.view(), context.peers(), context.readDeadline(deadlineNanos))
-                .thenCompose(batch -> engine.submit(deadlineNanos, () -> replace(keys, batch, hits, read)));
+    }
+
+    private InstanceView viewOf(Change.RecordCopy record) {
+        Instance shown =
+                record.override().weight().applyTo(context.local().imported().shown(record.instance()));
+        long fingerprint =
+                ContentHash.fingerprint(record.instance(), record.entries()).hash();
+        return new InstanceView(shown, fingerprint).plain();
+    }
+
+    private <T> T readFrom(RecordSource records, Function<TermReads, CompletionStage<T>> read) {
+        return read.apply(new TermReads(records, visibility, closure.version()))
+                .toCompletableFuture()
+                .join();
     }
 
     private List<InstanceView> replace(
@@ -277,13 +295,7 @@ final class RecordCheck {
         RecordSource records = new RecordSource(closure, visibility);
         List<InstanceView> used = new ArrayList<>();
         for (Change.RecordCopy record : batch.present()) {
-            InstanceView ofRecord = new InstanceView(
-                            record.override()
-                                    .weight()
-                                    .applyTo(context.local().imported().shown(record.instance())),
-                            ContentHash.fingerprint(record.instance(), record.entries())
-                                    .hash())
-                    .plain();
+            InstanceView ofRecord = viewOf(record);
             List<InstanceView> posted = seen.getOrDefault(ofRecord.instance().id(), List.of());
             // A posting of this version decides the status, because watches follow the changes of postings.
             Optional<InstanceView> view = posted.stream()
@@ -303,9 +315,7 @@ final class RecordCheck {
             incomplete = true;
         }
 
-        List<List<Hit>> found = read.apply(new TermReads(records, visibility, closure.version()))
-                .toCompletableFuture()
-                .join();
+        List<List<Hit>> found = readFrom(records, read);
         for (int i = 0; i < hits.size(); i++) {
             hits.get(i).addAll(found.get(i));
         }

@@ -2,15 +2,18 @@
 package io.tagbahn.server.store;
 
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.protocol.RetaggedInstances;
+import io.tagbahn.server.protocol.RetaggedInstances.Drop;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,26 +31,44 @@ public final class FormerPostings {
 
     static final int POSTINGS_MAX = 20_000;
 
-    /** A former posting. Those of one entry form a list. */
-    private static final class Link {
-        private final String entry;
+    /** One write that has dropped tags of an instance. */
+    private static final class Removal {
         private final InstanceId id;
+        private final long generation;
+        private final long write;
 
         /** The time of the first tick after the removal, once {@link #isTimed}. */
         private long removedNanos;
 
         private volatile boolean isTimed;
+
+        Removal(StoredInstance stored, long write) {
+            this.id = stored.id();
+            this.generation = stored.generation();
+            this.write = write;
+        }
+    }
+
+    /** A former posting. Those of one entry form a list. */
+    private static final class Link {
+        private final String entry;
+        private final Removal removal;
         private volatile @Nullable Link older;
         private @Nullable Link newer;
 
-        Link(String entry, InstanceId id) {
+        Link(String entry, Removal removal) {
             this.entry = entry;
-            this.id = id;
+            this.removal = removal;
         }
     }
 
     private final Map<String, Link> newestByEntry = new ConcurrentHashMap<>();
     private final Deque<Link> oldestFirst = new ArrayDeque<>();
+    private final List<Removal> untimed = new ArrayList<>();
+
+    /** For each namespace, the latest removal that has lost a posting to {@link #POSTINGS_MAX}. */
+    private final Map<Namespace, Removal> unlisted = new ConcurrentHashMap<>();
+
     private final Consumer<List<String>> onEnded;
     private volatile long tickedNanos;
 
@@ -56,9 +77,13 @@ public final class FormerPostings {
         this.onEnded = onEnded;
     }
 
-    void add(List<String> entries, InstanceId id) {
-        for (String entry : entries.subList(0, Math.min(entries.size(), POSTINGS_MAX))) {
-            Link link = new Link(entry, id);
+    /** @param stored still has the generation that had the entries */
+    void add(List<String> entries, StoredInstance stored, long write) {
+        Removal removal = new Removal(stored, write);
+        untimed.add(removal);
+        // One posting beyond the limit is enough to make the removal unlisted.
+        for (String entry : entries.subList(0, Math.min(entries.size(), POSTINGS_MAX + 1))) {
+            Link link = new Link(entry, removal);
             Link older = newestByEntry.get(entry);
             if (older != null) {
                 link.older = older;
@@ -72,25 +97,22 @@ public final class FormerPostings {
 
     void tick(long nowNanos) {
         tickedNanos = nowNanos;
-        if (oldestFirst.isEmpty()) {
-            return;
+        for (Removal removal : untimed) {
+            removal.removedNanos = nowNanos;
+            removal.isTimed = true;
         }
-        for (Iterator<Link> newestFirst = oldestFirst.descendingIterator(); newestFirst.hasNext(); ) {
-            Link link = newestFirst.next();
-            if (link.isTimed) {
-                break;
-            }
-            link.removedNanos = nowNanos;
-            link.isTimed = true;
-        }
+        untimed.clear();
+        unlisted.values().removeIf(this::isOld);
         discardOld();
     }
 
     private void discardOld() {
         List<String> removed = new ArrayList<>();
-        while (oldestFirst.size() > POSTINGS_MAX
-                || (!oldestFirst.isEmpty() && ageNanos(oldestFirst.getFirst()) > RETENTION.toNanos())) {
+        while (oldestFirst.size() > POSTINGS_MAX || (!oldestFirst.isEmpty() && isOld(oldestFirst.getFirst().removal))) {
             Link link = oldestFirst.removeFirst();
+            if (!isOld(link.removal)) {
+                unlisted.put(StoreKeys.namespace(link.removal.id), link.removal);
+            }
             Link newer = link.newer;
             if (newer == null) {
                 newestByEntry.remove(link.entry);
@@ -104,9 +126,13 @@ public final class FormerPostings {
         }
     }
 
-    /** Returns a lower bound on the time since the removal. */
-    private long ageNanos(Link link) {
-        return link.isTimed ? tickedNanos - link.removedNanos : 0;
+    private boolean isOld(Removal removal) {
+        return removal.isTimed && tickedNanos - removal.removedNanos > RETENTION.toNanos();
+    }
+
+    /** The drop's age is a lower bound. */
+    private Drop dropOf(Removal removal) {
+        return new Drop(removal.isTimed ? removal.removedNanos - tickedNanos : 0, removal.generation, removal.write);
     }
 
     public boolean isEmpty() {
@@ -118,16 +144,17 @@ public final class FormerPostings {
     }
 
     /** Returns the instances that have left any of the entries, for a response. */
-    public RetaggedInstances under(List<String> entries) {
+    public RetaggedInstances under(Namespace namespace, List<String> entries) {
         if (isEmpty()) {
             return RetaggedInstances.NONE;
         }
-        Map<InstanceId, Long> left = new HashMap<>();
+        Map<InstanceId, Drop> left = new HashMap<>();
         for (String entry : entries) {
             for (Link link = newestByEntry.get(entry); link != null; link = link.older) {
-                left.merge(link.id, -ageNanos(link), Math::max);
+                left.merge(link.removal.id, dropOf(link.removal), Drop::latest);
             }
         }
-        return new RetaggedInstances(left);
+        return new RetaggedInstances(
+                left, Optional.ofNullable(unlisted.get(namespace)).map(this::dropOf));
     }
 }

@@ -310,7 +310,7 @@ final class StoreState {
             List<String> shared = postings.add(diff.added(), stored);
             if (!diff.removed().isEmpty()) {
                 // An entry that this node no longer owns has moved to another node, and the tags have not changed.
-                postings.former.add(ownedOf(diff.removed()), stored.id());
+                postings.former.add(ownedOf(diff.removed()), stored, postings.completedWrites() + 1);
             }
             postings.remove(diff.removed(), stored);
             posted = EntrySets.union(EntrySets.minus(diff.before(), diff.removed()), shared)

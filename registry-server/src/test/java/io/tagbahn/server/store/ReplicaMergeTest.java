@@ -10,6 +10,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
@@ -394,6 +395,9 @@ class ReplicaMergeTest {
         apply(posted(1, 6));
 
         assertThat(store.snapshot(ID, NOW)).isEmpty();
-        assertThat(store.formerPostings().under(List.of("wallet")).atNanos()).containsOnlyKeys(ID);
+        assertThat(store.formerPostings()
+                        .under(Namespace.DEFAULT, List.of("wallet"))
+                        .drops())
+                .containsOnlyKeys(ID);
     }
 }

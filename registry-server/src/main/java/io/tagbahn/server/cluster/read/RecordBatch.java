@@ -12,6 +12,7 @@ import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.protocol.StatusOverride;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -21,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,12 +45,29 @@ public record RecordBatch(
     /** Reads the instances. Never fails. */
     public static CompletionStage<RecordBatch> read(
             Collection<InstanceId> ids, ClusterView view, Replicas peers, long deadlineNanos) {
+        return read(ids, view::homes, view, peers, deadlineNanos);
+    }
+
+    /** Reads each instance from its nearest home alone, which may lack the latest writes. Never fails. */
+    public static CompletionStage<RecordBatch> readNearest(
+            Collection<InstanceId> ids, ClusterView view, Replicas peers, long deadlineNanos) {
+        Comparator<String> nearestFirst = Comparator.comparingInt(view::distance);
+        return read(
+                ids, id -> view.homes(id).stream().sorted(nearestFirst).limit(1).toList(), view, peers, deadlineNanos);
+    }
+
+    private static CompletionStage<RecordBatch> read(
+            Collection<InstanceId> ids,
+            Function<InstanceId, Collection<String>> homes,
+            ClusterView view,
+            Replicas peers,
+            long deadlineNanos) {
         Map<InstanceId, Evidence> evidence = new LinkedHashMap<>();
         Map<String, List<InstanceId>> byHome = new HashMap<>();
         for (InstanceId id : ids) {
             Evidence known = new Evidence();
             evidence.put(id, known);
-            for (String home : view.homes(id)) {
+            for (String home : homes.apply(id)) {
                 // A joining node may have records from before a deletion.
                 if (!view.isJoining(home) || view.isAlone()) {
                     byHome.computeIfAbsent(home, node -> new ArrayList<>()).add(id);

@@ -62,7 +62,8 @@ final class WireMatch {
                         response.nearMisses())
                 .setResolvesNames(response.resolvesNames())
                 .setFingerprints(views.fingerprints())
-                .setRetagged(WireViews.toWire(response.retagged()));
+                .setRetagged(WireViews.toWire(response.retagged()))
+                .setDrops(WireViews.details(response.retagged()));
     }
 
     /** @throws InvalidArgument if an index is outside the list of instances, or a distance is negative */
@@ -89,6 +90,6 @@ final class WireMatch {
                 wire.getDiagnostics(),
                 wire.getNearMisses(),
                 wire.isResolvesNames(),
-                WireViews.retagged(wire.getRetagged()));
+                WireViews.retagged(wire.getRetagged(), wire.getDrops()));
     }
 }

@@ -234,7 +234,8 @@ public final class WirePeer {
         }
         return new io.tagbahn.thrift.peer.Looked(toWire(response.node()), views.peers(), places, unfilled)
                 .setFingerprints(views.fingerprints())
-                .setRetagged(WireViews.toWire(response.retagged()));
+                .setRetagged(WireViews.toWire(response.retagged()))
+                .setDrops(WireViews.details(response.retagged()));
     }
 
     /** @throws InvalidArgument if an index is out of range */
@@ -250,7 +251,8 @@ public final class WirePeer {
             }
             found.set(place, new LookupResponse.Found<>(found.get(place).peers(), false));
         }
-        return new LookupResponse<>(fromWire(wire.getNode()), found, WireViews.retagged(wire.getRetagged()));
+        return new LookupResponse<>(
+                fromWire(wire.getNode()), found, WireViews.retagged(wire.getRetagged(), wire.getDrops()));
     }
 
     public static io.tagbahn.thrift.peer.EntryList toWire(EntryList list) {

@@ -5,8 +5,10 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.protocol.RecordFingerprint;
 import io.tagbahn.server.protocol.RetaggedInstances;
+import io.tagbahn.server.protocol.RetaggedInstances.Drop;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.thrift.ServicePeer;
+import io.tagbahn.thrift.peer.DropDetails;
 import io.tagbahn.wire.EncodedServicePeer;
 import io.tagbahn.wire.WireInstance;
 import java.nio.ByteBuffer;
@@ -15,6 +17,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -91,17 +94,40 @@ final class WireViews {
             return null;
         }
         Map<String, Integer> ages = new HashMap<>();
-        retagged.atNanos().forEach((id, nanos) -> ages.put(id.value(), (int) TimeUnit.NANOSECONDS.toMillis(-nanos)));
+        retagged.drops().forEach((id, drop) -> ages.put(id.value(), ageMillis(drop)));
         return ages;
     }
 
-    static RetaggedInstances retagged(@Nullable Map<String, Integer> ages) {
+    static @Nullable DropDetails details(RetaggedInstances retagged) {
+        if (retagged.isEmpty()) {
+            return null;
+        }
+        DropDetails details = new DropDetails(new HashMap<>());
+        retagged.drops().forEach((id, drop) -> details.putToGenerations(id.value(), drop.generation()));
+        retagged.unlisted().ifPresent(drop -> details.setUnlistedMillis(ageMillis(drop)));
+        return details;
+    }
+
+    private static int ageMillis(Drop drop) {
+        return (int) TimeUnit.NANOSECONDS.toMillis(-drop.nanos());
+    }
+
+    static RetaggedInstances retagged(@Nullable Map<String, Integer> ages, @Nullable DropDetails details) {
         if (ages == null) {
             return RetaggedInstances.NONE;
         }
-        Map<InstanceId, Long> atNanos = new HashMap<>();
-        ages.forEach(
-                (id, millis) -> atNanos.put(new InstanceId(id), -TimeUnit.MILLISECONDS.toNanos(Math.max(0, millis))));
-        return new RetaggedInstances(atNanos);
+        Map<String, Long> generations = details == null ? Map.of() : details.getGenerations();
+        Map<InstanceId, Drop> drops = new HashMap<>();
+        ages.forEach((id, millis) ->
+                drops.put(new InstanceId(id), drop(millis, generations.getOrDefault(id, Drop.UNKNOWN))));
+        return new RetaggedInstances(
+                drops,
+                Optional.ofNullable(details)
+                        .filter(DropDetails::isSetUnlistedMillis)
+                        .map(set -> drop(set.getUnlistedMillis(), Drop.UNKNOWN)));
+    }
+
+    private static Drop drop(int ageMillis, long generation) {
+        return new Drop(-TimeUnit.MILLISECONDS.toNanos(Math.max(0, ageMillis)), generation, Drop.UNKNOWN);
     }
 }

@@ -1,0 +1,259 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.RegisterMode;
+import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.Selector;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.server.cache.ReadMode;
+import io.tagbahn.server.inference.SemanticLookupResult;
+import io.tagbahn.server.inference.Visibility;
+import io.tagbahn.server.ontology.Sha256;
+import io.tagbahn.server.protocol.OntologyHead;
+import io.tagbahn.server.protocol.RegisterCommand;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** What a lookup by concept returns just after an instance has dropped a matching tag, and the messages that it takes. */
+class DroppedTagsTest {
+
+    private static final String PAYMENT = "urn:x:payment";
+    private static final String CARD = "urn:x:card";
+    private static final String WALLET = "urn:x:wallet";
+    private static final byte[] DOCUMENT = """
+            @prefix rdfs: <http://www.w3.org/2000/01/rdf-schema#> .
+            <urn:x:card> rdfs:subClassOf <urn:x:payment> .
+            <urn:x:wallet> rdfs:subClassOf <urn:x:payment> .
+            """.getBytes(StandardCharsets.UTF_8);
+
+    private SimulatedCluster cluster = new SimulatedCluster(1, 1);
+
+    private void start(int nodes, int replicas) {
+        cluster = new SimulatedCluster(1, replicas);
+        cluster.startAll(nodes);
+        OntologyHead head = new OntologyHead("urn:x", 1, Sha256.of(DOCUMENT), "text/turtle", DOCUMENT.length);
+        cluster.node("n0").ontologies.replicate(head, DOCUMENT, Optional.empty(), () -> {}, cluster.deadline());
+        cluster.run(Duration.ofSeconds(10));
+    }
+
+    @Test
+    void repeatedLookupsShareTheirMessagesAndADroppedTagAddsFew() {
+        start(5, 3);
+        String id = idWithHomes(homes -> !homes.contains("n0"));
+        await(register("n0", "stable", WALLET));
+        await(register("n0", id, CARD));
+        messagesOfBursts(100);
+
+        // Two other nodes confirm each burst of 16 lookups, in one round or sometimes two.
+        assertThat(messagesOfBursts(10)).isBetween(20, 30);
+
+        await(register("n0", id, "eu"));
+        int before = messages();
+        assertThat(ids(await(match("n0", PAYMENT)))).containsExactly("stable");
+        assertThat(messages() - before)
+                .as("two confirmations, up to two matches and one record")
+                .isLessThanOrEqualTo(5);
+        int recordReads = cluster.recordReads;
+        messagesOfBursts(3);
+        assertThat(messagesOfBursts(10)).isBetween(20, 30);
+        assertThat(cluster.recordReads).isEqualTo(recordReads);
+    }
+
+    private int messagesOfBursts(int bursts) {
+        int before = messages();
+        for (int i = 0; i < bursts; i++) {
+            IntStream.range(0, 16)
+                    .mapToObj(any -> match("n0", PAYMENT))
+                    .toList()
+                    .forEach(this::await);
+        }
+        return messages() - before;
+    }
+
+    private int messages() {
+        return cluster.changeLogReads
+                + cluster.recordReads
+                + cluster.running().stream()
+                        .skip(1)
+                        .mapToInt(node -> node.matchCalls)
+                        .sum();
+    }
+
+    @Test
+    void localLookupReadsNoRecordForATagThatWasDroppedBeforeItBegan() {
+        start(5, 5);
+        String id = idWithHomes(homes -> !homes.contains("n0"));
+        await(register("n0", id, CARD));
+        await(register("n0", id, "eu"));
+        int before = cluster.recordReads;
+
+        assertThat(ids(await(match("n0", PAYMENT)))).isEmpty();
+        assertThat(cluster.recordReads).isEqualTo(before);
+    }
+
+    @Test
+    void droppedTagIsNoNearMissAndHidesNone() {
+        start(1, 1);
+        await(register("n0", "broad", PAYMENT));
+        await(register("n0", "narrow", CARD));
+
+        await(register("n0", "narrow", "eu"));
+        assertThat(await(match("n0", CARD)).diagnostics())
+                .isNotEmpty()
+                .allMatch(hint -> hint.contains(PAYMENT) && !hint.contains(CARD));
+
+        await(register("n0", "broad", "eu"));
+        assertThat(await(match("n0", CARD)).diagnostics()).isEmpty();
+    }
+
+    @Test
+    void silentHomesMarkTheResult() {
+        start(5, 1);
+        String reader = ownerOf(CARD);
+        String id = idWithHomes(homes -> !homes.contains(reader));
+        String name = IntStream.range(0, 1_000)
+                .mapToObj(i -> "tag-" + i)
+                .filter(tag -> ownerOf(tag).equals(reader))
+                .findFirst()
+                .orElseThrow();
+        await(register(reader, id, name));
+        await(register(reader, id, "eu"));
+        String other = cluster.running().stream()
+                .map(node -> node.id)
+                .filter(node -> !node.equals(reader) && !homesOf(id).contains(node))
+                .findFirst()
+                .orElseThrow();
+        cluster.refused.addAll(homesOf(id));
+
+        var found = await(cluster.node(other)
+                .inference
+                .query(InstanceQuery.builder().all(name).build(), Visibility.ALL, cluster.deadline()));
+
+        assertThat(found.result().degradedReason()).isEqualTo(DegradedReason.INCOMPLETE);
+    }
+
+    /** A watch would keep the instance for good, because no posting changes when the home catches up. */
+    @Test
+    void lateHomeDoesNotBringBackTheDroppedTag() {
+        start(5, 1);
+        String id = idWithHomes(homes -> !homes.contains(ownerOf(CARD)));
+        String late = homesOf(id).get(2);
+        await(register(homesOf(id).get(0), id, CARD));
+        cluster.lateAt.put(late, Duration.ofMillis(150));
+        register(homesOf(id).get(0), id, "eu");
+        cluster.run(Duration.ofMillis(30));
+
+        assertThat(ids(await(match(late, PAYMENT)))).isEmpty();
+    }
+
+    @Test
+    void homeThatHasNotSeenTheTagCannotRuleTheInstanceOut() {
+        start(5, 1);
+        assertThat(ownerOf(CARD)).isNotEqualTo(ownerOf(WALLET));
+        String late = ownerOf(WALLET);
+        String id = idWithHomes(homes -> homes.get(2).equals(late));
+        String primary = homesOf(id).get(0);
+        await(register(primary, id, "eu"));
+        cluster.lateAt.put(late, Duration.ofMillis(150));
+        for (String tag : List.of(CARD, WALLET)) {
+            register(primary, id, tag);
+            cluster.run(Duration.ofMillis(30));
+        }
+
+        assertThat(ids(await(match(late, PAYMENT)))).containsExactly(id);
+    }
+
+    @Test
+    void moreDroppedTagsThanANodeRemembersMarkOnlyTheLookupsThatTheyMayOverlap() {
+        start(2, 1);
+        await(register("n0", "stable", CARD));
+        await(register(
+                "n0",
+                "large",
+                IntStream.iterate(0, i -> i + 1)
+                        .mapToObj(i -> "tag-" + i)
+                        .filter(tag -> ownerOf(tag).equals("n1"))
+                        .limit(20_001)
+                        .toArray(String[]::new)));
+        await(register("n0", "large"));
+
+        SemanticLookupResult marked = await(match("n0", PAYMENT));
+        assertThat(ids(marked)).containsExactly("stable");
+        assertThat(marked.degradedReason()).isEqualTo(DegradedReason.INCOMPLETE);
+        InstanceQuery query = InstanceQuery.builder().all(PAYMENT).build();
+        assertThat(await(cluster.node("n0").inference.query(query, Visibility.ALL, cluster.deadline()))
+                        .result()
+                        .degraded())
+                .isTrue();
+
+        cluster.run(Duration.ofSeconds(2));
+        assertThat(await(match("n0", PAYMENT)).degraded()).isFalse();
+    }
+
+    private String ownerOf(String tag) {
+        return cluster.node("n0")
+                .cluster
+                .view()
+                .owners(Tag.parse(tag).spelling())
+                .get(0);
+    }
+
+    private List<String> homesOf(String id) {
+        return cluster.node("n0").cluster.view().pendingHomes(new InstanceId(id));
+    }
+
+    private String idWithHomes(Predicate<List<String>> condition) {
+        return IntStream.range(0, 1_000)
+                .mapToObj(i -> "pay-" + i)
+                .filter(id -> condition.test(homesOf(id)))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private CompletionStage<?> register(String node, String id, String... tags) {
+        RegisterRequest request = new RegisterRequest(
+                Instance.of(new ServiceName("pay"), HostPort.parse("10.0.0.1:80"))
+                        .withId(new InstanceId(id)),
+                Tag.parseAll("tags", List.of(tags)),
+                Optional.of(Duration.ofHours(1)),
+                RegisterMode.REPLACE,
+                OptionalLong.empty());
+        return cluster.node(node).cluster.coordinator().register(RegisterCommand.of(request), cluster.deadline());
+    }
+
+    private CompletionStage<SemanticLookupResult> match(String node, String concept) {
+        return cluster.node(node)
+                .inference
+                .in(ReadMode.CONFIRMED)
+                .match(MatchQuery.parse(concept), Selector.NONE, Visibility.ALL, cluster.deadline());
+    }
+
+    private static List<String> ids(SemanticLookupResult result) {
+        return result.found().stream()
+                .flatMap(found -> found.peers().stream())
+                .map(peer -> peer.instance().id().value())
+                .toList();
+    }
+
+    private <T> T await(CompletionStage<T> stage) {
+        assertThat(cluster.runUntil(stage.toCompletableFuture()::isDone, Duration.ofSeconds(5)))
+                .isTrue();
+        return stage.toCompletableFuture().join();
+    }
+}
