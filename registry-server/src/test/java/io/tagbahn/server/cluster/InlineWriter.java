@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster;
 
+import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.server.cluster.replica.StoreWriter;
 import io.tagbahn.server.store.Now;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,6 +22,7 @@ final class InlineWriter implements StoreWriter {
     private final Executor thread;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private boolean held;
+    private boolean closed;
 
     InlineWriter(Tick tick, Supplier<Now> clock) {
         this(tick, clock, Runnable::run);
@@ -45,6 +48,9 @@ final class InlineWriter implements StoreWriter {
 
     @Override
     public <T> CompletionStage<T> submit(long deadlineNanos, Function<Now, T> work) {
+        if (closed) {
+            return CompletableFuture.failedFuture(new NotReady("the writer has stopped", Optional.empty()));
+        }
         CompletableFuture<T> done = new CompletableFuture<>();
         waiting.add(() -> {
             try {
@@ -73,6 +79,6 @@ final class InlineWriter implements StoreWriter {
 
     @Override
     public void close() {
-        // Nothing to close.
+        closed = true;
     }
 }

@@ -313,7 +313,6 @@ class CheckpointTest {
         for (int restarts = 0; restarts < 3; restarts++) {
             long beforeMillis = leftMillis("cards-1");
 
-            // This time passes after the store's last tick.
             skippedNanos.addAndGet(Duration.ofMillis(300).toNanos());
             node.close();
             start();
