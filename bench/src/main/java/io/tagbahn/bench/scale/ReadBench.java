@@ -65,7 +65,7 @@ public record ReadBench(List<Integer> nodes, int replicas, int rounds, Duration 
             try {
                 Map<Integer, ReadMeter> meters = new LinkedHashMap<>();
                 for (int size : nodes) {
-                    progress.at((double) meters.size() / (nodes.size() + 1), "warming up " + size + " nodes");
+                    progress.at((double) meters.size() / (nodes.size() + 1), "starting " + size + " nodes");
                     CountingCluster cluster = CountingCluster.start(
                             size,
                             replicas,
@@ -76,11 +76,17 @@ public record ReadBench(List<Integer> nodes, int replicas, int rounds, Duration 
                     List<RpcClient> clients = clients(cluster, loops);
                     allClients.addAll(clients);
                     ReadMeter meter = new ReadMeter(children, cluster, clients, generation, ticker);
-                    prepare(meter, size);
+                    meter.fill();
                     meters.put(size, meter);
                 }
                 progress.at((double) meters.size() / (nodes.size() + 1), "measuring repeated reads");
-                List<ReadRow> rows = measure(meters);
+                List<ReadRow> rows = new ArrayList<>();
+                // Concepts come first, because lookups by name would hide what a node that serves only concepts costs.
+                for (RepeatedRead read : List.of(
+                        RepeatedRead.CONCEPT, RepeatedRead.CONCEPT_STALE, RepeatedRead.NAME, RepeatedRead.NAME_STALE)) {
+                    rows.addAll(measure(read, meters));
+                }
+                rows.sort(Comparator.comparing(ReadRow::read));
                 progress.at(1, "done");
                 return rows;
             } finally {
@@ -101,27 +107,23 @@ public record ReadBench(List<Integer> nodes, int replicas, int rounds, Duration 
                 .toList();
     }
 
-    private void prepare(ReadMeter meter, int size) throws IOException, InterruptedException {
-        meter.fill();
-        for (int turn = 0; turn < size && !warmUp.isZero(); turn++) {
-            for (RepeatedRead read : RepeatedRead.values()) {
-                meter.measure(read, size * ReadMeter.CONNECTIONS, warmUp);
+    /** The clusters take turns, so that a change in the machine's speed affects all of them. */
+    private List<ReadRow> measure(RepeatedRead read, Map<Integer, ReadMeter> meters)
+            throws IOException, InterruptedException {
+        for (Map.Entry<Integer, ReadMeter> meter : meters.entrySet()) {
+            if (!warmUp.isZero()) {
+                meter.getValue()
+                        .measure(read, meter.getKey() * ReadMeter.CONNECTIONS, warmUp.multipliedBy(meter.getKey()));
             }
         }
-    }
-
-    /** The clusters take turns, so that a change in the machine's speed affects all of them. */
-    private List<ReadRow> measure(Map<Integer, ReadMeter> meters) throws IOException, InterruptedException {
-        record Load(RepeatedRead read, int size, int connections) {}
+        record Load(int size, int connections) {}
         Map<Load, List<ReadRow>> samples = new LinkedHashMap<>();
         for (int round = 0; round < rounds; round++) {
-            for (RepeatedRead read : RepeatedRead.values()) {
-                for (Map.Entry<Integer, ReadMeter> meter : meters.entrySet()) {
-                    for (int factor : IntStream.of(1, meter.getKey()).distinct().toArray()) {
-                        Load load = new Load(read, meter.getKey(), factor * ReadMeter.CONNECTIONS);
-                        samples.computeIfAbsent(load, first -> new ArrayList<>())
-                                .add(meter.getValue().measure(read, load.connections(), length));
-                    }
+            for (Map.Entry<Integer, ReadMeter> meter : meters.entrySet()) {
+                for (int factor : IntStream.of(1, meter.getKey()).distinct().toArray()) {
+                    Load load = new Load(meter.getKey(), factor * ReadMeter.CONNECTIONS);
+                    samples.computeIfAbsent(load, first -> new ArrayList<>())
+                            .add(meter.getValue().measure(read, load.connections(), length));
                 }
             }
         }

@@ -82,7 +82,7 @@ final class ReadMeter {
                 new WireCall<>("putOntology", new Discovery.putOntology_args(put), Discovery.putOntology_result::new);
         try {
             send(upload, clients.get(0)).join();
-            while (registrations < SERVICES) {
+            while (registrations < 2 * SERVICES) {
                 CompletableFuture.allOf(Stream.generate(this::register)
                                 .limit(FILL_IN_FLIGHT)
                                 .toArray(CompletableFuture<?>[]::new))
@@ -106,7 +106,7 @@ final class ReadMeter {
         return ONTOLOGY + "#Concept" + service % CONCEPTS;
     }
 
-    /** Registers the next service. After the first round, a second instance of it gains or loses the tag. */
+    /** Registers the next service. After the first round, a second instance of it gains or loses the tag, and the next service does the opposite. */
     private CompletableFuture<Object> register() {
         int number = registrations++;
         int service = number % SERVICES;
@@ -114,7 +114,7 @@ final class ReadMeter {
         WireCall<?, ?> call = WireCall.register(
                 Population.service(service),
                 Population.address(round == 0 ? service : SERVICES + service),
-                round > 0 && round % 2 == 0 ? List.of() : List.of(Tag.parse(offer(service))),
+                round > 0 && (round + service) % 2 == 0 ? List.of() : List.of(Tag.parse(offer(service))),
                 RegisterMode.REPLACE,
                 generation + round);
         return send(call, clients.get(number % clients.size()));
