@@ -16,6 +16,7 @@ final class AxiomReader {
     private final OntologyScope scope;
     private final String blankPrefix;
     private final List<Axiom> axioms = new ArrayList<>();
+    private final List<Axiom> omitted = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private int reservedCount;
     private final List<Axiom> foreign = new ArrayList<>();
@@ -36,17 +37,23 @@ final class AxiomReader {
         return axioms;
     }
 
+    List<Axiom> omitted() {
+        return omitted;
+    }
+
     private void accept(Axiom stated) {
         Axiom axiom = stated.withBlanksOf(blankPrefix);
         if (narrowsReserved(axiom)) {
             if (!isDeclaration(axiom) && ++reservedCount <= WARNINGS_MAX) {
                 warnings.add("ignored, because it redefines a term of a reserved vocabulary: " + shown(axiom));
             }
+            omitted.add(axiom);
             return;
         }
         if (isForeign(axiom)) {
             foreign.add(axiom);
             if (scope == OntologyScope.OWN_NAMESPACE) {
+                omitted.add(axiom);
                 return;
             }
         }

@@ -46,8 +46,7 @@ final class DerivedAxioms {
 
     DerivedAxioms(Graph data, Graph inferred, ReasoningBudget budget) {
         this.budget = budget;
-        this.stated =
-                new HashSet<>(StatedAxioms.of(data, ParseMeter.unlimited()).axioms());
+        this.stated = StatedAxioms.axiomsOf(data, ParseMeter.unlimited());
         Set<Axiom> conclusions = conclusions(inferred);
         stated.forEach(compiled::add);
         stated.forEach(entailed::add);

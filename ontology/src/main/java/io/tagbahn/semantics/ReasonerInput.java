@@ -3,7 +3,11 @@ package io.tagbahn.semantics;
 
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.NodeFactory;
@@ -13,34 +17,75 @@ import org.apache.jena.rdf.model.ModelFactory;
 /** Merges ontologies into the graph that a reasoner reads. Tags are never part of it. */
 final class ReasonerInput {
 
+    static final List<Node> ALL_PREDICATES = List.of(Node.ANY);
+
+    /** The predicates that state axioms, and those of the lists in axioms. */
+    static final List<Node> AXIOM_PREDICATES = Stream.concat(
+                    Stream.of(AxiomKind.values()).map(AxiomKind::predicate),
+                    Stream.of(Vocabulary.RDF + "first", Vocabulary.RDF + "rest"))
+            .distinct()
+            .map(Vocabulary::node)
+            .toList();
+
     private ReasonerInput() {}
 
-    /** Omits the axioms that the closure omits, so that the reasoner does not bring them back. */
-    static Graph merge(Collection<Ontology> ontologies, OntologyScope scope, ReasoningBudget budget) {
+    /**
+     * Whether only the predicates of axioms matter to the RDFS rules. Another predicate can yield an axiom only as a subproperty of
+     * one of those, and some triple then has that one as its object.
+     */
+    static boolean hasNoAxiomAliases(Collection<Ontology> ontologies) {
+        return ontologies.stream()
+                .noneMatch(ontology -> AXIOM_PREDICATES.stream()
+                        .anyMatch(predicate -> ontology.graph().contains(Node.ANY, Node.ANY, predicate)));
+    }
+
+    /**
+     * Omits the axioms that the closure omits, so that the reasoner does not bring them back.
+     *
+     * @param predicates those of the triples to merge
+     */
+    static Graph merge(
+            Collection<Ontology> ontologies, List<Node> predicates, OntologyScope scope, ReasoningBudget budget) {
         ontologies.forEach(ontology -> budget.charge(ontology.triples()));
         // A model's graph compares literals by value, as Jena's rules expect.
         Graph merged = ModelFactory.createDefaultModel().getGraph();
         int document = 0;
         for (Ontology ontology : ontologies) {
             String blankPrefix = "d" + document++;
-            AxiomReader reader = new AxiomReader(ontology, scope, "").read();
-            Set<String> accepted = keys(reader.axioms());
-            Set<String> omitted = keys(ontology.stated().axioms());
-            omitted.removeAll(accepted);
-            ontology.graph().find().forEach(triple -> {
-                budget.check();
-                String subject = text(triple.getSubject());
-                String key = key(subject, text(triple.getPredicate()), text(triple.getObject()));
-                boolean inScope = scope == OntologyScope.EVERYTHING || reader.isOwn(subject) || accepted.contains(key);
-                if (inScope && !omitted.contains(key)) {
-                    merged.add(Triple.create(
-                            renamed(triple.getSubject(), blankPrefix),
-                            triple.getPredicate(),
-                            renamed(triple.getObject(), blankPrefix)));
-                }
-            });
+            Predicate<Triple> isKept = filter(ontology, scope);
+            for (Node predicate : predicates) {
+                ontology.graph().find(Node.ANY, predicate, Node.ANY).forEach(triple -> {
+                    budget.check();
+                    if (isKept.test(triple)) {
+                        merged.add(Triple.create(
+                                renamed(triple.getSubject(), blankPrefix),
+                                triple.getPredicate(),
+                                renamed(triple.getObject(), blankPrefix)));
+                    }
+                });
+            }
         }
         return merged;
+    }
+
+    private static Predicate<Triple> filter(Ontology ontology, OntologyScope scope) {
+        AxiomReader reader = new AxiomReader(ontology, scope, "").read();
+        Set<String> doubtful = reader.omitted().stream().map(Axiom::subject).collect(Collectors.toSet());
+        Predicate<String> inScope = subject -> scope == OntologyScope.EVERYTHING || reader.isOwn(subject);
+        // Keys are costly, and most subjects need none.
+        Predicate<String> keepsAll = subject -> inScope.test(subject) && !doubtful.contains(subject);
+        Set<String> accepted = keys(reader.axioms().stream()
+                .filter(axiom -> !keepsAll.test(axiom.subject()))
+                .toList());
+        Set<String> omitted = keys(reader.omitted());
+        return triple -> {
+            String subject = text(triple.getSubject());
+            if (keepsAll.test(subject)) {
+                return true;
+            }
+            String key = key(subject, text(triple.getPredicate()), text(triple.getObject()));
+            return accepted.contains(key) || (inScope.test(subject) && !omitted.contains(key));
+        };
     }
 
     private static Set<String> keys(Collection<Axiom> axioms) {

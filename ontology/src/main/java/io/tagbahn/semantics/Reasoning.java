@@ -87,7 +87,11 @@ public final class Reasoning {
     private final Optional<Graph> model;
     private final ReasoningLimits limits;
 
-    private Reasoning(Optional<RuleSet> rules, Optional<Graph> model, ReasoningLimits limits) {
+    /** Whether the rules are known to be exactly those of RDFS. Other rules may read any triple. */
+    private final boolean isRdfs;
+
+    private Reasoning(Optional<RuleSet> rules, Optional<Graph> model, ReasoningLimits limits, boolean isRdfs) {
+        this.isRdfs = isRdfs;
         this.rules = rules;
         this.model = model;
         this.limits = limits;
@@ -96,7 +100,11 @@ public final class Reasoning {
     /** Jena's RDFS reasoner. */
     public static Reasoning rdfs() {
         Jena.start();
-        return of(Reasoners.rdfs());
+        return new Reasoning(
+                Optional.of(RuleSet.of(Reasoners.rdfs())),
+                Optional.empty(),
+                ReasoningLimits.DEFAULT,
+                /* isRdfs= */ true);
     }
 
     /**
@@ -142,7 +150,8 @@ public final class Reasoning {
      */
     public static Reasoning of(Reasoner reasoner) {
         Jena.start();
-        return new Reasoning(Optional.of(RuleSet.of(reasoner)), Optional.empty(), ReasoningLimits.DEFAULT);
+        return new Reasoning(
+                Optional.of(RuleSet.of(reasoner)), Optional.empty(), ReasoningLimits.DEFAULT, /* isRdfs= */ false);
     }
 
     /**
@@ -156,12 +165,12 @@ public final class Reasoning {
         Graph graph = model.getGraph();
         Optional<RuleSet> rules =
                 graph instanceof InfGraph inferred ? Optional.of(RuleSet.of(inferred.getReasoner())) : Optional.empty();
-        return new Reasoning(rules, Optional.of(RuleSet.stated(graph)), ReasoningLimits.DEFAULT);
+        return new Reasoning(rules, Optional.of(RuleSet.stated(graph)), ReasoningLimits.DEFAULT, /* isRdfs= */ false);
     }
 
     /** Replaces {@link ReasoningLimits#DEFAULT}. */
     public Reasoning withLimits(ReasoningLimits newLimits) {
-        return new Reasoning(rules, model, newLimits);
+        return new Reasoning(rules, model, newLimits, isRdfs);
     }
 
     /** Whether this was created from a model, and so needs no other ontology. */
@@ -204,8 +213,11 @@ public final class Reasoning {
             all.add(copy("urn:tagbahn:schema", ruleSet.schema()).owningAllTerms());
         }
         DerivedAxioms derived = ReasoningBudget.run(limits, memory, budget -> {
-            Graph data = ReasonerInput.merge(all, scope, budget);
-            return new DerivedAxioms(data, ruleSet.bind(data, budget), budget);
+            boolean axiomsSuffice = isRdfs && ReasonerInput.hasNoAxiomAliases(all);
+            Graph data = ReasonerInput.merge(
+                    all, axiomsSuffice ? ReasonerInput.AXIOM_PREDICATES : ReasonerInput.ALL_PREDICATES, scope, budget);
+            RuleSet needed = axiomsSuffice ? ruleSet.withoutAxiomAliases() : ruleSet;
+            return new DerivedAxioms(data, needed.bind(data, budget), budget);
         });
         if (!derived.unsatisfiable().isEmpty()) {
             log.warn(

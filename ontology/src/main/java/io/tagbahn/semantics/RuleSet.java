@@ -43,8 +43,8 @@ record RuleSet(List<Rule> rules, List<RulePreprocessHook> hooks, Graph schema) {
             [(?a rdfs:subPropertyOf ?b) (?b rdfs:subPropertyOf ?c) -> (?a rdfs:subPropertyOf ?c)]
             [(?a rdfs:subClassOf ?b) notFunctor(?b) -> (?a rdfs:subClassOf ?a) (?b rdfs:subClassOf ?b)]
             [(?a rdfs:subPropertyOf ?b) -> (?a rdfs:subPropertyOf ?a) (?b rdfs:subPropertyOf ?b)]
-            [(?p rdfs:subPropertyOf rdfs:subClassOf) (?a ?p ?b) -> (?a rdfs:subClassOf ?b)]
-            [(?p rdfs:subPropertyOf rdfs:subPropertyOf) (?a ?p ?b) -> (?a rdfs:subPropertyOf ?b)]
+            [axiomAlias: (?p rdfs:subPropertyOf rdfs:subClassOf) (?a ?p ?b) -> (?a rdfs:subClassOf ?b)]
+            [axiomAlias: (?p rdfs:subPropertyOf rdfs:subPropertyOf) (?a ?p ?b) -> (?a rdfs:subPropertyOf ?b)]
             """;
 
     private static final String INFERRED_SCHEMA = "a schema that has a reasoner of its own";
@@ -166,6 +166,16 @@ record RuleSet(List<Rule> rules, List<RulePreprocessHook> hooks, Graph schema) {
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("unsupported Jena version: cannot read GenericRuleReasoner." + name, e);
         }
+    }
+
+    /** Drops the rules for subproperties of {@code rdfs:subClassOf} and {@code rdfs:subPropertyOf}, whose joins store every triple. */
+    RuleSet withoutAxiomAliases() {
+        return new RuleSet(
+                rules.stream()
+                        .filter(rule -> !"axiomAlias".equals(rule.getName()))
+                        .toList(),
+                hooks,
+                schema);
     }
 
     /** The data together with everything that the rules derive from it. */

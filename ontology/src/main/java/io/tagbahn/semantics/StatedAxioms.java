@@ -46,12 +46,7 @@ record StatedAxioms(
     private static final long STEPS_PER_CELL = 100;
 
     static StatedAxioms of(Graph graph, ParseMeter meter) {
-        Set<Axiom> axioms = new LinkedHashSet<>();
-        for (AxiomKind kind : AxiomKind.values()) {
-            if (kind != AxiomKind.SYMMETRIC) {
-                read(graph, kind, axioms, meter);
-            }
-        }
+        Set<Axiom> axioms = axiomsOf(graph, meter);
         // Set.copyOf would probe linearly, which is slow for numbered names.
         Set<String> subjects = new HashSet<>();
         graph.find().forEach(triple -> {
@@ -73,6 +68,16 @@ record StatedAxioms(
                 pairs(graph, RDFS.domain.asNode(), meter),
                 pairs(graph, RDFS.range.asNode(), meter),
                 disjoint);
+    }
+
+    static Set<Axiom> axiomsOf(Graph graph, ParseMeter meter) {
+        Set<Axiom> axioms = new LinkedHashSet<>();
+        for (AxiomKind kind : AxiomKind.values()) {
+            if (kind != AxiomKind.SYMMETRIC) {
+                read(graph, kind, axioms, meter);
+            }
+        }
+        return axioms;
     }
 
     private static void read(Graph graph, AxiomKind kind, Set<Axiom> axioms, ParseMeter meter) {

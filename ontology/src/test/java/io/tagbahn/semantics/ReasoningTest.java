@@ -12,9 +12,12 @@ import io.tagbahn.model.Match;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
@@ -346,5 +349,25 @@ class ReasoningTest {
                 .map(all -> matches(Reasoning.owl().compile(all), ":Eur", ":Contactless", ":Voucher", ":till"))
                 .toList());
         assertThat(results).singleElement().satisfies(found -> assertThat(found).hasSize(3));
+    }
+
+    @Test
+    void rdfsReadsOtherPredicatesOnceTheyAreSubpropertiesOfAnAxiom() {
+        String facts = ":Card :sortOf :Payment . :sortOf rdfs:subPropertyOf :kindOf . :Debit rdfs:subClassOf :Card .";
+        assertThat(isUnder(compile(Reasoning.rdfs(), facts), "Debit", "Payment"))
+                .isFalse();
+        String alias = " :kindOf rdfs:subPropertyOf rdfs:subClassOf .";
+        assertThat(isUnder(compile(Reasoning.rdfs(), facts + alias), "Debit", "Payment"))
+                .isTrue();
+    }
+
+    @Test
+    void rdfsStoresNoFactsAboutAnnotations() {
+        String labels = IntStream.range(0, 3_000)
+                .mapToObj(i -> ":Card rdfs:label 'card " + i + "' .\n")
+                .collect(Collectors.joining());
+        Reasoning frugal = Reasoning.rdfs().withLimits(new ReasoningLimits(Duration.ofMinutes(1), 6_000));
+        assertThat(isUnder(compile(frugal, labels + ":Card rdfs:subClassOf :Payment ."), "Card", "Payment"))
+                .isTrue();
     }
 }
