@@ -102,11 +102,13 @@ record ConceptNotes(
     }
 
     private static Stream<String> texts(Graph graph, String subject, String predicate) {
-        return graph
-                .find(Vocabulary.node(subject), Vocabulary.node(predicate), Node.ANY)
+        List<Node> objects = graph.find(Vocabulary.node(subject), Vocabulary.node(predicate), Node.ANY)
                 .mapWith(Triple::getObject)
-                .toList()
-                .stream()
+                .toList();
+        if (objects.isEmpty()) {
+            return Stream.empty();
+        }
+        return objects.stream()
                 .filter(Node::isLiteral)
                 .sorted(ENGLISH_FIRST)
                 .map(text -> text.getLiteralLexicalForm().strip())

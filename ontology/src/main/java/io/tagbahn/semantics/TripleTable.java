@@ -86,7 +86,9 @@ final class TripleTable {
     private int slot(Node term) {
         long hash = hash(1, text(term));
         if (term.isLiteral()) {
-            hash = hash(hash(hash, term.getLiteralLanguage()), term.getLiteralDatatypeURI());
+            // A language implies the datatype, whose IRI is longer than most labels.
+            String language = term.getLiteralLanguage();
+            hash = hash(hash, language.isEmpty() ? term.getLiteralDatatypeURI() : language);
         }
         int slot = (int) (hash >>> 32) & (slots.length - 1);
         while (slots[slot] > 0 && !terms[slots[slot] - 1].equals(term)) {

@@ -19,6 +19,8 @@ final class TurtlePrecheck {
     /** Anything in angle brackets on one line. */
     private static final Pattern BRACKETED = Pattern.compile("<((?!_:)[^<>\\n\\r]*+)>");
 
+    private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*");
+
     private static final Pattern UNICODE_ESCAPE = Pattern.compile("\\\\(u\\p{XDigit}{4}|U\\p{XDigit}{8})");
     /** The only statements that need no final dot. */
     private static final Pattern DIRECTIVE = Pattern.compile("(?i)\\s*+(prefix|base)\\b[^<]*+<[^>]*+>");
@@ -218,7 +220,7 @@ final class TurtlePrecheck {
                     start, "<" + Warnings.shown(iri) + "> is not an IRI (a blank node is written without brackets)");
         }
         int colon = iri.indexOf(':');
-        if (colon > 0 && iri.substring(0, colon).matches("[A-Za-z][A-Za-z0-9+.-]*")) {
+        if (colon > 0 && SCHEME.matcher(iri).region(0, colon).matches()) {
             try {
                 new Iri(iri);
             } catch (InvalidArgument e) {
