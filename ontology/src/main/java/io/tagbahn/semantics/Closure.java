@@ -71,8 +71,7 @@ public final class Closure {
         this.mentioned = new HashSet<>();
         this.domains = new HashMap<>();
         this.ranges = new HashMap<>();
-        List<Ontology> ordered = new ArrayList<>(ontologies);
-        ordered.sort(Comparator.comparing((Ontology o) -> o.iri().value()));
+        List<Ontology> ordered = byIri(ontologies);
         List<String> allWarnings = new ArrayList<>();
         List<Axiom> allAxioms = new ArrayList<>(derived);
         Set<Iri> seen = new HashSet<>();
@@ -108,7 +107,7 @@ public final class Closure {
         this.warnings = List.copyOf(allWarnings);
         this.hasOntologies = !ordered.isEmpty();
         this.scope = scope;
-        this.version = version(ordered, scope);
+        this.version = versionOf(ordered, scope);
         for (Axiom axiom : axioms) {
             number(axiom.subject());
             number(axiom.object());
@@ -559,9 +558,15 @@ public final class Closure {
         }
     }
 
-    private static String version(List<Ontology> ontologies, OntologyScope scope) {
+    /**
+     * Returns the {@link #version} that a closure would have, without compiling it.
+     *
+     * @hidden
+     */
+    @Internal
+    public static String versionOf(Collection<Ontology> ontologies, OntologyScope scope) {
         StringBuilder set = new StringBuilder(scope.name());
-        for (Ontology ontology : ontologies) {
+        for (Ontology ontology : byIri(ontologies)) {
             set.append('\n').append(ontology.iri().value()).append(' ').append(ontology.contentHash());
         }
         try {
@@ -572,5 +577,11 @@ public final class Closure {
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JVM has SHA-256", e);
         }
+    }
+
+    private static List<Ontology> byIri(Collection<Ontology> ontologies) {
+        return ontologies.stream()
+                .sorted(Comparator.comparing(ontology -> ontology.iri().value()))
+                .toList();
     }
 }

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -170,34 +171,30 @@ final class OntologyMirror implements OntologySource {
         List<Ontology> ontologies =
                 fetched.values().stream().map(Parsed::ontology).toList();
         budget.charge(ontologies.stream().mapToLong(Ontology::closureBytes).sum());
-        Closure stated = inScope(ontologies, reported);
+        scope = scopeOf(ontologies, reported);
+        String version = Closure.versionOf(ontologies, scope);
         documents = fetched;
-        if (isRetry || !documentsVersion.equals(Optional.of(stated.version()))) {
+        if (isRetry || !documentsVersion.equals(Optional.of(version))) {
             try {
-                Closure closure = reasoning.isPresent() ? reasoning.get().compile(ontologies, scope, budget) : stated;
+                Closure closure = reasoning.isPresent()
+                        ? reasoning.get().compile(ontologies, scope, budget)
+                        : Closure.of(ontologies, scope);
                 latest = Compiled.of(closure);
                 retryNanos = OptionalLong.empty();
             } catch (InvalidArgument e) {
-                failed(e, stated.version());
+                failed(e, version);
             }
         }
         reportedVersion = reported;
-        documentsVersion = Optional.of(stated.version());
+        documentsVersion = Optional.of(version);
     }
 
     /** The scope is a setting of the registry. It is the one under which the documents yield the reported version. */
-    private Closure inScope(List<Ontology> ontologies, String reported) {
-        Closure closure = Closure.of(ontologies, scope);
-        for (OntologyScope other : OntologyScope.values()) {
-            if (!closure.version().equals(reported) && other != scope) {
-                Closure candidate = Closure.of(ontologies, other);
-                if (candidate.version().equals(reported)) {
-                    scope = other;
-                    return candidate;
-                }
-            }
-        }
-        return closure;
+    private OntologyScope scopeOf(List<Ontology> ontologies, String reported) {
+        return Stream.of(OntologyScope.values())
+                .filter(candidate -> Closure.versionOf(ontologies, candidate).equals(reported))
+                .findFirst()
+                .orElse(scope);
     }
 
     private void failed(InvalidArgument failure, String version) {
