@@ -46,8 +46,8 @@ import org.slf4j.LoggerFactory;
  */
 final class DiscoveryCache {
 
-    /** After an outage, failed queries are refreshed within this fraction of the interval. */
-    private static final double SOON = 0.8;
+    /** Further failures mean an outage. The registry then returns to the usual rate of refreshes, with their usual spread. */
+    private static final int EARLY_RETRIES = 2;
 
     private static final Logger log = LoggerFactory.getLogger(DiscoveryCache.class);
 
@@ -69,12 +69,6 @@ final class DiscoveryCache {
         private boolean unconfirmed;
 
         private int failures;
-        /** Sequence number of the last scheduled refresh. Earlier ones are ignored. */
-        private int turn;
-
-        /** When the next refresh is due; empty while one is in flight. */
-        private OptionalLong dueAtNanos = OptionalLong.empty();
-
         private long usedAtNanos;
         private long bytes;
         private boolean evicted;
@@ -253,22 +247,12 @@ final class DiscoveryCache {
         return Duration.ofNanos(Math.max(0, now - entry.goodAtNanos));
     }
 
-    /** Schedules the next periodic refresh, superseding any that was scheduled before. */
     private void scheduleRefresh(Entry<?> entry, Duration delay) {
-        int turn;
-        synchronized (this) {
-            turn = ++entry.turn;
-            entry.dueAtNanos = OptionalLong.of(polling.nanos().getAsLong() + delay.toNanos());
-        }
-        polling.after(delay, () -> refresh(entry, turn));
+        polling.after(delay, () -> refresh(entry));
     }
 
-    private <A> void refresh(Entry<A> entry, int turn) {
+    private <A> void refresh(Entry<A> entry) {
         synchronized (this) {
-            if (turn != entry.turn) {
-                return;
-            }
-            entry.dueAtNanos = OptionalLong.empty();
             long idleNanos = polling.nanos().getAsLong() - entry.usedAtNanos;
             boolean wanted = !entry.evicted && idleNanos < config.idleAfter().toNanos();
             if (!wanted || polling.isClosed().getAsBoolean()) {
@@ -312,6 +296,9 @@ final class DiscoveryCache {
                     .map(each -> each.compareTo(RetryAfterWindows.MAX) < 0 ? each : RetryAfterWindows.MAX)
                     .orElse(Duration.ZERO);
             return retryAfter.compareTo(config.refreshEvery()) > 0 ? retryAfter : jitteredInterval(0.8);
+        }
+        if (failures > EARLY_RETRIES) {
+            return jitteredInterval(0.8);
         }
         Duration interval = config.refreshEvery();
         Duration first = Duration.ofNanos(Math.max(1, interval.toNanos() / 4));
@@ -398,23 +385,11 @@ final class DiscoveryCache {
             outage = false;
             inGracePeriod = true;
             recoveredAtNanos = now;
-            refreshWhatFailed(now);
+            // Each refresh keeps its turn, because they are spread evenly. If it still fails, it gets an early retry
+            // again.
+            entries.values().forEach(entry -> entry.failures = Math.min(entry.failures, EARLY_RETRIES - 1));
         }
         inGracePeriod &= now - recoveredAtNanos < config.refillTime().toNanos();
-    }
-
-    /** Spreads the refreshes of queries that failed during the outage over the next interval. */
-    @GuardedBy("this")
-    private void refreshWhatFailed(long now) {
-        for (Entry<?> entry : entries.values()) {
-            if (entry.refreshing && entry.failures > 0 && entry.dueAtNanos.isPresent()) {
-                double part = SOON * polling.random().nextDouble();
-                Duration delay = Duration.ofNanos((long) (config.refreshEvery().toNanos() * part));
-                if (now + delay.toNanos() - entry.dueAtNanos.getAsLong() < 0) {
-                    scheduleRefresh(entry, delay);
-                }
-            }
-        }
     }
 
     private <A> Outcome<A> serveStale(Entry<A> entry, long now) {

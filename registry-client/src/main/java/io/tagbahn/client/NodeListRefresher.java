@@ -2,7 +2,6 @@
 package io.tagbahn.client;
 
 import io.tagbahn.model.CallContext;
-import io.tagbahn.model.Criticality;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.Member;
@@ -94,7 +93,7 @@ final class NodeListRefresher {
             return;
         }
         CompletionStage<Void> learnt = polling.calls()
-                .call(timeout, Criticality.SHEDDABLE, (node, sent) -> {
+                .housekeeping(timeout, (node, sent) -> {
                     context = sent;
                     return node.members(sent);
                 })

@@ -35,8 +35,9 @@ record PollingContext(
     }
 
     /**
-     * Schedules a poll after a failure. The backoff ends early if the client learns that the registry has restarted, so
-     * that its polls return together, in few packets. Returns false if the client is closed.
+     * Schedules a poll after a failure. The backoff ends early once another poll has reached a restarted registry, so that
+     * the polls return together, in few packets. Other calls do not end it, because all busy clients notice a restart at the
+     * same moment. Returns false if the client is closed.
      */
     boolean afterBackoff(int failures, Runnable call) {
         AtomicBoolean resumed = new AtomicBoolean();
@@ -44,12 +45,12 @@ record PollingContext(
             @Override
             public void run() {
                 if (resumed.compareAndSet(false, true)) {
-                    calls.restarts().removeListener(this);
+                    calls.restarts().removePoll(this);
                     call.run();
                 }
             }
         };
-        calls.restarts().addListener(resume);
+        calls.restarts().addPoll(resume);
         return after(pauseAfter(failures), resume);
     }
 

@@ -217,6 +217,12 @@ final class RegistryCalls {
                 call);
     }
 
+    /** Like {@link #refresh}, for a call that the registry may shed first. */
+    <T> CompletableFuture<T> housekeeping(Duration timeout, NodeCall<T> call) {
+        return call(
+                timeout, Criticality.SHEDDABLE, CallMode.AT_ONCE, RetryScope.WITHIN_SHARE, new NodeAffinity(), call);
+    }
+
     /** Makes a call that succeeds, or fails with a {@link RegistryException}, by its deadline. */
     <T> CompletableFuture<T> call(Duration timeout, Criticality criticality, NodeCall<T> call) {
         return call(timeout, criticality, CallMode.AT_ONCE, RetryScope.WITHIN_BUDGET, new NodeAffinity(), call);

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
@@ -32,6 +33,8 @@ final class RestartDetector {
     private final LongSupplier nanos;
 
     private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
+    private final Set<Runnable> polls = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean pollsAreDue = new AtomicBoolean();
 
     private volatile boolean responded;
     private volatile long respondedNanos;
@@ -73,6 +76,22 @@ final class RestartDetector {
         listeners.remove(listener);
     }
 
+    /** Keeps a poll that is backing off for {@link #resumePolls}. */
+    void addPoll(Runnable resume) {
+        polls.add(resume);
+    }
+
+    void removePoll(Runnable resume) {
+        polls.remove(resume);
+    }
+
+    /** Ends the backoff of all polls, at most once for each restart. */
+    void resumePolls() {
+        if (pollsAreDue.getAndSet(false)) {
+            List.copyOf(polls).forEach(Runnable::run);
+        }
+    }
+
     /** Returns when the last restart was noticed. */
     OptionalLong lastRestartNanos() {
         return restartNanos;
@@ -101,6 +120,7 @@ final class RestartDetector {
         return survived.thenAccept(trusted -> {
             if (!trusted) {
                 restartNanos = OptionalLong.of(nowNanos);
+                pollsAreDue.set(true);
                 List.copyOf(listeners).forEach(Runnable::run);
             }
         });

@@ -161,6 +161,7 @@ public final class Watch implements AutoCloseable {
             observer.onRestart();
         }
         restartNanos = restart;
+        polling.calls().restarts().resumePolls();
         token = Optional.of(answer.token());
         if (answer.changed()) {
             base = Optional.of(answer);
