@@ -69,6 +69,10 @@ final class TestingNode implements AutoCloseable {
         return node.id();
     }
 
+    void kill() {
+        node.kill();
+    }
+
     @Override
     public void close() {
         node.close();

@@ -279,6 +279,7 @@ final class RegistryCalls {
         private boolean isHeld;
         private boolean outcomeUnknown;
         private Optional<RegistryException> lastError = Optional.empty();
+        private Optional<NotReady> refusal = Optional.empty();
 
         Attempts(
                 NodeCall<T> call,
@@ -453,6 +454,7 @@ final class RegistryCalls {
                 pick.unavailable();
                 retry(error, Optional.empty());
             } else if (error instanceof NotReady notReady) {
+                refusal = Optional.of(notReady);
                 pick.unavailable();
                 retry(error, notReady.retryAfter());
             } else if (error instanceof RegistryFault && tried.size() < nodes.size()) {
@@ -579,11 +581,22 @@ final class RegistryCalls {
             }
         }
 
+        /** The reason of a running node says more than a dead node's error, whichever came last. */
+        private RegistryException withRefusal(RegistryException last) {
+            return refusal.isPresent() && last instanceof Unreachable && !(last.getCause() instanceof LocalLimit)
+                    ? new Unreachable(
+                            last.getMessage() + "; another attempt was refused: "
+                                    + refusal.get().getMessage(),
+                            refusal.get())
+                    : last;
+        }
+
         /**
          * Fails the call. If an earlier attempt may have been executed, the outcome stays unknown even though the last
          * node was unavailable.
          */
-        private void fail(RegistryException error) {
+        private void fail(RegistryException last) {
+            RegistryException error = withRefusal(last);
             counters.failed.increment();
             boolean elsewhere = error instanceof Unreachable
                     || error instanceof NotReady

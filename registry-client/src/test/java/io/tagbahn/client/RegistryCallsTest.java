@@ -416,4 +416,17 @@ class RegistryCallsTest {
         }
         assertThat(client.tally.throttled.sum()).isEqualTo(before);
     }
+
+    @Test
+    void reasonOfARunningNodeIsReportedInAnyOrderOfAttempts() {
+        for (int running = 0; running < 3; running++) {
+            SimulatedClient client = client(3);
+            client.nodes.forEach(node -> node.down = true);
+            client.nodes.get(running).down = false;
+            client.nodes.get(running).rejection = Optional.of(new NotReady("no majority", Optional.empty()));
+            CompletableFuture<List<String>> answer = ask(client);
+            client.timer.run(TIMEOUT);
+            assertThat(SimulatedClient.failure(answer)).hasMessageContaining("no majority");
+        }
+    }
 }

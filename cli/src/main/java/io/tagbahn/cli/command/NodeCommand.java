@@ -10,10 +10,14 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.NodeStatus;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.RegistryException;
 import io.tagbahn.text.Durations;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -80,7 +84,26 @@ public final class NodeCommand implements Callable<Integer> {
             out.line("uptime     " + Durations.format(status.uptime().truncatedTo(ChronoUnit.SECONDS)));
             status.clusterId().ifPresent(id -> out.line("cluster    " + id));
         }
+        if (!status.ready()) {
+            environment.printHint(refusal(config)
+                    .orElse("the node may be loading data, or waiting for a majority of its cluster; see its log"));
+        }
         return status.ready() ? ExitCode.DONE : ExitCode.UNAVAILABLE;
+    }
+
+    /** A status has no reason, but the refusal of a request does. */
+    private static Optional<String> refusal(RegistryClientConfig config) {
+        int attempts = Math.min(config.registries().size(), config.call().attemptsMax());
+        try (RegistryClient client =
+                RegistryClient.connect(config.withCall(config.call().withAttemptsMax(attempts)))) {
+            client.members();
+            return Optional.empty();
+        } catch (RegistryException e) {
+            return Stream.of(e, e.getCause())
+                    .filter(NotReady.class::isInstance)
+                    .findFirst()
+                    .map(Throwable::getMessage);
+        }
     }
 
     private static String shown(long count) {

@@ -78,6 +78,9 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
                             "pass the CA of the node's certificate with --tls-ca FILE and check that the certificate "
                                     + "matches the --registry host; omit --tls if the port is unencrypted"));
         }
+        if (error instanceof Unreachable && error.getCause() instanceof NotReady refusal) {
+            return of(refusal);
+        }
         if (error instanceof Unreachable) {
             return new Failure(
                     ExitCode.UNAVAILABLE,

@@ -59,6 +59,7 @@ import io.tagbahn.server.watch.NodeLoad;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,6 +71,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -86,6 +88,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Node implements AutoCloseable {
 
+    private static final Duration READY_CHECK_INTERVAL = Duration.ofMillis(250);
     private static final Logger log = LoggerFactory.getLogger(Node.class);
 
     private static final long COUNTERS_MILLIS = 500;
@@ -165,14 +168,26 @@ public final class Node implements AutoCloseable {
             opened.add(watchdog).start();
             guard.phase(Phase.READY);
             log.info(
-                    "node {} is ready, listening on {}, advertised as {}",
+                    "node {} has started, listening on {}, advertised as {}",
                     id,
                     Addresses.format(server.address()),
                     advertised);
+            logOnceReady();
         } catch (RuntimeException e) {
             opened.close();
             throw e;
         }
+    }
+
+    /** A node that has started may still wait for its data, or for a majority. */
+    private void logOnceReady() {
+        AtomicBoolean logged = new AtomicBoolean();
+        cluster().context().repeat(READY_CHECK_INTERVAL, READY_CHECK_INTERVAL, () -> {
+            if (!logged.get() && guard.isServing()) {
+                logged.set(true);
+                log.info("node {} is ready", id);
+            }
+        });
     }
 
     private Audit openAudit(DataDirectory directory, Sources sources) {
