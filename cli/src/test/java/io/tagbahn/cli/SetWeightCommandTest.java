@@ -32,7 +32,7 @@ final class SetWeightCommandTest {
 
     @BeforeEach
     void start() {
-        shop = new TestingShop(folder, Map.of("compat.eureka", "true"));
+        shop = new TestingShop(folder, Map.of("compat.eureka", "true", "admission.mode", "observe"));
         register(1);
         register(2);
     }
@@ -95,7 +95,7 @@ final class SetWeightCommandTest {
         String file = folder.resolve("backup.zip").toString();
         assertThat(shop.succeed("snapshot save", file).err()).contains("2 weight overrides");
         shop.close();
-        shop = new TestingShop(folder.resolve("new"), Map.of());
+        shop = new TestingShop(folder.resolve("new"), Map.of("admission.mode", "observe"));
         register(1);
         shop.succeed("set-weight cards-1 7");
 
@@ -192,5 +192,16 @@ final class SetWeightCommandTest {
         assertThat(shop.succeed("register --once --ttl 1h --name wallet --address 10.0.0.3:80")
                         .err())
                 .contains("a running service was renewing");
+    }
+
+    @Test
+    void nameOfAServiceInPlaceOfAnIdSuggestsTheOption() {
+        for (String command :
+                List.of("set-weight cards 0", "set-weight cards 0 --if-safe", "set-status cards draining")) {
+            Outcome outcome = run(command);
+            assertThat(outcome.exitCode()).as(command).isEqualTo(1);
+            assertThat(outcome.err()).contains("pass --service cards");
+        }
+        assertThat(run("set-weight cards/10.0.0.9:80 0").err()).contains("tagbahn instances -A");
     }
 }

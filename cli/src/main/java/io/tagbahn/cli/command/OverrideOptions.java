@@ -14,6 +14,7 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstancesPage;
 import io.tagbahn.model.NotFound;
+import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.ServiceName;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,10 +112,26 @@ final class OverrideOptions {
                 return ExitCode.USAGE;
             }
             if (changed.isEmpty()) {
-                OtherNamespaces.printHint(environment, client, instance);
+                if (isService(client, instance.value())) {
+                    environment.printHint(instance.value()
+                            + " is a service; to change all of its instances, pass --service " + instance.value());
+                } else {
+                    OtherNamespaces.printHint(environment, client, instance);
+                }
                 return ExitCode.NOTHING_FOUND;
             }
             return ExitCode.DONE;
+        }
+    }
+
+    private static boolean isService(RegistryClient client, String name) {
+        try {
+            return !client.inventory()
+                    .instances(InstanceSelector.of(new ServiceName(name)))
+                    .instances()
+                    .isEmpty();
+        } catch (RegistryException e) {
+            return false; // The name is invalid, or the token may not read. Only the hint is lost.
         }
     }
 
@@ -138,7 +155,7 @@ final class OverrideOptions {
             }
             if (!isComplete && isConditional(change)) {
                 environment.printStatus(
-                        "some nodes did not list the instances, so nothing was changed; run the command again");
+                        "the list of instances may be incomplete, as after a restart or while a node is down, so nothing was changed; run the command again later");
                 return ExitCode.USAGE;
             }
             if (!override(client, List.copyOf(instances), change)) {
