@@ -64,6 +64,8 @@ final class WhyTest {
         }
         register("fax-1", "'weight':1");
         put("instances/fax-1/status", "{'status':'out-of-service','reason':'\\u202Eevil'}");
+        register("canary-1", "'weight':1");
+        put("instances/canary-1/weight", "{'weight':0}");
         register("old-1", "'weight':1");
         assertThat(send(operator, "DELETE", "instances/old-1", "").statusCode()).isEqualTo(204);
         register("catalog-1?ns=prod", "'weight':1");
@@ -151,6 +153,7 @@ final class WhyTest {
             filter           | --all payment --where zone=west | cards | is not | fails the filter zone=west: it has zone=east
             limit            | --all payment --limit 1 | cards  | is not | its instance 'cards-1' ranks below the limit of the result
             other namespace  | --concept payment      | catalog | is not | this lookup does not search the namespace 'prod', which has 'catalog'
+            weight           | --name canary          | canary  | is     | its instance 'canary-1' has weight 0, so it gets no calls
             unknown          | --concept payment      | nobody  | is not | no instance of 'nobody' is registered
             """)
     void whyNamesTheCauseForOneService(String cause, String arguments, String service, String verb, String sentence) {

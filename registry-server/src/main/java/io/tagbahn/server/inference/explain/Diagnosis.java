@@ -169,6 +169,9 @@ final class Diagnosis {
         List<Fact> facts = new ArrayList<>();
         conditions.forEach(condition -> condition.fact(candidate, matcher).ifPresent(facts::add));
         facts.addAll(candidate.hindrances());
+        if (candidate.instance().weight() == 0) {
+            facts.add(Fact.of("has weight 0, so it gets no calls"));
+        }
         if (!isReturned && candidate.isAvailable() && meetsAll(candidate)) {
             facts.add(passedOver(candidate));
         }
