@@ -14,6 +14,7 @@ import threading
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from urllib.error import HTTPError
 from urllib.parse import quote
 from urllib.request import Request, urlopen
 
@@ -38,10 +39,25 @@ def put(path: str, body: str = "") -> bytes:
 server = ThreadingHTTPServer((host, int(port)), Handler)
 threading.Thread(target=server.serve_forever, daemon=True).start()
 
+address = f"{host}:{server.server_port}"
 instance = "/v1/instances/" + quote(f"{name}/{address}", safe="")
-registration = {"service": name, "host": host, "port": int(port), "metadata": {"version": version}}
-grant = json.loads(put(instance, json.dumps(registration)))
-print("registered", flush=True)
+registration = {"service": name, "host": host, "port": server.server_port, "metadata": {"version": version}}
+generation: int | None = None  # None until it has registered, and 0 while another process holds the id
+interval = 1.0
 while True:
-    time.sleep(grant["heartbeatMillis"] / 1000)
-    put(f"{instance}/lease?generation={grant['generation']}")
+    try:
+        if generation is None:
+            grant = json.loads(put(instance, json.dumps(registration)))
+            generation, interval = grant["generation"], grant["heartbeatMillis"] / 1000
+            print("registered at", address, flush=True)
+        else:
+            put(f"{instance}/lease?generation={generation}")
+    except HTTPError as error:
+        if error.code == 409:
+            generation = 0
+            print("another process has registered this id; standing by", flush=True)
+        elif error.code == 404 and generation is not None:  # The id is free.
+            generation = None
+        elif error.code not in (429, 503):
+            raise
+    time.sleep(interval)
