@@ -87,7 +87,11 @@ final class TargetCacheTest {
             cache.pin(ANY, List.of(Targets.service("cards")));
             TargetCache.Entry route = cache.get(ANY, Targets.service("cards"));
             await().until(() -> route.relay.hostCount() == 1);
-            assertThat(rows.get()).extracting(CallerRow::query).containsExactly("cards");
+            // A poll that is still on its way would count as a question after the instance has gone.
+            await().untilAsserted(() -> assertThat(rows.get())
+                    .anyMatch(CallerRow::watching)
+                    .extracting(CallerRow::query)
+                    .containsExactly("cards"));
 
             nanos.addAndGet(Demand.IDLE_AFTER.toNanos());
             cards.close();

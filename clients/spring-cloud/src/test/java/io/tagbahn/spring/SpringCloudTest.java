@@ -77,7 +77,7 @@ class SpringCloudTest {
     void start() {
         Hooks.onErrorDropped(dropped::add);
         cluster = RegistryCluster.start(folder, 1);
-        registry = RegistryClient.connect(cluster.addresses());
+        registry = Shop.patientClient(cluster.addresses());
     }
 
     @AfterEach

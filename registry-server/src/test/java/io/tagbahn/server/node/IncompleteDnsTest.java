@@ -55,7 +55,7 @@ final class IncompleteDnsTest {
                 TestingDns.Answer partial = dns.udp(PAYMENT, Type.SRV);
                 assertThat(partial.answers()).extracting(Record::getTTL).containsExactly(0L);
                 assertThat(partial.additional()).extracting(Record::getTTL).containsExactly(0L);
-                assertThat(dns.udpOnce(dns.query(PAYMENT, Type.AAAA)).code()).isEqualTo(Rcode.NOERROR);
+                assertThat(dns.udp(PAYMENT, Type.AAAA).code()).isEqualTo(Rcode.NOERROR);
                 // The silent node may have the name in another letter case.
                 await().atMost(Duration.ofSeconds(45))
                         .until(() -> dns.udpOnce(dns.query(unknown, Type.A)).code() == Rcode.SERVFAIL);

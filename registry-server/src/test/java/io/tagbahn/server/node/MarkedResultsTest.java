@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -46,7 +47,7 @@ class MarkedResultsTest {
         node = Node.start(
                 NodeConfig.parse(settings),
                 new Node.Sources(System::nanoTime, () -> Instant.now().plus(downtime), new SecureRandom()));
-        web = new TestingWeb(node.httpAddress().orElseThrow());
+        web = TestingWeb.patient(node);
         dns = new TestingDns(node.dnsAddress().orElseThrow());
         consul = TestingConsul.of(node);
         await().until(() -> consul.get("status/leader").status() == 200);
@@ -69,8 +70,9 @@ class MarkedResultsTest {
 
         register("cards");
         register("Wallet");
-        await().until(() -> Files.readString(folder.resolve("lease-checkpoint"), StandardCharsets.ISO_8859_1)
-                .contains("Wallet-1"));
+        await().ignoreException(NoSuchFileException.class)
+                .until(() -> Files.readString(folder.resolve("lease-checkpoint"), StandardCharsets.ISO_8859_1)
+                        .contains("Wallet-1"));
         kill();
         start(recovery, downtime);
     }
@@ -96,7 +98,7 @@ class MarkedResultsTest {
                     .as(name)
                     .extracting(Record::getTTL)
                     .containsExactly(0L);
-            TestingDns.Answer other = dns.udpOnce(dns.query(name, Type.AAAA));
+            TestingDns.Answer other = dns.udp(name, Type.AAAA);
             assertThat(other.code()).as(name).isEqualTo(Rcode.NOERROR);
             assertThat(other.answers()).isEmpty();
             assertThat(other.message().getSection(Section.AUTHORITY))

@@ -31,6 +31,8 @@ final class WeightsTest {
                 Map.of(
                         "http.listen",
                         "127.0.0.1:0",
+                        "admission.mode",
+                        "observe",
                         "compat.consul",
                         "true",
                         "compat.eureka",
@@ -39,6 +41,9 @@ final class WeightsTest {
                         "0s"));
         cluster.startAndSettle("a", "b", "c", "d", "e");
         web = web(cluster.node("a"));
+        // These APIs refuse reads until the node has listed the cluster's records.
+        onEveryNode(node ->
+                assertThat(web(node).get("/v1/catalog/services").status()).isEqualTo(200));
     }
 
     @AfterAll
@@ -47,7 +52,7 @@ final class WeightsTest {
     }
 
     private static TestingWeb web(Node node) {
-        return new TestingWeb(node.httpAddress().orElseThrow());
+        return TestingWeb.patient(node);
     }
 
     private void put(String path, String body) {
@@ -86,7 +91,9 @@ final class WeightsTest {
         assertThat(after.get("generation")).isEqualTo(before.get("generation"));
         assertThat(after.at("/weightOverride/ownWeight").asInt()).isEqualTo(70);
         assertThat(after.at("/weightOverride/reason").asText()).isEqualTo("rollback");
-        assertThat(web.get("/v1/sd?service=cards").response().body()).contains("10.0.0.1:80");
+        onEveryNode(node -> assertThat(
+                        web(node).get("/v1/sd?service=cards").response().body())
+                .contains("10.0.0.1:80"));
 
         assertThat(web.delete(weightOf("cards-1")).status()).isEqualTo(204);
         onEveryNode(
@@ -101,7 +108,7 @@ final class WeightsTest {
         consul.register(registration);
         String id =
                 web.get("/v1/services/wallet/instances").json().findValue("id").asText();
-        put("/v1/instances/idle", "{'service':'wallet','host':'10.0.0.2','port':80,'weight':0}");
+        put("/v1/instances/idle", "{'service':'wallet','host':'10.0.0.2','port':80,'weight':0,'leaseMillis':900000}");
 
         put(weightOf(id), "{'weight':1900}");
         consul.register(registration);
@@ -113,7 +120,7 @@ final class WeightsTest {
         put(weightOf(id), "{'weight':0}");
         onEveryNode(
                 node -> assertThat(TestingConsul.of(node).ids("wallet?passing")).isEmpty());
-        assertThat(consul.ids("wallet")).contains("wallet");
+        onEveryNode(node -> assertThat(TestingConsul.of(node).ids("wallet")).contains("wallet"));
     }
 
     @Test
@@ -132,7 +139,7 @@ final class WeightsTest {
                 .containsExactly("OUT_OF_SERVICE"));
         assertThat(eureka.status("PUT", "apps/ORDERS/canary")).isEqualTo(200);
 
-        web.delete(weightOf("orders/canary"));
+        assertThat(web.delete(weightOf("orders/canary")).status()).isEqualTo(204);
         onEveryNode(node -> {
             assertThat(TestingEureka.of(node).values("apps/ORDERS", "status")).containsExactly("UP", "UP");
             assertThat(TestingEureka.of(node).values("apps/ORDERS", "weight")).isEmpty();
