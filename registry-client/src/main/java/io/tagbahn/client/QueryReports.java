@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.MatchMode;
 import io.tagbahn.semantics.MatchQuery;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -20,45 +25,118 @@ final class QueryReports {
     /** Beyond this number of queries, all are forgotten, and are thus sent again at their next use. */
     private static final int QUERIES_MAX = 10_000;
 
+    /** @param derived the tags that only the client's reasoner matched when the query last found instances */
+    private record Report(long dueNanos, List<String> derived) {}
+
     private final ClientRuntime runtime;
+    private final ClientRuntime reader;
     private final OntologySource ontologies;
-    private final Map<MatchQuery, Long> dueNanos = new ConcurrentHashMap<>();
+    private final Map<MatchQuery, Report> reports = new ConcurrentHashMap<>();
 
     QueryReports(ClientRuntime runtime, OntologySource ontologies) {
         this.runtime = runtime;
         this.ontologies = ontologies;
+        this.reader = ontologies instanceof OntologySource.Fixed
+                ? runtime
+                : runtime.withReporting(ClientRuntime.Reporting.NEVER);
     }
 
-    /** Returns the view that reads tags and hosts. Its reads of hosts are recorded if the registry may infer other matches than the client. */
+    /** Returns the view that reads tags and hosts. Its reads of hosts are recorded only if the queries cannot be. */
     ClientRuntime reader() {
-        return ontologies.infersLikeTheRegistry() ? runtime.withReporting(ClientRuntime.Reporting.NEVER) : runtime;
+        return reader;
     }
 
-    void asked(MatchQuery query) {
+    /** Reports a query if that is due, and returns its answer unchanged. */
+    CompletableFuture<SemanticAnswer> asked(MatchQuery query, CompletableFuture<SemanticAnswer> answer) {
         if (ontologies instanceof OntologySource.Fixed) {
-            return; // the query's names are not the registry's
+            return answer; // the query's names are not the registry's
         }
         long nowNanos = runtime.nanos().getAsLong();
-        Long due = dueNanos.get(query);
-        if (due != null && nowNanos - due < 0) {
-            return;
+        Report last = reports.get(query);
+        if (last != null && nowNanos - last.dueNanos() < 0) {
+            return answer;
         }
-        if (due == null && dueNanos.size() >= QUERIES_MAX) {
-            dueNanos.clear();
+        if (last == null && reports.size() >= QUERIES_MAX) {
+            reports.clear();
         }
-        if (Objects.equals(due, dueNanos.put(query, nowNanos + INTERVAL.toNanos()))) {
-            send(query);
+        Report next = new Report(nowNanos + INTERVAL.toNanos(), last == null ? List.of() : last.derived());
+        if (Objects.equals(last, reports.put(query, next))) {
+            report(query, answer, next);
         }
+        return answer;
     }
 
-    private void send(MatchQuery query) {
-        MatchQuery unexplained = new MatchQuery(query.pattern(), query.mode(), query.subjects(), false, query.limit());
-        CompletionStage<SemanticAnswer> sent =
-                runtime.calls().read(new LookupQuery.Semantic(unexplained, Optional.empty())::send);
-        sent.whenComplete((answer, error) -> {
-            if (error != null && !Failures.isInvalidRequest(Failures.of(error))) {
-                dueNanos.replace(query, runtime.nanos().getAsLong() + RETRY_PAUSE.toNanos());
-            }
-        });
+    private void report(MatchQuery query, CompletionStage<SemanticAnswer> answer, Report report) {
+        CompletionStage<List<String>> derived = ontologies.infersLikeTheRegistry()
+                ? CompletableFuture.completedFuture(List.of())
+                : answer.thenApply(QueryReports::tags)
+                        .exceptionally(error -> List.of())
+                        .thenCompose(matched -> derivedAmong(matched, query, report));
+        derived.thenCompose(tags -> {
+                    reports.replace(query, new Report(report.dueNanos(), tags));
+                    return send(query, tags);
+                })
+                .whenComplete((sent, error) -> {
+                    if (error != null && !isInvalid(error)) {
+                        retrySoon(query);
+                    }
+                });
+    }
+
+    private void retrySoon(MatchQuery query) {
+        long dueNanos = runtime.nanos().getAsLong() + RETRY_PAUSE.toNanos();
+        reports.computeIfPresent(query, (same, report) -> new Report(dueNanos, report.derived()));
+    }
+
+    /** Returns the tags that the registry does not match. In an outage the last ones stay, so that it sees the same query fail. */
+    private CompletionStage<List<String>> derivedAmong(List<String> matched, MatchQuery query, Report last) {
+        if (matched.isEmpty()) {
+            return CompletableFuture.completedFuture(last.derived());
+        }
+        return reader.calls()
+                .read(unexplained(query)::send)
+                .thenApply(answer -> Set.copyOf(tags(answer)))
+                .exceptionallyCompose(error -> isInvalid(error)
+                        ? CompletableFuture.completedFuture(Set.of())
+                        : CompletableFuture.failedFuture(error))
+                .thenApply(known ->
+                        matched.stream().filter(tag -> !known.contains(tag)).toList());
+    }
+
+    /** If a rule makes {@code wallet} a {@code payment}, the report is "any of payment and wallet", so that either can replace the other. */
+    private CompletionStage<?> send(MatchQuery query, List<String> derived) {
+        RegistryCalls calls = runtime.calls();
+        if (derived.isEmpty()) {
+            return calls.read(unexplained(query)::send);
+        }
+        if (query.mode() == MatchMode.SPECIALISE && !query.subjects() && derived.size() < InstanceQuery.TERMS_MAX) {
+            InstanceQuery any = InstanceQuery.builder()
+                    .any(query.pattern().spelling())
+                    .any(derived)
+                    .build();
+            return calls.read(new LookupQuery.Ranked(any)::send);
+        }
+        // Each of these tags counts as needed. More than a query may have count as a read of the whole registry.
+        List<String> tags = derived.subList(0, Math.min(derived.size(), InstanceQuery.TERMS_MAX + 1));
+        return calls.read(new LookupQuery.Tagged(tags)::send)
+                .runAfterBoth(calls.read(unexplained(query)::send), () -> {});
+    }
+
+    private static LookupQuery.Semantic unexplained(MatchQuery query) {
+        return new LookupQuery.Semantic(
+                new MatchQuery(query.pattern(), query.mode(), query.subjects(), false, query.limit()),
+                Optional.empty());
+    }
+
+    private static List<String> tags(SemanticAnswer answer) {
+        return answer.matches().stream()
+                .filter(match -> !match.instances().isEmpty())
+                .map(SemanticMatch::tag)
+                .sorted()
+                .toList();
+    }
+
+    private static boolean isInvalid(Throwable error) {
+        return Failures.isInvalidRequest(Failures.of(error));
     }
 }

@@ -170,8 +170,10 @@ public final class SemanticCopy implements AutoCloseable {
         if (closed) {
             return CompletableFuture.failedFuture(closedFailure());
         }
-        reports.asked(query);
-        LiveQuery live = liveQuery(query);
+        return reports.asked(query, onceLoaded(liveQuery(query)));
+    }
+
+    private CompletableFuture<SemanticAnswer> onceLoaded(LiveQuery live) {
         if (!live.loaded().isDone()) {
             return new QueryDeadline(runtime.nanos(), runtime.config().inference())
                     .limit(live.loaded().thenCompose(done -> result(live)), runtime.timer());

@@ -145,14 +145,12 @@ public final class SemanticIndex {
      * @throws RegistryException if the registry call fails and the query has no cached result
      */
     public SemanticAnswer discover(MatchQuery query) {
-        reports.asked(query);
-        return runtime.awaitQuery(answer(query));
+        return runtime.awaitQuery(reports.asked(query, answer(query)));
     }
 
     /** The asynchronous form of {@link #discover(MatchQuery)}. */
     public CompletionStage<SemanticAnswer> discoverAsync(MatchQuery query) {
-        reports.asked(query);
-        return runtime.callbacks().on(answer(query));
+        return runtime.callbacks().on(reports.asked(query, answer(query)));
     }
 
     /** Identifies the set of ontologies that the last query used. */

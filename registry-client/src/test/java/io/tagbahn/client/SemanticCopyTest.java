@@ -7,6 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.CallersQuery;
+import io.tagbahn.model.ChangeOptions;
+import io.tagbahn.model.InstanceChange;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.TagPattern;
@@ -23,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -120,14 +125,42 @@ class SemanticCopyTest {
     }
 
     @Test
-    void aReasonerReportsItsQueriesAndAlsoTheTagsThatItHasMatched() {
+    void aReasonerThatAgreesWithTheRegistryReportsOnlyItsQuery() {
         client().ontologies().put(ontology(""));
         client().register("books", "10.0.0.1:80", NS + "Book");
 
         SemanticIndex.over(client(), Reasoning.rdfs()).discover("Work");
 
-        await().untilAsserted(() ->
-                assertThat(callers()).extracting(CallerRow::query).containsExactlyInAnyOrder("Work", NS + "Book"));
+        await().untilAsserted(
+                        () -> assertThat(callers()).extracting(CallerRow::query).containsExactly("Work"));
+    }
+
+    @Test
+    void whatOnlyAReasonerMatchesIsProtectedAndCanReplaceTheRest() {
+        client().ontologies().put(ontology(" :Film :isLike :Book ."));
+        InstanceId books = client().register("books", "10.0.0.1:80", NS + "Book")
+                .instance()
+                .id();
+        InstanceId films = client().register("films", "10.0.0.2:80", NS + "Film")
+                .instance()
+                .id();
+        String rule = "[(?a <%sisLike> ?b) -> (?a rdfs:subClassOf ?b)]".formatted(NS);
+        try (SemanticCopy copy =
+                SemanticCopy.of(client(), Reasoning.rules("like.rules", rule.getBytes(StandardCharsets.UTF_8)))) {
+            assertThat(tags(copy.discover("Work"))).containsExactly(NS + "Book", NS + "Film");
+            eventually(() -> !callers().isEmpty());
+
+            assertThat(drainIfSafe(books)).isTrue();
+            assertThat(callers()).noneMatch(CallerRow::unmet);
+            assertThat(drainIfSafe(films)).isFalse();
+        }
+    }
+
+    private boolean drainIfSafe(InstanceId id) {
+        ChangeOptions ifSafe = new ChangeOptions(false, true, Optional.empty(), Set.of(), false);
+        InstanceChange drain = new InstanceChange(
+                List.of(id), new InstanceChange.SetStatus(InstanceStatus.DRAINING, Optional.empty()), ifSafe);
+        return client().inventory().change(drain, TestNodes.PATIENCE).isSafe();
     }
 
     private List<CallerRow> callers() {
