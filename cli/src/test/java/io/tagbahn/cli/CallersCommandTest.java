@@ -231,12 +231,16 @@ final class CallersCommandTest {
     void aDrainedInstanceIsStillAwaitedAndOneNameDoesNotStandInForAnother() {
         createNamespace("awaited", "cards-1", "wallet-1");
         lookUp("importer", "awaited", client -> client.tagDiscover("cards", "wallet"));
-        shop.succeed("set-status cards-1 draining -n awaited");
+        assertThat(shop.succeed("set-status cards-1 draining --ignore-caller importer -n awaited")
+                        .err())
+                .contains("without --if-safe, the change is applied");
 
         assertThat(run("deregister cards-1 --if-safe --allow-incomplete -n awaited")
                         .err())
                 .contains("importer in awaited asks for", "nothing was changed");
-        shop.succeed("deregister cards-1 --if-safe --ignore-caller importer -n awaited");
+        assertThat(shop.succeed("deregister cards-1 --if-safe --ignore-caller importer -n awaited")
+                        .err())
+                .doesNotContain("warning");
         assertThat(run("deregister cards-1 --if-safe -n awaited").exitCode()).isEqualTo(1);
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli.command;
 
+import io.tagbahn.cli.console.Environment;
 import io.tagbahn.model.ChangeOptions;
 import io.tagbahn.model.InvalidArgument;
 import java.time.Duration;
@@ -35,6 +36,14 @@ final class CallerOptions {
             return new ChangeOptions(dryRun, ifSafe, Optional.ofNullable(since), Set.copyOf(ignored), allowIncomplete);
         } catch (InvalidArgument e) {
             throw e.at(e.field().equals("ignoreCaller") ? "--ignore-caller" : "--callers-since");
+        }
+    }
+
+    /** Says so if a waiver was given for a change that nothing can refuse. */
+    void warnIfWaived(Environment environment) {
+        if (!ignored.isEmpty() || allowIncomplete) {
+            environment.printWarning("without --if-safe, the change is applied whoever it harms; "
+                    + (ignored.isEmpty() ? "--allow-incomplete" : "--ignore-caller") + " only shortens the warnings");
         }
     }
 

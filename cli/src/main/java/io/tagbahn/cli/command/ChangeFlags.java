@@ -46,6 +46,9 @@ final class ChangeFlags {
     /** Sends a change. On a terminal, one that is not safe is sent again once the user has confirmed it. */
     OntologyReceipt send(Environment environment, Function<ChangeOptions, OntologyReceipt> change) {
         if (dryRun || ifSafe || yes || !environment.out().isInteractive()) {
+            if (!dryRun && !ifSafe) {
+                callers.warnIfWaived(environment);
+            }
             return change.apply(callers.options(dryRun, ifSafe));
         }
         OntologyReceipt attempt;

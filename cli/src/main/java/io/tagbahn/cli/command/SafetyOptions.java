@@ -86,6 +86,7 @@ final class SafetyOptions {
         if (!action.mayWithdraw() || ids.isEmpty()) {
             return;
         }
+        callers.warnIfWaived(environment);
         try {
             verdict = client.inventory()
                     .change(new InstanceChange(ids, action, options), timeout.orElse(WARNING_TIMEOUT));
