@@ -13,7 +13,7 @@ public final class Footprint {
 
     private static final int ENTRY = 44;
 
-    static final int ROW = ENTRY + 48 + 4;
+    static final int ROW = ENTRY + 56 + 4;
     private static final int INDEX_ENTRY = ENTRY + 96;
     static final int ADDRESS = 56;
 
@@ -37,7 +37,13 @@ public final class Footprint {
         if (query instanceof RecordedQuery.AtPort named) {
             return 24 + of(named.port()) + of(named.base());
         }
-        long bytes = INDEX_ENTRY + ENTRY + 40 + 24 + texts(query.terms());
+        long bytes = INDEX_ENTRY
+                + ENTRY
+                + 40
+                + 24
+                + texts(query.terms())
+                + 20
+                + 4L * query.terms().size();
         Selector selector = query.selector();
         if (query instanceof RecordedQuery.Compound) {
             bytes += 320;
@@ -69,7 +75,13 @@ public final class Footprint {
     }
 
     private static long of(String text) {
-        int bytesPerChar = text.chars().allMatch(c -> c <= 0xFF) ? 1 : 2;
+        int bytesPerChar = 1;
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) > 0xFF) {
+                bytesPerChar = 2;
+                break;
+            }
+        }
         return text.isEmpty() ? 0 : 40 + ((long) bytesPerChar * text.length() + 7) / 8 * 8;
     }
 }

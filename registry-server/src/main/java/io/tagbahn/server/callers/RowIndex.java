@@ -13,6 +13,8 @@ import java.util.function.Predicate;
 /** The rows by query, so that a read visits only the rows that it selects. Lookups of known callers never touch it. Thread-safe. */
 final class RowIndex {
 
+    private static final int[] NO_NAMES = {};
+
     private record Key(Topic topic, MeaningSince since) implements Comparable<Key> {
         @Override
         public int compareTo(Key other) {
@@ -23,17 +25,30 @@ final class RowIndex {
     /** The rows of one query. */
     private static final class Rows {
         final int digest;
-        final boolean isByName;
+
+        /** The digests of the names that alone decide the result. Empty if only a replay tells what the query finds. */
+        final int[] names;
 
         @GuardedBy("this")
         private final List<Row> rows = new ArrayList<>(1);
 
         Rows(RecordedQuery query) {
             this.digest = RowSelection.digest(query);
-            this.isByName = query.terms().size() == 1
-                    && (query instanceof RecordedQuery.Entries
-                            || query instanceof RecordedQuery.Service
-                            || query instanceof RecordedQuery.ConsulName);
+            boolean isByName = query instanceof RecordedQuery.Entries
+                    || query instanceof RecordedQuery.Service
+                    || query instanceof RecordedQuery.ConsulName;
+            this.names = isByName
+                    ? query.terms().stream().mapToInt(RowSelection::digest).toArray()
+                    : NO_NAMES;
+        }
+
+        boolean mayAskForAny(Set<Integer> digests) {
+            for (int name : names) {
+                if (digests.contains(name)) {
+                    return true;
+                }
+            }
+            return names.length == 0;
         }
 
         synchronized Rows add(Row row) {
@@ -83,7 +98,7 @@ final class RowIndex {
         if (digests == null || digests.contains(rows.digest)) {
             return true;
         }
-        return selection.samples() && (!rows.isByName || hasFoundAny(topic, digests));
+        return selection.samples() && (rows.mayAskForAny(digests) || hasFoundAny(topic, digests));
     }
 
     /** A service that has gone is known only by what queries have found. */

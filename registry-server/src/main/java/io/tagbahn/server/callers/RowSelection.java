@@ -15,7 +15,7 @@ import java.util.Set;
  * @param namespaces empty for all
  * @param sinceMillis if present, only the rows that were seen since then
  * @param digests if present, only the queries whose {@link #digest} is among these
- * @param samples whether one row stands for all rows of its query. The digests then leave out only the queries for a single
+ * @param samples whether one row stands for all rows of its query. The digests then leave out only the queries by
  *     name, because only a replay tells what the others find
  */
 public record RowSelection(
