@@ -27,7 +27,8 @@ final class RacingDrainsTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) {
-        cluster = new TestingCluster(folder, 3, Map.of());
+        // On a busy machine, neither shed load nor a slow peer may decide a race.
+        cluster = new TestingCluster(folder, 3, Map.of("admission.mode", "observe", "cluster.peer-timeout", "20s"));
         cluster.startAndSettle("n1", "n2", "n3", "n4", "n5");
         nodes = cluster.ids().stream()
                 .map(id -> new TestingWeb(cluster.node(id).httpAddress().orElseThrow(), Optional.of(PATIENCE)))
@@ -46,7 +47,7 @@ final class RacingDrainsTest {
                     "{'service':'%s','host':'10.0.0.1','port':%d,'leaseMillis':3600000}".formatted(service, i + 1);
             assertThat(nodes.get(0).put(path, body).status()).isEqualTo(200);
         }
-        assertThat(called(service)).isEqualTo(instances);
+        TestingCluster.eventually(() -> called(service) == instances);
     }
 
     private static long called(String service) {

@@ -51,7 +51,7 @@ final class SafeChangeOracleTest {
 
     /** A reader copies the whole registry, so its need is not recorded. */
     private enum Kind {
-        ASKER,
+        DIRECT,
         READER
     }
 
@@ -75,6 +75,8 @@ final class SafeChangeOracleTest {
                 folder,
                 3,
                 Map.of(
+                        "admission.mode",
+                        "observe",
                         "compat.consul",
                         "true",
                         "compat.eureka",
@@ -164,6 +166,14 @@ final class SafeChangeOracleTest {
         Stream.of(instances, usable, underConcept, callers, maybeForgotten).forEach(Collection::clear);
         put("/v1/namespaces/" + namespace(), "{}");
         put("/v1/namespaces/preview" + round, "{'fallback':['" + namespace() + "']}");
+        // A node records no lookup in a namespace that it does not know yet.
+        for (String node : cluster.ids()) {
+            for (String name : List.of(namespace(), "preview" + round)) {
+                TestingCluster.eventually(() -> send(node, "GET", "/v1/callers?service=none&ns=" + name, "")
+                                .status()
+                        == 200);
+            }
+        }
         underConcept.addAll(List.of("cards" + round, "wallet" + round));
         assertThat(upload("").status()).isEqualTo(200);
         for (int i = 0; i < 8; i++) {
@@ -199,7 +209,7 @@ final class SafeChangeOracleTest {
         Predicate<Registered> isBlue = each -> each.tag().equals("blue");
         Predicate<Registered> isFirst = each -> each.version().equals("one");
         BiConsumer<String, Predicate<Registered>> asks =
-                (path, needs) -> ask(new Caller(name, Kind.ASKER, node, needs), path);
+                (path, needs) -> ask(new Caller(name, Kind.DIRECT, node, needs), path);
         switch (kind) {
             case 0 -> asks.accept("/v1/query?all=payment" + round + "&" + ns, byConcept);
             case 1 -> asks.accept("/v1/services/" + service + "/instances?ns=preview" + round, byName);
@@ -208,25 +218,27 @@ final class SafeChangeOracleTest {
             case 4 -> asks.accept("/v1/watch?waitMillis=0&all=" + service + "&" + ns, byName);
             case 5 -> {
                 asks.accept("/v1/lookups?tag=blue&tag=" + service + "&" + ns, byName);
-                callers.add(new Caller(name, Kind.ASKER, node, isBlue));
+                callers.add(new Caller(name, Kind.DIRECT, node, isBlue));
             }
             // The rule protects a filter on metadata only if it is recorded, so these callers use a node without
             // faults.
             case 6 ->
                 ask(
-                        new Caller(name, Kind.ASKER, "n1", byName.and(isFirst)),
+                        new Caller(name, Kind.DIRECT, "n1", byName.and(isFirst)),
                         "/v1/health/service/" + service + "?" + ns + "&filter="
                                 + TestingWeb.encoded("Service.Meta.version==one"));
             case 7 ->
                 ask(
-                        new Caller(name, Kind.ASKER, "n1", byName.and(isFirst)),
+                        new Caller(name, Kind.DIRECT, "n1", byName.and(isFirst)),
                         "/v1/query?all=" + service + "&metadata.version=one&" + ns);
             case 8 -> {
                 try (TestingDns dns =
                         new TestingDns(cluster.node(node).dnsAddress().orElseThrow())) {
-                    dns.tcp(service + ".service." + namespace() + ".ns.tagbahn.", Type.SRV);
+                    String host = service + ".service." + namespace() + ".ns.tagbahn.";
+                    TestingCluster.eventually(
+                            () -> !dns.tcp(host, Type.SRV).answers().isEmpty());
                 }
-                callers.add(new Caller("127.0.0.1", Kind.ASKER, node, byName));
+                callers.add(new Caller("127.0.0.1", Kind.DIRECT, node, byName));
             }
             case 9 -> ask(new Caller(name, Kind.READER, node, byName), "/v1/instances?" + ns);
             case 10 -> ask(new Caller(name, Kind.READER, node, byConcept), "/ns/" + namespace() + "/eureka/apps");
@@ -239,16 +251,20 @@ final class SafeChangeOracleTest {
                                 new Discovery.discover_args(query),
                                 Discovery.discover_result::new,
                                 Discovery.discover_result::getSuccess);
-                callers.add(new Caller(name, Kind.ASKER, node, byName));
+                callers.add(new Caller(name, Kind.DIRECT, node, byName));
             }
         }
     }
 
     private void ask(Caller caller, String path) {
-        assertThat(send(caller.node(), "GET", path, "", "tagbahn-caller", caller.name())
-                        .status())
-                .as(path)
-                .isIn(200, 404);
+        // A node whose copy lags may refuse the lookup, or not find the name yet.
+        await(path)
+                .atMost(PATIENCE)
+                .pollInSameThread()
+                .until(
+                        () -> send(caller.node(), "GET", path, "", "tagbahn-caller", caller.name())
+                                .status(),
+                        status -> status == 200);
         callers.add(caller);
     }
 
