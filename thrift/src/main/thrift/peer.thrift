@@ -828,6 +828,12 @@ struct LookupRow {
   15: optional i64 meaningSince
   /** NOTHING, FOUND or LOST, if it is known what this caller has got. */
   16: optional string outcome
+  /** When the query last found an instance, for any caller. */
+  17: optional i64 foundMillis
+  /** When a conditional change last ignored this caller and left it without an instance. */
+  18: optional i64 waivedMillis
+  /** IPV4 or IPV6, if the caller has asked only for A records, or only for AAAA records. */
+  19: optional string family
 }
 
 /** What has become of the rows of one run of a node. */
@@ -861,7 +867,7 @@ struct LookupFilter {
   3: optional i64 after
   /** If present, only the questions whose terms have one of these hashes. */
   4: optional list<i32> digests
-  /** Asks for one row of each question. The digests then leave out only the questions for a single name. */
+  /** Asks for one row of each question. The digests then leave out only the queries by name. */
   5: optional bool samples
 }
 

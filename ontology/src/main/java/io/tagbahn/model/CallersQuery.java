@@ -13,7 +13,7 @@ import java.util.OptionalLong;
  * @param concept only queries that name this concept or match a service that offers it
  * @param sinceMillis only those seen since this time, in milliseconds since the epoch
  * @param unmet only queries that have found instances before, and find none now
- * @param without if not empty, only queries that find instances now and would find none without these
+ * @param without if not empty, only queries that would be left with no instance if these were deregistered
  * @param limit the maximum number of rows
  * @hidden
  */

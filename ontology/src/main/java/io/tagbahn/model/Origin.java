@@ -2,6 +2,7 @@
 package io.tagbahn.model;
 
 import io.tagbahn.annotation.Internal;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -14,11 +15,13 @@ import java.util.concurrent.CompletionStage;
  *
  * @param stream if the request opens an event stream, completes when the stream ends
  * @param port the named port that a DNS question asks for, or else empty
+ * @param family the kind of address that a DNS question asks for
  * @hidden
  */
 @Internal
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
-public record Origin(Api api, Optional<InetAddress> address, Optional<CompletionStage<?>> stream, String port) {
+public record Origin(
+        Api api, Optional<InetAddress> address, Optional<CompletionStage<?>> stream, String port, Family family) {
 
     /** The interfaces of a node. The constants are stored by name. */
     public enum Api {
@@ -34,20 +37,38 @@ public record Origin(Api api, Optional<InetAddress> address, Optional<Completion
         }
     }
 
+    /** The addresses that a request asks for. The constants are stored by name. */
+    public enum Family {
+        ANY,
+        IPV4,
+        IPV6;
+
+        public static Family of(InetAddress address) {
+            return address instanceof Inet4Address ? IPV4 : IPV6;
+        }
+
+        /** Returns the family that includes both. */
+        public Family or(Family other) {
+            return this == other ? this : ANY;
+        }
+    }
+
     public static Origin of(Api api, SocketAddress peer) {
         return new Origin(
                 api,
                 peer instanceof InetSocketAddress socket ? Optional.ofNullable(socket.getAddress()) : Optional.empty(),
                 Optional.empty(),
-                "");
+                "",
+                Family.ANY);
     }
 
     /** Returns a copy for a request that opens an event stream. */
     public Origin until(CompletionStage<?> streamEnded) {
-        return new Origin(api, address, Optional.of(streamEnded), port);
+        return new Origin(api, address, Optional.of(streamEnded), port, family);
     }
 
-    public Origin atPort(String name) {
-        return name.equals(port) ? this : new Origin(api, address, stream, name);
+    /** Returns a copy for a DNS question. */
+    public Origin askingFor(String portName, Family wanted) {
+        return portName.equals(port) && wanted == family ? this : new Origin(api, address, stream, portName, wanted);
     }
 }

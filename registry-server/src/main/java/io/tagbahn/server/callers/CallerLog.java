@@ -3,6 +3,7 @@ package io.tagbahn.server.callers;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.Origin.Family;
 import io.tagbahn.model.Where;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -104,17 +105,20 @@ public final class CallerLog {
      * @param network see {@link RecordedLookup#network}
      * @param result returns the instances that it has found; called only now and then
      */
-    public void lookedUp(Caller caller, RecordedQuery query, int network, Supplier<Stream<Instance>> result) {
+    public void lookedUp(
+            Caller caller, RecordedQuery query, int network, Family family, Supplier<Stream<Instance>> result) {
         long nowMillis = nowMillis();
         Row key = key(caller, query, network, nowMillis);
         Row row = rows.get(key);
         if (row == null) {
+            key.family(family);
             key.topic.found(services(query, result));
             key.topic.foundMillis = nowMillis;
             key.answered(!key.topic.found().isEmpty());
             add(key, nowMillis, key.isMiss(nowMillis));
         } else {
             seen(row, nowMillis);
+            row.alsoAskedFor(family);
             // Within the interval, a caller that has found instances is taken to have found them again.
             if (row.outcome() != LookupOutcome.FOUND || isDue(row.topic, nowMillis)) {
                 row.answered(examine(row.topic, result, nowMillis));
@@ -174,6 +178,11 @@ public final class CallerLog {
         if (parts.get(new Topic(namespace, fallback, query)) instanceof Topic topic) {
             topic.hasSharedInstances = examine(topic, result, nowMillis());
         }
+    }
+
+    /** Notes that an operator has knowingly left these callers without an instance. The rows may be those of other nodes. */
+    public void waive(List<RecordedLookup> lookups) {
+        lookups.forEach(lookup -> add(lookup).waived(nowMillis()));
     }
 
     private Row row(Caller caller, RecordedQuery query, int network, LookupOutcome ifNew) {
@@ -282,6 +291,7 @@ public final class CallerLog {
                 shared(key.caller, namespace, () -> Footprint.of(key.caller)), topic, key.network, key.firstSeenMillis);
         added.seen(lastSeenMillis);
         added.outcome(key.outcome());
+        added.family(key.family());
         Row earlier = rows.putIfAbsent(added, added);
         hasNewRows.set(true);
         if (earlier != null) {
@@ -290,6 +300,7 @@ public final class CallerLog {
                             ? earlier.outcome().then(key.outcome())
                             : key.outcome().then(earlier.outcome()));
             earlier.seen(lastSeenMillis);
+            earlier.alsoAskedFor(key.family());
             return earlier;
         }
         index.add(added);
@@ -336,14 +347,21 @@ public final class CallerLog {
             if (isFull()) {
                 sweep(namespace -> true);
             }
-            Caller caller = lookup.caller();
-            Topic topic = new Topic(caller.namespace(), caller.fallback(), lookup.query());
-            topic.found(lookup.lastFound());
-            topic.foundMillis = lookup.lastSeenMillis();
-            Row key = new Row(caller, topic, lookup.network(), lookup.firstSeenMillis());
-            key.outcome(lookup.outcome());
-            add(key, lookup.lastSeenMillis(), key.isMiss(nowMillis()));
+            add(lookup);
         }
+    }
+
+    private Row add(RecordedLookup lookup) {
+        Caller caller = lookup.caller();
+        Topic topic = new Topic(caller.namespace(), caller.fallback(), lookup.query());
+        topic.found(lookup.lastFound());
+        topic.foundMillis = lookup.foundMillis();
+        Row key = new Row(caller, topic, lookup.network(), lookup.firstSeenMillis());
+        key.outcome(lookup.outcome());
+        key.family(lookup.family());
+        Row row = add(key, lookup.lastSeenMillis(), key.isMiss(nowMillis()));
+        row.waived(lookup.waivedMillis());
+        return row;
     }
 
     public boolean isFull() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.callers;
 
+import io.tagbahn.model.Origin.Family;
 import java.util.List;
 
 /**
@@ -8,6 +9,9 @@ import java.util.List;
  *
  * @param network a hash of the address from which it first came, by which a flood is told from other callers
  * @param lastFound the services in the last result that had any; empty if there has been none
+ * @param family the addresses that the caller has asked for
+ * @param foundMillis when the query last found an instance, for any caller
+ * @param waivedMillis when a conditional change last ignored the caller and left it without an instance, or else 0
  */
 public record RecordedLookup(
         Caller caller,
@@ -17,7 +21,13 @@ public record RecordedLookup(
         long lastSeenMillis,
         boolean watching,
         List<String> lastFound,
-        LookupOutcome outcome) {
+        LookupOutcome outcome,
+        Family family,
+        long foundMillis,
+        long waivedMillis) {
+
+    /** A node whose copy lags, or whose clock is ahead, may still find the withdrawn instances this long after a change. */
+    private static final long WAIVER_LAG_MILLIS = 5_000;
 
     public RecordedLookup {
         lastFound = List.copyOf(lastFound);
@@ -34,11 +44,35 @@ public record RecordedLookup(
                 Math.max(lastSeenMillis, other.lastSeenMillis),
                 watching || other.watching,
                 other.lastFound.isEmpty() || (isLater && !lastFound.isEmpty()) ? lastFound : other.lastFound,
-                isLater ? other.outcome.then(outcome) : outcome.then(other.outcome));
+                isLater ? other.outcome.then(outcome) : outcome.then(other.outcome),
+                family.or(other.family),
+                Math.max(foundMillis, other.foundMillis),
+                Math.max(waivedMillis, other.waivedMillis));
+    }
+
+    /** Returns the same history under another key. */
+    public RecordedLookup as(Caller newCaller, RecordedQuery newQuery) {
+        return new RecordedLookup(
+                newCaller,
+                newQuery,
+                network,
+                firstSeenMillis,
+                lastSeenMillis,
+                watching,
+                lastFound,
+                outcome,
+                family,
+                foundMillis,
+                waivedMillis);
     }
 
     /** Returns true if the caller misses the instances of a query that has had some, and has none now. */
     public boolean showsDemand() {
-        return outcome != LookupOutcome.NOTHING && (watching || outcome != LookupOutcome.FOUND);
+        return outcome != LookupOutcome.NOTHING && (watching || outcome != LookupOutcome.FOUND) && !isWaived();
+    }
+
+    /** Traefik, for example, polls a drained service whether or not anybody uses it. A waiver ends when the query finds instances again. */
+    private boolean isWaived() {
+        return waivedMillis > 0 && foundMillis <= waivedMillis + WAIVER_LAG_MILLIS;
     }
 }

@@ -120,7 +120,8 @@ public final class Replay {
                                 && consul.filter().orElse(ConsulFilter.NONE).equals(ConsulFilter.NONE)));
     }
 
-    public void add(Instance instance, List<String> tags, Standing standing, ForeignView foreign) {
+    /** Returns the instance's group. */
+    public Group add(Instance instance, List<String> tags, Standing standing, ForeignView foreign) {
         Group group = new Group(instance.namespace(), instance.serviceName().value(), tags, standing);
         Members known = byKey.computeIfAbsent(
                 new Key(group, ImportMetadata.isUnconfirmed(instance)), first -> newGroup(group, instance));
@@ -132,6 +133,7 @@ public final class Replay {
         if (hasVips) {
             foreign.vips().forEach(vip -> put(byFoldedVip, group.namespace(), folded(vip), known.number));
         }
+        return group;
     }
 
     private Members newGroup(Group group, Instance first) {

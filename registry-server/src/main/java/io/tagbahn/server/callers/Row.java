@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.callers;
 
+import io.tagbahn.model.Origin.Family;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ final class Row implements Comparable<Row> {
             AtomicIntegerFieldUpdater.newUpdater(Row.class, "polls");
 
     private static final LookupOutcome[] OUTCOMES = LookupOutcome.values();
+    private static final Family[] FAMILIES = Family.values();
 
     final Caller caller;
     final Topic topic;
@@ -21,10 +23,14 @@ final class Row implements Comparable<Row> {
     final long firstSeenMillis;
 
     private volatile long lastSeenMillis;
+    private volatile long waivedMillis;
     private volatile boolean isWatch;
     private volatile int polls;
     /** An ordinal, because a reference would make the row larger. */
     private volatile byte outcome;
+
+    /** An ordinal too. It is set before the row is shared, and then only widens to {@link Family#ANY}, so a stale read is harmless. */
+    private byte family;
 
     Row(Caller caller, Topic topic, int network, long firstSeenMillis) {
         this.caller = caller;
@@ -50,6 +56,27 @@ final class Row implements Comparable<Row> {
     @SuppressWarnings("EnumOrdinal") // it never leaves this object
     void outcome(LookupOutcome value) {
         outcome = (byte) value.ordinal();
+    }
+
+    Family family() {
+        return FAMILIES[family];
+    }
+
+    @SuppressWarnings("EnumOrdinal") // it never leaves this object
+    void family(Family value) {
+        family = (byte) value.ordinal();
+    }
+
+    void alsoAskedFor(Family other) {
+        if (family() != Family.ANY && family() != other) {
+            family(Family.ANY);
+        }
+    }
+
+    synchronized void waived(long atMillis) {
+        if (atMillis > waivedMillis) {
+            waivedMillis = atMillis;
+        }
     }
 
     void answered(boolean hasInstances) {
@@ -91,7 +118,10 @@ final class Row implements Comparable<Row> {
                 lastSeenMillis(nowMillis),
                 isWatching(nowMillis),
                 topic.found(),
-                hasSharedResult ? LookupOutcome.FOUND : outcome());
+                hasSharedResult ? LookupOutcome.FOUND : outcome(),
+                family(),
+                topic.found().isEmpty() ? 0 : topic.foundMillis,
+                waivedMillis);
     }
 
     /** Keeps a hash table fast if names have been chosen to have one hash code. */

@@ -30,15 +30,7 @@ public final class ServicesByAddress {
         return Optional.ofNullable(lookup.caller().address())
                 .filter(address -> nowMillis - lookup.lastSeenMillis() <= CallerLog.ADDRESS_TRUST.toMillis())
                 .flatMap(this::at)
-                .map(service -> new RecordedLookup(
-                        lookup.caller().as(service),
-                        lookup.query(),
-                        lookup.network(),
-                        lookup.firstSeenMillis(),
-                        lookup.lastSeenMillis(),
-                        lookup.watching(),
-                        lookup.lastFound(),
-                        lookup.outcome()))
+                .map(service -> lookup.as(lookup.caller().as(service), lookup.query()))
                 .orElse(lookup);
     }
 }

@@ -5,19 +5,16 @@ import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Degradable;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.Origin.Family;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The lookups behind the DNS domain {@code consul}. Names and tags match in any case. */
+/**
+ * The lookups behind the DNS domain {@code consul}. Names and tags match in any case. A tagged address of the wanted family replaces an
+ * address of the other.
+ */
 public interface ConsulDirectory {
-
-    /** The kind of address that a question asks for. A tagged address of that kind replaces an address of the other. */
-    enum Family {
-        ANY,
-        IPV4,
-        IPV6
-    }
 
     /** The instances that a lookup has found, and its mark. */
     record Found(Collection<Instance> instances, DegradedReason degradedReason) implements Degradable {}

@@ -9,6 +9,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Origin;
+import io.tagbahn.model.Origin.Family;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Where;
@@ -47,7 +48,11 @@ final class CallerLogTest {
 
     private void find(Caller caller, String service, int network) {
         log.lookedUp(
-                caller, RecordedQuery.of(List.of(service), Where.NONE), network, () -> Stream.of(instance(service)));
+                caller,
+                RecordedQuery.of(List.of(service), Where.NONE),
+                network,
+                Family.ANY,
+                () -> Stream.of(instance(service)));
         sweepIfFull();
     }
 
@@ -82,10 +87,56 @@ final class CallerLogTest {
     }
 
     @Test
+    void aWaiverOutlivesALateResultAndARestartButNotTheReturnOfTheService() {
+        Caller traefik = caller("traefik", PROD);
+        Runnable pollInVain = () -> {
+            nowMillis += 15_000;
+            log.lookedUp(traefik, RecordedQuery.of(List.of("cards"), Where.NONE), 1, Family.ANY, Stream::empty);
+        };
+        find(traefik, "cards", 1);
+        log.waive(rows());
+        nowMillis += 2_000;
+        find(traefik, "cards", 1);
+        pollInVain.run();
+        List<RecordedLookup> saved = rows();
+        log = new CallerLog(() -> nowMillis, 16 * MIB);
+        log.merge(saved);
+        assertThat(rows()).map(RecordedLookup::showsDemand).containsExactly(false);
+
+        find(traefik, "cards", 1);
+        pollInVain.run();
+
+        assertThat(rows()).map(RecordedLookup::showsDemand).containsExactly(true);
+    }
+
+    @Test
+    void aLookupOfSeveralNamesIsSampledOnlyForThoseNames() {
+        for (String name : List.of("cards", "wallet")) {
+            log.lookedUp(
+                    caller(name, PROD),
+                    RecordedQuery.of(List.of("stock", name), Where.NONE),
+                    1,
+                    Family.ANY,
+                    Stream::empty);
+        }
+        RowSelection ofCards = new RowSelection(
+                Set.of(), OptionalLong.empty(), Optional.of(Set.of(RowSelection.digest("cards"))), true);
+
+        assertThat(log.page(ofCards, OptionalLong.empty(), Ledger.EMPTY).lookups())
+                .map(row -> row.caller().name())
+                .containsExactly("cards");
+    }
+
+    @Test
     void aFloodOfUnknownNamesPushesOutNoCallerAndLosesNothingThatMatters() {
         List<String> real = realCallers(PROD, 2_000);
         for (int i = 0; i < 20_000; i++) {
-            log.lookedUp(caller("flood", PROD), RecordedQuery.of(List.of("name-" + i), Where.NONE), 1, Stream::empty);
+            log.lookedUp(
+                    caller("flood", PROD),
+                    RecordedQuery.of(List.of("name-" + i), Where.NONE),
+                    1,
+                    Family.ANY,
+                    Stream::empty);
             sweepIfFull();
         }
         find(caller("late", PROD), "cards", 1);

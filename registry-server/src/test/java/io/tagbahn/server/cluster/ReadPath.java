@@ -9,9 +9,9 @@ import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.NotFound;
+import io.tagbahn.model.Origin;
 import io.tagbahn.model.Selector;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.server.edge.ConsulDirectory;
 import io.tagbahn.server.edge.http.WebResponse;
 import io.tagbahn.server.service.lookup.PeersByTag;
 import io.tagbahn.server.service.lookup.SemanticDiscoverResult;
@@ -155,7 +155,7 @@ enum ReadPath {
                 at.consul()
                         .directory()
                         .in(context)
-                        .service(SERVICE, Optional.empty(), Optional.empty(), ConsulDirectory.Family.ANY)
+                        .service(SERVICE, Optional.empty(), Optional.empty(), Origin.Family.ANY)
                         .thenApply(found -> answer(found.instances().stream(), found.degradedReason()));
             case EUREKA_APPLICATION ->
                 at.get("/eureka/apps/" + SERVICE, context).thenApply(ReadPath::answer);

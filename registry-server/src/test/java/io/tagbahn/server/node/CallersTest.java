@@ -349,6 +349,74 @@ final class CallersTest {
     }
 
     @Test
+    void anIgnoredCallerRaisesNoAlertForWhatTheChangeHasTaken() {
+        TestingWeb web = shop();
+        start("b", "a");
+        String path = "health/service/cards?consistent";
+        String status = "/v1/instances/cards-1/status";
+        String draining = "{'status':'draining'}";
+        ok(ask(web, "traefik", path));
+        ok(ask(web, "traefik", "health/service/wallet?consistent"));
+        assertThat(web("b").put(status + "?ifSafe", draining).status()).isEqualTo(409);
+        ok(web("b").delete("/v1/instances/wallet-1?dryRun&ignoreCaller=traefik"));
+        // A person is not waived, and so shows when the node has noticed the loss.
+        Runnable poll = () -> {
+            ok(ask(web, "traefik", path));
+            ok(web.send(web.request("/v1/" + path)
+                    .header("tagbahn-caller", "alice")
+                    .header("tagbahn-caller-kind", "person")));
+        };
+        poll.run();
+
+        ok(web("b").put(status + "?ifSafe&ignoreCaller=traefik", draining));
+        await().until(() -> {
+            poll.run();
+            return rows(web, "unmet=true").contains("alice: cards");
+        });
+        poll.run();
+        assertThat(rows(web, "unmet=true")).containsExactly("alice: cards");
+        ok(web.delete("/v1/instances/wallet-1"));
+        askInVain(web, "traefik", "health/service/wallet?consistent");
+        nodes.leave("b");
+        assertThat(rows(web, "unmet=true")).containsExactly("alice: cards", "traefik: wallet");
+    }
+
+    @Test
+    void theReplayAgreesWithConsulAndEurekaOnWhenAServiceHidesAConcept() {
+        TestingWeb web = shop();
+        assertPaymentMeans(web, "cards", true);
+        register(web, "payment");
+        assertPaymentMeans(web, "payment", true);
+        assertPaymentMeans(web, "cards", false);
+        ok(web.put("/v1/instances/payment-1/status", "{'status':'draining'}"));
+        assertPaymentMeans(web, "cards", false);
+        ok(web.delete("/v1/instances/payment-1"));
+        assertPaymentMeans(web, "cards", true);
+    }
+
+    private static void assertPaymentMeans(TestingWeb web, String service, boolean isFound) {
+        for (String path : List.of("/v1/health/service/payment?consistent", "/eureka/vips/payment")) {
+            await(path).until(() -> web.get(path).response().body().contains(service + "-1") == isFound);
+        }
+        assertThat(callers(web, "").findValues("services"))
+                .hasSize(2)
+                .allMatch(services -> services.toString().contains(service) == isFound);
+    }
+
+    @Test
+    void theListingWithoutInstancesFollowsTheRuleOfConditionalChanges() {
+        TestingWeb web = shop();
+        ok(ask(web, "both", "lookups?tag=cards&tag=wallet"));
+        ok(ask(web, "waiting", "services/cards/instances"));
+        ok(ask(web, "checkout", "query?all=payment"));
+        ok(web.put("/v1/instances/cards-1/status", "{'status':'draining'}"));
+
+        assertThat(callers(web, "without=cards-1").findValuesAsText("caller"))
+                .containsExactly("both", "waiting")
+                .isEqualTo(web.delete("/v1/instances/cards-1?dryRun").json().findValuesAsText("caller"));
+    }
+
+    @Test
     void monitorsAreListedAndNeverUnmet() {
         TestingWeb web = shop();
         String path = "services/cards/instances";

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -78,6 +79,22 @@ class DnsTest {
         assertThat(web.get("/v1/callers?without=i1").json().findValuesAsText("query"))
                 .containsExactly("books");
         assertThat(web.get("/v1/callers?without=i2").json().get("callers")).isEmpty();
+    }
+
+    @Test
+    void aCallerThatAsksForOneFamilyDependsOnTheAddressesOfThatFamily() {
+        at.caller().register(instance("i4", "atlases", "10.0.0.1", 8_080));
+        at.caller().register(instance("i6", "atlases", "2001:db8::1", 8_080));
+        TestingWeb web = new TestingWeb(at.node().httpAddress().orElseThrow(), Optional.of(Duration.ofSeconds(20)));
+        Function<String, List<String>> stranded =
+                id -> web.delete("/v1/instances/" + id + "?dryRun").json().findValuesAsText("query");
+
+        assertThat(data(at.dns().udp("atlases.service.tagbahn.", Type.A))).hasSize(1);
+        assertThat(stranded.apply("i4")).containsExactly("atlases");
+        assertThat(stranded.apply("i6")).isEmpty();
+
+        assertThat(data(at.dns().udp("atlases.service.tagbahn.", Type.AAAA))).hasSize(1);
+        assertThat(stranded.apply("i4")).isEmpty();
     }
 
     @Test

@@ -144,16 +144,24 @@ public final class CallerRecord {
         try {
             result = lookup.get();
         } catch (RegistryException e) {
-            lookups.lookedUp(caller, query, network(origin), Stream::empty);
+            lookups.lookedUp(caller, query, network(origin), origin.family(), Stream::empty);
             throw e;
         }
         if (result instanceof CompletableFuture<T> done && done.isDone() && !done.isCompletedExceptionally()) {
             lookups.lookedUp(
-                    caller, query, network(origin), () -> found.apply(done.join())); // saves a stage in local lookups
+                    caller,
+                    query,
+                    network(origin),
+                    origin.family(),
+                    () -> found.apply(done.join())); // saves a stage in local lookups
             return result;
         }
         return result.whenComplete((value, error) -> lookups.lookedUp(
-                caller, query, network(origin), () -> error == null ? found.apply(value) : Stream.empty()));
+                caller,
+                query,
+                network(origin),
+                origin.family(),
+                () -> error == null ? found.apply(value) : Stream.empty()));
     }
 
     /** Runs and records a long poll. One without an origin serves event streams, whose callers were recorded when they opened them. */

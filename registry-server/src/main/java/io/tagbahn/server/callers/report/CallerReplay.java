@@ -77,12 +77,12 @@ final class CallerReplay {
         return Set.copyOf(namespaces);
     }
 
-    void add(RegistrationView registration, Standing standing) {
+    Group add(RegistrationView registration, Standing standing) {
         Instance instance = registration.effective();
         addresses
                 .computeIfAbsent(instance.namespace(), first -> new ServicesByAddress())
                 .add(instance);
-        replay.add(instance, registration.tags(), standing, record.foreignView(registration));
+        return replay.add(instance, registration.tags(), standing, record.foreignView(registration));
     }
 
     /** Returns a row's caller. One without a name gets that of the service at its address. */

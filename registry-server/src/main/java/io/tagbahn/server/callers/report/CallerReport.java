@@ -6,6 +6,7 @@ import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.CallersQuery;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
@@ -29,6 +30,7 @@ import io.tagbahn.server.callers.Replay.Group;
 import io.tagbahn.server.callers.Replay.Standing;
 import io.tagbahn.server.callers.report.CallerReplay.Asked;
 import io.tagbahn.server.callers.report.CallerReplay.Topic;
+import io.tagbahn.server.callers.report.WithdrawalReplay.Loss;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.listing.RegistrationFilter;
 import io.tagbahn.server.listing.RegistrationView;
@@ -56,8 +58,7 @@ final class CallerReport {
     /** Stands for a caller whose name would tell the reader of a service or a namespace that it may not read. */
     private static final String HIDDEN = "(hidden)";
 
-    private static final Set<Standing> AVAILABLE = Set.of(Standing.AVAILABLE, Standing.LEAVING);
-    private static final Set<Standing> STAYING = Set.of(Standing.AVAILABLE);
+    private static final Set<Standing> AVAILABLE = Set.of(Standing.AVAILABLE);
 
     /** The encoded size of a row or a name, without its text. */
     private static final int ROW_BYTES = 256;
@@ -70,10 +71,8 @@ final class CallerReport {
      * What the reader is shown of a query's result.
      *
      * @param unmet whether the query has had instances and has none now, whether or not a caller misses them
-     * @param isUncertain whether the query's filter decides if its caller keeps an instance after the planned change
      */
-    private record Answer(
-            String query, Set<String> services, Set<String> unavailable, boolean unmet, boolean isUncertain) {}
+    private record Answer(String query, Set<String> services, Set<String> unavailable, boolean unmet) {}
 
     private record RowKey(
             String caller, String query, Origin.Api api, Namespace namespace, boolean interactive, boolean monitor) {}
@@ -91,8 +90,7 @@ final class CallerReport {
                             answer.query(),
                             union(answer.services(), other.answer.services()),
                             union(answer.unavailable(), other.answer.unavailable()),
-                            answer.unmet() || other.answer.unmet(),
-                            false);
+                            answer.unmet() || other.answer.unmet());
             return new Line(key, both, lookup.merge(other.lookup));
         }
     }
@@ -112,6 +110,9 @@ final class CallerReport {
 
     private ClusterLookups recorded = new ClusterLookups(List.of(), 0, List.of());
     private CallerReplay replay;
+
+    /** Present if the listing is of those who depend on the instances in {@link #without}. */
+    private Optional<WithdrawalReplay> withdrawal = Optional.empty();
 
     /** @throws InvalidArgument if the query's concept is ambiguous, or is neither known nor removed */
     CallerReport(
@@ -141,6 +142,9 @@ final class CallerReport {
     /** Takes the rows, and returns the namespaces whose registrations it needs. */
     Set<Namespace> begin(ClusterLookups lookups) {
         replay = new CallerReplay(record, lookups.lookups());
+        if (!without.isEmpty()) {
+            withdrawal = Optional.of(new WithdrawalReplay(record, lookups.lookups(), new InstanceChange.Deregister(0)));
+        }
         take(lookups);
         return replay.namespaces();
     }
@@ -179,15 +183,22 @@ final class CallerReport {
     }
 
     void add(RegistrationView registration) {
+        replay.add(
+                registration, registration.status() == InstanceStatus.UP ? Standing.AVAILABLE : Standing.UNAVAILABLE);
+        withdrawal.ifPresent(planned -> planned.add(registration, isLeaving(registration)));
+    }
+
+    private boolean isLeaving(RegistrationView registration) {
         Instance instance = registration.instance();
-        Standing standing = Standing.UNAVAILABLE;
-        if (registration.status() == InstanceStatus.UP) {
-            boolean isLeaving = without.contains(instance.id())
-                    && instance.namespace().equals(reader.namespace())
-                    && visibility.visible(registration).isPresent();
-            standing = isLeaving ? Standing.LEAVING : Standing.AVAILABLE;
-        }
-        replay.add(registration, standing);
+        return without.contains(instance.id())
+                && instance.namespace().equals(reader.namespace())
+                && visibility.visible(registration).isPresent();
+    }
+
+    private List<Loss> losses(RecordedLookup row) {
+        return withdrawal.isEmpty() || row.query() instanceof RecordedQuery.Everything
+                ? List.of()
+                : withdrawal.get().losses(row);
     }
 
     /** @param scanned the worst reason of the scans */
@@ -199,9 +210,16 @@ final class CallerReport {
 
         for (RecordedLookup lookup : recorded.lookups()) {
             checkDeadline.run();
+            List<Loss> losses = losses(lookup);
+            boolean isListed = without.isEmpty()
+                    || losses.stream().anyMatch(loss -> loss.kept().isEmpty());
+            boolean isUncertain = !losses.isEmpty() && lookup.query().hasUnrecordedFilter();
+            if (!isListed && !isUncertain) {
+                continue;
+            }
             answers.computeIfAbsent(replay.asked(lookup), this::answer).ifPresent(answer -> {
                 RowKey key = key(replay.caller(lookup), answer.query());
-                if (!answer.isUncertain()) {
+                if (isListed) {
                     lines.merge(key, new Line(key, answer, lookup), Line::merge);
                 } else if (!key.interactive() && !key.monitor()) {
                     uncertain.add(key.caller());
@@ -310,17 +328,6 @@ final class CallerReport {
         RecordedQuery query = topic.query();
         List<Group> returned = replay.returned(asked, AVAILABLE);
         List<Group> found = replay.called(asked, AVAILABLE);
-        boolean keepsInstance = false;
-        if (!without.isEmpty()) {
-            if (query instanceof RecordedQuery.Everything
-                    || found.stream().noneMatch(group -> group.standing() == Standing.LEAVING)) {
-                return Optional.empty();
-            }
-            keepsInstance = !replay.called(asked, STAYING).isEmpty();
-        }
-        if (keepsInstance && !query.hasUnrecordedFilter()) {
-            return Optional.empty();
-        }
 
         List<Group> matched = new ArrayList<>(returned);
         for (Namespace namespace : topic.namespaces()) {
@@ -338,13 +345,12 @@ final class CallerReport {
         if (selection.unmet() && !unmet) {
             return Optional.empty();
         }
-        return shown(topic, found, matched, unmet, keepsInstance);
+        return shown(topic, found, matched, unmet);
     }
 
     // ------------------------------------------------------------ what the reader sees
 
-    private Optional<Answer> shown(
-            Topic topic, List<Group> found, List<Group> matched, boolean unmet, boolean isUncertain) {
+    private Optional<Answer> shown(Topic topic, List<Group> found, List<Group> matched, boolean unmet) {
         RecordedQuery query = topic.query();
         Principal there = reader.in(topic.namespaces().get(0));
         boolean isOwn = there.namespace().equals(reader.namespace());
@@ -383,11 +389,7 @@ final class CallerReport {
                         && concept.map(wanted -> isOfConcept(query, groups, wanted))
                                 .orElse(true)
                 ? Optional.of(new Answer(
-                        new QueryText(closure.concepts(), showsTerm).of(query),
-                        services,
-                        unavailable,
-                        unmet,
-                        isUncertain))
+                        new QueryText(closure.concepts(), showsTerm).of(query), services, unavailable, unmet))
                 : Optional.empty();
     }
 

@@ -4,12 +4,10 @@ package io.tagbahn.server.callers.report;
 import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.ChangeVerdict;
 import io.tagbahn.model.ChangeVerdict.Doubt;
-import io.tagbahn.model.ImportMetadata;
-import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.Origin.Family;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.Closure;
@@ -21,9 +19,9 @@ import io.tagbahn.server.callers.QueryText;
 import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay.Group;
-import io.tagbahn.server.callers.Replay.Standing;
 import io.tagbahn.server.impact.SafetyRule;
 import io.tagbahn.server.listing.RegistrationView;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,20 +36,18 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * Applies the {@link SafetyRule} to instances that stop getting calls. It asks every caller's query before and after the change. What leaves
- * counts in any status, and what remains counts only if it is available and confirmed.
- */
+/** Applies the {@link SafetyRule} to instances that stop getting calls. */
 public final class Withdrawal {
     /** The most callers, and the most doubts about readers, in a verdict. */
     private static final int LISTED_MAX = 100;
 
     private static final String HIDDEN = "(hidden)";
-    private static final Set<Standing> WITH_LEAVING = Set.of(Standing.AVAILABLE, Standing.LEAVING);
-    private static final Set<Standing> REMAINING = Set.of(Standing.AVAILABLE);
 
-    /** @param reliesOn the store keys of the remaining instances without which the verdict may differ */
-    public record Judgement(ChangeVerdict verdict, List<InstanceId> reliesOn) {}
+    /**
+     * @param reliesOn the store keys of the remaining instances without which the verdict may differ
+     * @param waived the rows of the ignored callers that are left without an instance
+     */
+    public record Judgement(ChangeVerdict verdict, List<InstanceId> reliesOn, List<RecordedLookup> waived) {}
 
     private record Service(Namespace namespace, String name) {
         static Service of(RegistrationView registration) {
@@ -103,25 +99,8 @@ public final class Withdrawal {
                 .map(id -> StoreKeys.key(reader.namespace(), id))
                 .collect(Collectors.toSet());
         this.leaving = leaving;
-        this.rows = recorded.lookups().stream().flatMap(Withdrawal::byEntry).toList();
+        this.rows = recorded.lookups();
         this.gaps = recorded.incomplete();
-    }
-
-    /** A lookup of several names has a result for each, so one name does not stand in for another. */
-    private static Stream<RecordedLookup> byEntry(RecordedLookup row) {
-        if (!(row.query() instanceof RecordedQuery.Entries exact)) {
-            return Stream.of(row);
-        }
-        return exact.entries().stream()
-                .map(entry -> new RecordedLookup(
-                        row.caller(),
-                        new RecordedQuery.Entries(List.of(entry), exact.where()),
-                        row.network(),
-                        row.firstSeenMillis(),
-                        row.lastSeenMillis(),
-                        row.watching(),
-                        row.lastFound(),
-                        row.outcome()));
     }
 
     /** Returns the namespaces whose registrations the callers can find. */
@@ -135,15 +114,15 @@ public final class Withdrawal {
         registrations.forEach(trial::add);
         for (RecordedLookup row : rows) {
             checkDeadline.run();
-            trial.ask(row);
+            trial.replay.losses(row).forEach(loss -> trial.weigh(row, loss));
         }
         return trial.judgement();
     }
 
     /** The registrations before and after the change, and what the callers find in them. */
     private final class Trial {
-        private final CallerReplay before = new CallerReplay(record, rows);
-        private final CallerReplay after = new CallerReplay(record, rows);
+        private final WithdrawalReplay replay = new WithdrawalReplay(record, rows, action);
+        private final List<RecordedLookup> waived = new ArrayList<>();
         private final Map<InstanceId, Service> remaining = new HashMap<>();
         private final Set<Offer> lost =
                 leaving.stream().flatMap(Offer::allOf).collect(Collectors.toCollection(HashSet::new));
@@ -156,50 +135,39 @@ public final class Withdrawal {
         private final Map<String, Doubt> readers = new TreeMap<>();
 
         void add(InstanceId key, RegistrationView registration) {
-            Instance instance = registration.instance();
-            boolean isReturned = registration.status() == InstanceStatus.UP && !ImportMetadata.isUnconfirmed(instance);
-            Standing standing = isReturned ? Standing.AVAILABLE : Standing.UNAVAILABLE;
-            boolean isTarget = targets.contains(key);
-            if (isTarget && action.withdraws(instance.weight())) {
-                before.add(registration.asIfAvailable(), Standing.LEAVING);
-                // Weight 0 still keeps a lookup from its fallback, and a drained service still hides the concept of its
-                // name.
-                if (!(action instanceof InstanceChange.Deregister)) {
-                    after.add(
-                            registration.withWeight(0),
-                            action instanceof InstanceChange.SetWeight ? standing : Standing.UNAVAILABLE);
-                }
-                return;
-            }
-            before.add(registration, standing);
-            int weight = isTarget ? instance.weight() : registration.weight();
-            boolean counts = isReturned && weight > 0 && isConfirmed(key, registration);
-            after.add(registration.withWeight(counts ? weight : 0), standing);
-            if (counts) {
+            if (replay.add(registration, targets.contains(key))) {
                 remaining.put(key, Service.of(registration));
                 Offer.allOf(registration).forEach(lost::remove);
             }
         }
 
-        void ask(RecordedLookup row) {
-            List<Group> used = before.called(row, WITH_LEAVING).stream()
-                    .filter(group -> group.standing() == Standing.LEAVING)
-                    .toList();
-            Caller caller = before.caller(row);
+        void weigh(RecordedLookup row, WithdrawalReplay.Loss loss) {
+            List<Group> used = loss.used();
+            Caller caller = replay.caller(row);
             String name = shownName(caller);
-            if (used.isEmpty() || !rule.protects(caller) || rule.ignores(name)) {
+            if (!rule.protects(caller)) {
+                return;
+            }
+            if (rule.ignores(name)) {
+                if (loss.kept().isEmpty()) {
+                    waived.add(row);
+                }
                 return;
             }
             if (row.query() instanceof RecordedQuery.Everything) {
                 doubt(name, "reads the whole registry", used);
                 return;
             }
-            List<Group> kept = after.called(row, REMAINING);
+            List<Group> kept = loss.kept();
             if (kept.isEmpty()) {
-                stranded.add(shown(row, name, used));
+                stranded.add(shown(loss.row(), name, used));
                 return;
             }
-            reliedOn.add(Service.of(kept.get(0)));
+            // One service is enough, unless another may be the one that has the wanted family.
+            kept.stream()
+                    .limit(row.family() == Family.ANY ? 1 : kept.size())
+                    .map(Service::of)
+                    .forEach(reliedOn::add);
             if (row.query().hasUnrecordedFilter()) {
                 doubt(name, "has a filter that was not recorded", used);
             }
@@ -227,15 +195,9 @@ public final class Withdrawal {
                     new ChangeVerdict(stranded.stream().limit(LISTED_MAX).toList(), doubts, omitted, List.of()),
                     remaining.keySet().stream()
                             .filter(key -> reliedOn.contains(remaining.get(key)))
-                            .toList());
+                            .toList(),
+                    waived);
         }
-    }
-
-    /** A lease that is overdue, or that only a checkpoint vouches for, may belong to a process that has gone. */
-    private boolean isConfirmed(InstanceId key, RegistrationView registration) {
-        return registration.persistent()
-                || (!registration.remaining().isZero()
-                        && !record.sources().cluster().get().isRestored(key));
     }
 
     // ------------------------------------------------------------ what the reader sees

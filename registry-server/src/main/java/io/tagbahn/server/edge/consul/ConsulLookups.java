@@ -8,14 +8,13 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
+import io.tagbahn.model.Origin.Family;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.callers.ConsulFilter;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.edge.ConsulDirectory;
-import io.tagbahn.server.edge.ConsulDirectory.Family;
 import io.tagbahn.server.service.gateway.Finding;
 import io.tagbahn.server.service.gateway.RegistryMirror.Viewer;
-import java.net.Inet4Address;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -137,9 +136,7 @@ record ConsulLookups(
     }
 
     private static boolean isOf(Family family, Host host) {
-        return host.address()
-                .filter(address -> (address instanceof Inet4Address) == (family == Family.IPV4))
-                .isPresent();
+        return host.address().filter(address -> Family.of(address) == family).isPresent();
     }
 
     private static Stream<Instance> atPort(ConsulInstance of, String name, Family family) {

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.dns;
 
-import io.netty.handler.codec.dns.DnsRecordType;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.Origin.Family;
 import io.tagbahn.server.edge.ConsulDirectory;
-import io.tagbahn.server.edge.ConsulDirectory.Family;
 import io.tagbahn.server.edge.ConsulDirectory.Found;
 import java.util.List;
 import java.util.Optional;
@@ -123,15 +122,9 @@ record ConsulNames(ConsulDirectory directory) {
 
     private Target listed(BiFunction<ConsulDirectory, Family, CompletionStage<Found>> lookup, boolean hasPorts) {
         return new Target.Instances(
-                new Target.Listed((type, context) -> lookup.apply(directory.in(context), family(type)), hasPorts),
+                new Target.Listed(
+                        (type, context) -> lookup.apply(directory.in(context), RecordData.familyOf(type)), hasPorts),
                 Target.Form.PLAIN,
                 "");
-    }
-
-    private static Family family(DnsRecordType type) {
-        if (type.equals(DnsRecordType.A)) {
-            return Family.IPV4;
-        }
-        return type.equals(DnsRecordType.AAAA) ? Family.IPV6 : Family.ANY;
     }
 }

@@ -3,6 +3,7 @@ package io.tagbahn.server.edge.dns;
 
 import io.netty.handler.codec.dns.DnsRecordType;
 import io.tagbahn.model.Host;
+import io.tagbahn.model.Origin.Family;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -132,5 +133,12 @@ final class RecordData {
     /** Returns the name that a CNAME record points to. */
     Optional<DomainName> canonicalName() {
         return canonicalName;
+    }
+
+    static Family familyOf(DnsRecordType type) {
+        if (type.equals(DnsRecordType.A)) {
+            return Family.IPV4;
+        }
+        return type.equals(DnsRecordType.AAAA) ? Family.IPV6 : Family.ANY;
     }
 }

@@ -176,7 +176,8 @@ final class Resolver {
 
     private CompletionStage<Found> of(Target.Instances target, DnsRecordType type, Origin origin) {
         Target.Source source = target.source();
-        CallContext context = defaults.withNamespace(target.namespace()).withOrigin(origin.atPort(target.port()));
+        CallContext context = defaults.withNamespace(target.namespace())
+                .withOrigin(origin.askingFor(target.port(), RecordData.familyOf(type)));
         if (source instanceof Target.Listed listed) {
             return listed.lookup().apply(type, context);
         }

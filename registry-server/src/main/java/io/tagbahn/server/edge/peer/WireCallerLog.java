@@ -4,6 +4,7 @@ package io.tagbahn.server.edge.peer;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Origin;
+import io.tagbahn.model.Origin.Family;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Where;
@@ -148,7 +149,7 @@ public final class WireCallerLog {
     private static LookupRow toWire(RecordedLookup lookup) {
         Caller caller = lookup.caller();
         InetAddress address = caller.address();
-        return new LookupRow()
+        LookupRow wire = new LookupRow()
                 .setName(caller.name())
                 .setInferred(caller.isInferred())
                 .setAddress(address == null ? new byte[0] : address.getAddress())
@@ -167,7 +168,16 @@ public final class WireCallerLog {
                 .setOutcome(
                         lookup.outcome() == LookupOutcome.UNKNOWN
                                 ? null
-                                : lookup.outcome().name());
+                                : lookup.outcome().name())
+                .setFamily(
+                        lookup.family() == Family.ANY ? null : lookup.family().name());
+        if (lookup.foundMillis() != 0) {
+            wire.setFoundMillis(lookup.foundMillis());
+        }
+        if (lookup.waivedMillis() != 0) {
+            wire.setWaivedMillis(lookup.waivedMillis());
+        }
+        return wire;
     }
 
     private static RecordedLookup fromWire(LookupRow wire, Namespace namespace) {
@@ -191,7 +201,10 @@ public final class WireCallerLog {
                 wire.getLastFound(),
                 wire.isSetOutcome()
                         ? constant(LookupOutcome.class, "outcome", wire.getOutcome())
-                        : LookupOutcome.UNKNOWN);
+                        : LookupOutcome.UNKNOWN,
+                wire.isSetFamily() ? constant(Family.class, "family", wire.getFamily()) : Family.ANY,
+                wire.getFoundMillis(),
+                wire.getWaivedMillis());
     }
 
     private static @Nullable InetAddress address(byte[] bytes) {

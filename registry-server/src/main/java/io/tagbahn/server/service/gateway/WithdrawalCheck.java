@@ -14,6 +14,7 @@ import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.ClusterLookups;
+import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.report.Withdrawal;
 import io.tagbahn.server.listing.RegistrationReader;
 import io.tagbahn.server.listing.RegistrationView;
@@ -47,6 +48,7 @@ public final class WithdrawalCheck {
     private final long deadlineNanos;
     private final Map<InstanceId, RegistrationView> byStoreKey = new HashMap<>();
     private final Set<InstanceId> reread = new HashSet<>();
+    private List<RecordedLookup> waived = List.of();
 
     WithdrawalCheck(RequestGuard guard, Principal writer, Principal reader, InstanceChange change, long deadlineNanos) {
         this.guard = guard;
@@ -70,6 +72,11 @@ public final class WithdrawalCheck {
         return scan(writer.namespace())
                 .thenCompose(scanned -> reread(targets))
                 .thenCompose(done -> judge(leaving(targets)));
+    }
+
+    /** Call once the change is applied, so that the callers that it has ignored raise no alert. */
+    public void recordWaivers() {
+        guard.callers().local().waive(waived);
     }
 
     /** Checks the token against every instance first, so that a denial does not leave the change half done. */
@@ -130,6 +137,7 @@ public final class WithdrawalCheck {
     /** A scan reads one replica, which may have missed the previous change. So the instances that the verdict relies on are read again. */
     private CompletionStage<ChangeVerdict> confirmed(Withdrawal withdrawal) {
         Withdrawal.Judgement judgement = withdrawal.judge(byStoreKey, () -> guard.checkDeadline(deadlineNanos));
+        waived = judgement.waived();
         List<InstanceId> unchecked = judgement.reliesOn().stream()
                 .filter(key -> !reread.contains(key))
                 .toList();

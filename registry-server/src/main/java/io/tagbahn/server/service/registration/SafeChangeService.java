@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /** Overrides or deregisters instances only if that is safe for their callers. */
 public final class SafeChangeService {
@@ -59,10 +60,8 @@ public final class SafeChangeService {
                     }
                     return gateway.ontologies()
                             .exclusively(
-                                    locked -> check.run()
-                                            .thenCompose(verdict -> verdict.isSafe()
-                                                    ? apply(change, context, locked::checkLockHeld, deadlineNanos)
-                                                    : CompletableFuture.completedFuture(verdict)),
+                                    locked -> applyIfSafe(
+                                            check, () -> apply(change, context, locked::checkLockHeld, deadlineNanos)),
                                     deadlineNanos);
                 });
         return isDryRun
@@ -73,6 +72,18 @@ public final class SafeChangeService {
                         context,
                         done,
                         verdict -> verdict.isSafe() ? AuditEntry.DONE : "refused");
+    }
+
+    private static CompletionStage<ChangeVerdict> applyIfSafe(
+            WithdrawalCheck check, Supplier<CompletionStage<ChangeVerdict>> apply) {
+        return check.run()
+                .thenCompose(verdict -> verdict.isSafe() ? apply.get() : CompletableFuture.completedFuture(verdict))
+                .thenApply(verdict -> {
+                    if (verdict.isSafe()) {
+                        check.recordWaivers();
+                    }
+                    return verdict;
+                });
     }
 
     /** Each write has an audit entry of its own, so this one names only the first instance. */

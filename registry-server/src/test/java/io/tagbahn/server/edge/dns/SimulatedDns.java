@@ -51,7 +51,7 @@ public final class SimulatedDns {
         Question question = new Question(DomainName.parse(name + ".tagbahn"), DnsRecordType.SRV, DnsRecord.CLASS_IN);
         return resolver.resolve(
                         question,
-                        new Origin(Origin.Api.DNS, Optional.empty(), Optional.empty(), ""),
+                        new Origin(Origin.Api.DNS, Optional.empty(), Optional.empty(), "", Origin.Family.ANY),
                         Responder.tcpBytesMax())
                 .thenApply(SimulatedDns::ports);
     }

@@ -7,6 +7,7 @@ import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Origin;
+import io.tagbahn.model.Origin.Family;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Where;
@@ -88,7 +89,10 @@ final class WireCallerLogTest {
                                 2,
                                 true,
                                 List.of("cards"),
-                                caller.isInferred() ? LookupOutcome.LOST : LookupOutcome.UNKNOWN)))
+                                caller.isInferred() ? LookupOutcome.LOST : LookupOutcome.UNKNOWN,
+                                caller.isInferred() ? Family.IPV6 : Family.ANY,
+                                caller.isInferred() ? 3 : 0,
+                                caller.isInferred() ? 4 : 0)))
                 .toList();
         Ledger ledger =
                 new Ledger(1, List.of(new Ledger.Part("a", 1, Ledger.State.CRASHED, 2)), Map.of(Namespace.DEFAULT, 3L));

@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.callers.report;
+
+import io.tagbahn.model.ImportMetadata;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceChange;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.Origin.Family;
+import io.tagbahn.model.StoreKeys;
+import io.tagbahn.server.callers.Caller;
+import io.tagbahn.server.callers.RecordedLookup;
+import io.tagbahn.server.callers.RecordedQuery;
+import io.tagbahn.server.callers.Replay.Group;
+import io.tagbahn.server.callers.Replay.Standing;
+import io.tagbahn.server.listing.RegistrationView;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Asks recorded queries before and after instances are withdrawn. What leaves counts in any status, and what remains counts only if it is
+ * available and confirmed. Add all registrations first. Not thread-safe.
+ */
+final class WithdrawalReplay {
+    private static final Set<Standing> WITH_LEAVING = Set.of(Standing.AVAILABLE, Standing.LEAVING);
+    private static final Set<Standing> REMAINING = Set.of(Standing.AVAILABLE);
+
+    /**
+     * What a caller loses for one of its queries.
+     *
+     * @param used the leaving groups that get its calls today
+     * @param kept the groups that get its calls afterwards; empty if it is stranded
+     */
+    record Loss(RecordedLookup row, List<Group> used, List<Group> kept) {}
+
+    private final CallerRecord record;
+    private final InstanceChange.Action action;
+    private final CallerReplay before;
+    private final CallerReplay after;
+
+    /** The families of the addresses in each group that leaves or remains. A host name has none. */
+    private final Map<Group, Set<Family>> families = new HashMap<>();
+
+    WithdrawalReplay(CallerRecord record, List<RecordedLookup> rows, InstanceChange.Action action) {
+        this.record = record;
+        this.action = action;
+        this.before = new CallerReplay(record, rows);
+        this.after = new CallerReplay(record, rows);
+    }
+
+    /** Returns true if the instance counts as remaining. */
+    boolean add(RegistrationView registration, boolean isTarget) {
+        Instance instance = registration.instance();
+        boolean isReturned = registration.status() == InstanceStatus.UP && !ImportMetadata.isUnconfirmed(instance);
+        Standing standing = isReturned ? Standing.AVAILABLE : Standing.UNAVAILABLE;
+        if (isTarget && action.withdraws(instance.weight())) {
+            noteFamily(before.add(registration.asIfAvailable(), Standing.LEAVING), instance);
+            // Weight 0 still keeps a lookup from its fallback,
+            // and a drained service still hides the concept of its name.
+            if (!(action instanceof InstanceChange.Deregister)) {
+                after.add(
+                        registration.withWeight(0),
+                        action instanceof InstanceChange.SetWeight ? standing : Standing.UNAVAILABLE);
+            }
+            return false;
+        }
+        before.add(registration, standing);
+        int weight = isTarget ? instance.weight() : registration.weight();
+        boolean counts = isReturned && weight > 0 && isConfirmed(registration);
+        Group group = after.add(registration.withWeight(counts ? weight : 0), standing);
+        if (counts) {
+            noteFamily(group, instance);
+        }
+        return counts;
+    }
+
+    /** A lease that is overdue, or that only a checkpoint vouches for, may belong to a process that has gone. */
+    private boolean isConfirmed(RegistrationView registration) {
+        Instance instance = registration.instance();
+        InstanceId key = StoreKeys.key(instance.namespace(), instance.id());
+        return registration.persistent()
+                || (!registration.remaining().isZero()
+                        && !record.sources().cluster().get().isRestored(key));
+    }
+
+    private void noteFamily(Group group, Instance instance) {
+        Set<Family> known = families.computeIfAbsent(group, first -> EnumSet.noneOf(Family.class));
+        instance.host().address().map(Family::of).ifPresent(known::add);
+    }
+
+    /** See {@link CallerReplay#caller}. */
+    Caller caller(RecordedLookup row) {
+        return before.caller(row);
+    }
+
+    /** Returns nothing if the caller uses none of the leaving instances. */
+    List<Loss> losses(RecordedLookup row) {
+        return byEntry(row).flatMap(part -> loss(part).stream()).toList();
+    }
+
+    /** A lookup of several names has a result for each, so one name does not stand in for another. */
+    private static Stream<RecordedLookup> byEntry(RecordedLookup row) {
+        if (!(row.query() instanceof RecordedQuery.Entries exact)) {
+            return Stream.of(row);
+        }
+        return exact.entries().stream()
+                .map(entry -> row.as(row.caller(), new RecordedQuery.Entries(List.of(entry), exact.where())));
+    }
+
+    private Optional<Loss> loss(RecordedLookup row) {
+        List<Group> used = before.called(row, WITH_LEAVING).stream()
+                .filter(group -> group.standing() == Standing.LEAVING)
+                .toList();
+        if (used.isEmpty()) {
+            return Optional.empty();
+        }
+        List<Group> kept = after.called(row, REMAINING);
+        boolean losesFamily = row.family() != Family.ANY && answers(used, row.family()) && !answers(kept, row.family());
+        return Optional.of(new Loss(row, used, losesFamily ? List.of() : kept));
+    }
+
+    /** Returns true if DNS has a record for an A or AAAA question. It answers with an alias only if no instance has an address. */
+    private boolean answers(List<Group> groups, Family wanted) {
+        Set<Family> found = EnumSet.noneOf(Family.class);
+        groups.forEach(group -> found.addAll(families.getOrDefault(group, Set.of())));
+        return found.isEmpty() || found.contains(wanted);
+    }
+}
