@@ -13,6 +13,8 @@ import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NewToken;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.model.StoreKeys;
+import io.tagbahn.model.Tag;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.cluster.ReadPath.Answer;
 import io.tagbahn.server.cluster.ownership.CatchUpTracker;
@@ -25,8 +27,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,12 +45,44 @@ final class FreshnessSimulationTest {
     private static final Duration UNTIL_DEAD = Duration.ofSeconds(8);
     private static final Duration MOMENT = Duration.ofMillis(50);
 
-    /** In these seeds, a watch returns to an earlier fallback list while a node that reports changes is paused. */
-    @Tag("slow")
-    @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {131, 1016, 1141, 1156, 1252})
-    void watchGetsNoOldResultOfAnotherFallbackList(long seed) {
-        pausesAndPartitionsCauseNoViolation(seed);
+    /** The node still holds its result for the first list, because the owner that would report the change is paused. */
+    @Test
+    void watchGetsNoOldResultOfAnotherFallbackList() {
+        SimulatedShop shop = new SimulatedShop(1, 5);
+        shop.cluster.run(Duration.ofSeconds(10));
+        List<String> owners = shop.cluster
+                .node("n0")
+                .cluster
+                .view()
+                .owners(StoreKeys.key(BLUE, Tag.parse(ReadPath.TAG).spelling()));
+        String node = shop.cluster.nodes.keySet().stream()
+                .filter(id -> !owners.contains(id))
+                .findFirst()
+                .orElseThrow();
+        Set<String> followed = shop.cluster
+                .node(node)
+                .cluster
+                .view()
+                .listableRings()
+                .get(0)
+                .cover(Set.of())
+                .nodes();
+        Function<Optional<String>, Answer> poll =
+                position -> shop.await(shop.read(node, ReadPath.TAG_WATCH, Optional.empty(), position));
+        Answer first = poll.apply(Optional.empty());
+        shop.cluster.run(Duration.ofSeconds(1));
+        assertThat(poll.apply(Optional.empty()).hosts()).contains(Set.of("blue-0"));
+        shop.await(shop.setFallback(node, PREVIEW, List.of(BLUE, GREEN)));
+        owners.stream()
+                .filter(followed::contains)
+                .forEach(id -> shop.cluster.node(id).process.pause(Duration.ofSeconds(2)));
+        shop.await(shop.register(node, BLUE, 1));
+        Answer second = poll.apply(first.position());
+        assertThat(second.hosts()).contains(Set.of("blue-0", "blue-1"));
+
+        shop.await(shop.setFallback(node, PREVIEW, List.of(BLUE)));
+
+        assertThat(poll.apply(second.position()).hosts()).isIn(Optional.empty(), second.hosts());
     }
 
     @Seeds(count = 5)

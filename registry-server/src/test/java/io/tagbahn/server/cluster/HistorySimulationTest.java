@@ -176,18 +176,6 @@ class HistorySimulationTest {
         assertThat(scenario.finish().violations()).isEmpty();
     }
 
-    /** A write may reach a node that still takes its sender for dead. */
-    @Test
-    void writesJustAfterAPartitionCauseNoViolation() {
-        HistoryScenario scenario = new HistoryScenario(250, 3);
-        scenario.start();
-        scenario.cluster.run(Duration.ofMillis(250));
-
-        scenario.partition();
-
-        assertThat(scenario.finish().violations()).isEmpty();
-    }
-
     /** The last node to join sends no writes to the owners on earlier rings, who become owners again after the kill. */
     @Tag("slow")
     @ParameterizedTest(name = "seed {0}")
@@ -247,19 +235,5 @@ class HistorySimulationTest {
         scenario.cluster.run(Duration.ofSeconds(15));
 
         assertThat(scenario.finish().violations()).isEmpty();
-    }
-
-    /** With this seed, the clocks are skewed, and an instance registers before the node with its latest checkpoint starts. */
-    @Tag("slow")
-    @Test
-    void lateCheckpointReplacesNoRegistrationMadeSinceTheRestart() {
-        assertThat(HistoryScenario.random(273).violations()).isEmpty();
-    }
-
-    /** With this seed, the node that takes the request cannot read the instance's record until the partition heals. */
-    @Tag("slow")
-    @Test
-    void serviceThatIsRetiredAsAPartitionHealsStaysRetired() {
-        assertThat(HistoryScenario.afterEpisodes(77).finish().violations()).isEmpty();
     }
 }

@@ -111,4 +111,25 @@ class LostServicesSimulationTest {
             assertThat(lostServices("n" + (old + 4))).containsExactly("cards");
         }
     }
+
+    @Test
+    void serviceIsRetiredEvenIfItsRecordCannotBeRead() {
+        cluster.withServices = true;
+        cluster.startAll(4);
+        register("cards");
+        cluster.run(Duration.ofSeconds(3));
+        assertThat(lostServices("n0")).containsExactly("cards");
+        String notAHome = cluster.running().stream()
+                .filter(node -> !node.cluster.view().isHome(new InstanceId("cards")))
+                .findFirst()
+                .orElseThrow()
+                .id;
+
+        // Only the read that precedes the removal is lost.
+        cluster.loss = 1;
+        cluster.at(Duration.ofMillis(10), () -> cluster.loss = 0);
+        deregister(notAHome, "cards");
+
+        assertThat(lostServices("n0")).isEmpty();
+    }
 }

@@ -3,10 +3,11 @@ package io.tagbahn.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.server.sim.SwimCluster;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** When a node restarts state transfer. */
+/** State transfer while the nodes disagree about the members. */
 class StateTransferTest {
 
     private final SimulatedCluster cluster = new SimulatedCluster(1, 2);
@@ -49,5 +50,20 @@ class StateTransferTest {
         assertThat(cluster.runUntil(cluster::allReady, Duration.ofSeconds(20)))
                 .as("all are ready")
                 .isTrue();
+    }
+
+    /** The periodic exchange of member lists would take up to 15 s, and the transfer would wait for it. */
+    @Test
+    void transferTellsASourceOfTheJoinThatGossipDidNotDeliver() {
+        cluster.startAll(3);
+        Cluster source = cluster.node("n1").cluster;
+        cluster.members.network().cutDatagramsTo(SwimCluster.address(1));
+
+        cluster.start(3, new int[] {0});
+        cluster.run(Duration.ofMillis(500));
+        assertThat(source.view().knows("n3")).isFalse();
+
+        cluster.run(Duration.ofMillis(700));
+        assertThat(source.view().knows("n3")).isTrue();
     }
 }

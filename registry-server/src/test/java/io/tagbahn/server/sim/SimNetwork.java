@@ -25,6 +25,7 @@ public final class SimNetwork {
     private final Set<Link> cuts = new HashSet<>();
     private final Map<HostPort, Integer> sides = new HashMap<>();
     private final Set<HostPort> silent = new HashSet<>();
+    private final Set<HostPort> withoutDatagrams = new HashSet<>();
     private LinkQuality quality = LinkQuality.GOOD;
     private final Map<HostPort, Long> sentTo = new HashMap<>();
     private long datagrams;
@@ -49,6 +50,11 @@ public final class SimNetwork {
         cutOneWay(b, a);
     }
 
+    /** Drops the datagrams to an address. Streams still reach it. */
+    public void cutDatagramsTo(HostPort address) {
+        withoutDatagrams.add(address);
+    }
+
     /** Moves an address to one side of a partition. All addresses start on side 0. */
     public void side(HostPort address, int side) {
         sides.put(address, side);
@@ -57,6 +63,7 @@ public final class SimNetwork {
     /** Removes all cuts and partitions. */
     public void heal() {
         cuts.clear();
+        withoutDatagrams.clear();
         sides.clear();
     }
 
@@ -88,7 +95,7 @@ public final class SimNetwork {
         datagrams++;
         bytes += datagram.length;
         sentTo.merge(to, 1L, Long::sum);
-        if (!passes(from, to) || random.nextDouble() < quality.loss()) {
+        if (!passes(from, to) || withoutDatagrams.contains(to) || random.nextDouble() < quality.loss()) {
             return;
         }
         int copies = random.nextDouble() < quality.duplicates() ? 2 : 1;
