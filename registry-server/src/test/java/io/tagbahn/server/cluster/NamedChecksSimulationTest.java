@@ -167,6 +167,21 @@ final class NamedChecksSimulationTest {
         assertEveryMirrorHas(INSTANCES, 0);
     }
 
+    /** The node's timers keep running, but it refuses the reports. */
+    @Test
+    void aTtlStartsAgainOnceTheNodeCanHearReports() {
+        start(1, 1);
+        alive.clear();
+        cluster.node("n0").cluster.ownership().stalled("rpc");
+        cluster.run(TTL.plus(DEREGISTER_AFTER).multipliedBy(2));
+        cluster.node("n0").cluster.ownership().recovered("rpc");
+
+        cluster.run(TTL.minusSeconds(1));
+        assertEveryMirrorHas(INSTANCES, 0);
+        cluster.run(Duration.ofSeconds(4));
+        assertEveryMirrorHas(0, INSTANCES);
+    }
+
     @Test
     void aNodeThatHasForgottenTheOthersDeregistersNothing() {
         start(6, 3);
