@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -113,6 +114,27 @@ final class FailoverTest {
         assertThat(waiting).hasSizeBetween(1, 10);
         waiting.forEach(request -> request.response().end());
         assertThat(responses).allMatch(response -> response.join().statusCode() == 200);
+    }
+
+    /** No response arrives during the burst, so each instance is saturated by its first eight requests. */
+    @Test
+    void burstThatSaturatesBothInstancesIsSharedAndLosesNoRequest() {
+        List<HttpServerRequest> near = new CopyOnWriteArrayList<>();
+        List<HttpServerRequest> far = new CopyOnWriteArrayList<>();
+        fixture.register(instance("burst", fixture.serve(near::add)).withLocality(on("here", "zone-1")));
+        fixture.register(instance("burst", fixture.serve(far::add)).withLocality(on("there", "zone-2")));
+
+        var responses = Stream.generate(() ->
+                        fixture.sendAsync(request(router.address("http"), "/").header("Tagbahn-Service", "burst")))
+                .limit(64)
+                .toList();
+        await().atMost(PATIENCE).until(() -> near.size() + far.size() == responses.size());
+        Stream.concat(near.stream(), far.stream())
+                .forEach(request -> request.response().end());
+
+        assertThat(responses).allMatch(response -> response.join().statusCode() == 200);
+        assertThat(near).hasSizeGreaterThan(12);
+        assertThat(far).hasSizeGreaterThan(12);
     }
 
     @Test
