@@ -88,6 +88,8 @@ final class HistoryScenario implements Scenario {
                 .with("seed", run.seed())
                 .with("nodes", nodes);
         Optional<String> broken = Optional.empty();
+        Duration elapsed;
+        Duration relaxed;
         try (StallMonitor stalls = new StallMonitor(testbed, history);
                 Workload workload = new Workload(testbed, history, counts, random)) {
             FaultInjector injector = new FaultInjector(
@@ -104,14 +106,17 @@ final class HistoryScenario implements Scenario {
                 // The history so far may explain it.
                 broken = Optional.of(String.valueOf(e.getMessage()));
             }
-            figures.withMillis("durationMillis", System.nanoTime() - originNanos);
-            stalls.addTo(figures);
+            relaxed = stalls.relaxed();
+            elapsed = Duration.ofNanos(System.nanoTime() - originNanos);
+            figures.withMillis("durationMillis", elapsed.toNanos())
+                    .with("stalls", stalls.count())
+                    .withMillis("relaxedByStallsMillis", relaxed.toNanos());
             testbed.faults().forEach(kind -> figures.with(kind.label() + "Faults", injector.injected(kind)));
         }
         counts.addTo(figures);
         counts.reportErrors(run::report);
         broken.ifPresent(reason -> figures.with("broken", reason));
-        return findings(history.check(), figures, broken.isEmpty());
+        return findings(history.check(), figures, broken.isEmpty(), elapsed, relaxed);
     }
 
     private static void inject(FaultSchedule schedule, FaultInjector injector, Duration duration) {
@@ -125,7 +130,8 @@ final class HistoryScenario implements Scenario {
         } while (System.nanoTime() - endNanos < 0);
     }
 
-    private List<Finding> findings(Report report, Figures figures, boolean finished) {
+    /** Judges a run. Without a violation, it is inconclusive if its checks were relaxed for over a quarter of its time. */
+    List<Finding> findings(Report report, Figures figures, boolean finished, Duration elapsed, Duration relaxed) {
         List<Finding> findings = new ArrayList<>();
         for (Violation violation : report.violations()) {
             findings.add(new Finding(name(), Map.of("violation", violation.toString()), "", Finding.Outcome.FAILED));
@@ -136,11 +142,17 @@ final class HistoryScenario implements Scenario {
                 .with("checkedAbsent", report.mustLack())
                 .with("checkedExcluded", report.excluded())
                 .with("violations", report.violationCount());
+        boolean consistent = finished && report.violationCount() == 0;
+        boolean conclusive = relaxed.compareTo(elapsed.dividedBy(4)) <= 0;
+        if (consistent && !conclusive) {
+            figures.with(
+                    "inconclusive", "stalls relaxed the checks for over a quarter of the run; use a less busy machine");
+        }
         findings.add(Finding.of(
                 name(),
                 figures,
                 "every result that is not marked as incomplete agrees with the acknowledged writes",
-                finished && report.violationCount() == 0 && report.mustHold() > 0));
+                consistent && conclusive && report.mustHold() > 0));
         return findings;
     }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.chaos.history;
 
-import io.tagbahn.bench.chaos.fixture.Figures;
 import io.tagbahn.bench.chaos.fixture.Lanes;
 import io.tagbahn.bench.chaos.history.Testbed.Host;
 import io.tagbahn.bench.process.NodeClients;
@@ -63,9 +62,13 @@ public final class StallMonitor implements AutoCloseable {
         stalls++;
     }
 
-    /** Adds the number of stalls, and the time in which they relaxed the checks. */
-    public synchronized void addTo(Figures figures) {
-        figures.with("stalls", stalls).withMillis("relaxedByStallsMillis", relaxedNanos);
+    public synchronized long count() {
+        return stalls;
+    }
+
+    /** Returns for how long stalls have relaxed the checks so far. */
+    public synchronized Duration relaxed() {
+        return Duration.ofNanos(relaxedNanos - Math.max(0, relaxedUntilNanos - System.nanoTime()));
     }
 
     @Override
