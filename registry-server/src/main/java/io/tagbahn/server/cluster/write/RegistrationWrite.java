@@ -170,10 +170,8 @@ final class RegistrationWrite {
         Change.RecordCopy taken = refused.record().orElseThrow();
         Map<String, Change> changes = new LinkedHashMap<>();
         for (Change change : newer) {
-            if (change instanceof Change.RecordCopy record) {
-                changes.putAll(WriteFanOut.changesByNode(view, record, taken.entries()));
-            } else if (change instanceof Change.Removal removal) {
-                WriteFanOut.changesByNode(view, taken, List.of()).keySet().forEach(node -> changes.put(node, removal));
+            if (!(change instanceof Change.PostedCopy)) {
+                changes.putAll(WriteFanOut.changesByNode(view, change, taken.entries()));
             }
         }
         return fanOut.send(view, changes, deadlineNanos).handle((done, error) -> null);

@@ -39,12 +39,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -225,72 +223,46 @@ public final class WriteCoordinator {
 
     private CompletionStage<Boolean> deregister(ClusterView view, LeaseRef lease, long deadlineNanos) {
         return applyAsPrimary(view, new WriteRequest.Deregistration(lease), deadlineNanos)
-                .thenCompose(applied -> {
-                    long generation = applied.response().generation();
-                    boolean unseen = applied.response().removed().isEmpty() && mayMissPersistent();
-                    if (generation == 0) {
-                        return CompletableFuture.completedFuture(
-                                unseen || applied.response().persistent());
-                    }
-                    return replicateRemoval(
-                                    view,
-                                    applied,
-                                    new Change.Removal(lease.instanceId(), generation, false),
-                                    deadlineNanos)
-                            .thenApply(persistent -> unseen || persistent);
-                });
+                .thenCompose(applied -> replicateRemoval(view, lease.instanceId(), applied, deadlineNanos));
     }
 
+    /** Returns true if the instance may be persistent. */
     private CompletionStage<Boolean> replicateRemoval(
-            ClusterView view, PrimaryWrite.Result applied, Change.Removal removal, long deadlineNanos) {
-        Map<String, Change> sent = removals(view, removal, applied.response().removed());
-        Map<String, Change> others = new LinkedHashMap<>(sent);
-        others.remove(applied.primary().id());
-        return fanOut.send(view, others, deadlineNanos).thenCompose(responses -> {
-            Set<String> removed = new LinkedHashSet<>(applied.response().removed());
-            responses
-                    .values()
-                    .forEach(response ->
-                            removed.addAll(response.outcomes().get(0).removed()));
-            boolean more = removed.size() > applied.response().removed().size();
-            return fanOut.follow(view, more, seen -> removals(seen, removal, removed), sent, deadlineNanos)
-                    .thenCompose(done -> checkQuorum(view, removal, responses))
-                    .thenApply(done -> applied.response().persistent()
-                            || responses.values().stream()
-                                    .anyMatch(response ->
-                                            response.outcomes().get(0).persistent()));
+            ClusterView view, InstanceId id, PrimaryWrite.Result applied, long deadlineNanos) {
+        WriteResponse onPrimary = applied.response();
+        boolean persistent = onPrimary.persistent() || (onPrimary.removed().isEmpty() && mayMissPersistent());
+        if (onPrimary.generation() == 0) {
+            return CompletableFuture.completedFuture(persistent);
+        }
+        Change.Removal removal = new Change.Removal(id, onPrimary.generation(), false);
+        return fanOut.deliver(view, applied, removal, deadlineNanos).thenApply(responses -> {
+            checkQuorum(view, removal, responses);
+            return persistent
+                    || responses.values().stream()
+                            .anyMatch(response -> response.outcomes().get(0).persistent());
         });
     }
 
-    private static Map<String, Change> removals(ClusterView view, Change.Removal removal, Collection<String> entries) {
-        Map<String, Change> removals = new LinkedHashMap<>();
-        view.homes(removal.id()).forEach(node -> removals.put(node, removal));
-        view.byWriteOwner(List.copyOf(entries)).keySet().forEach(node -> removals.put(node, removal));
-        return removals;
-    }
-
     /** Fails if a node has a newer generation, or if no quorum of homes acknowledged the removal. */
-    private static CompletionStage<Void> checkQuorum(
-            ClusterView view, Change.Removal removal, Map<String, ApplyResponse> responses) {
+    private static void checkQuorum(ClusterView view, Change.Removal removal, Map<String, ApplyResponse> responses) {
         Collection<String> homes = view.homes(removal.id());
         int sent = 1;
         for (Map.Entry<String, ApplyResponse> response : responses.entrySet()) {
             ApplyOutcome outcome = response.getValue().outcomes().get(0);
             if (outcome.kind() == ApplyOutcome.Kind.STALE) {
-                return CompletableFuture.failedFuture(new StaleGeneration(
+                throw new StaleGeneration(
                         "instance " + removal.id() + " is registered with generation " + outcome.generation()
                                 + ", got generation " + removal.generation(),
-                        outcome.generation()));
+                        outcome.generation());
             }
             sent += homes.contains(response.getKey()) ? 1 : 0;
         }
         // Without a quorum, homes that missed the removal could bring the instance back.
-        return sent > view.homesWanted() / 2
-                ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.failedFuture(new NotReady(
-                        "only " + sent + " of " + view.homesWanted()
-                                + " homes acknowledged the deregistration; retry it",
-                        Optional.of(RETRY_AFTER)));
+        if (sent <= view.homesWanted() / 2) {
+            throw new NotReady(
+                    "only " + sent + " of " + view.homesWanted() + " homes acknowledged the deregistration; retry it",
+                    Optional.of(RETRY_AFTER));
+        }
     }
 
     /** Sets or clears a status override. Completes once a majority of the nodes has it on disk. */

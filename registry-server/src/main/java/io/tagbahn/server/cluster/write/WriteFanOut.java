@@ -9,6 +9,8 @@ import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.RecordFingerprint;
+import io.tagbahn.server.protocol.ReplicaStatus;
+import io.tagbahn.server.protocol.WriteResponse;
 import io.tagbahn.server.replication.Hints;
 import io.tagbahn.server.store.ContentHash;
 import java.util.ArrayList;
@@ -22,7 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Sends a write to the other homes and tag owners in parallel, one message per node.
@@ -52,11 +54,13 @@ final class WriteFanOut {
      */
     record Acks(int homes, Optional<String> newer, long newest) {}
 
-    /** Returns the change for each node: the record for homes, and their postings for owners. */
-    static Map<String, Change> changesByNode(ClusterView view, Change.RecordCopy record, List<String> removed) {
+    /** Returns the change for each node. Homes get the write itself, and owners get their postings or the removal. */
+    static Map<String, Change> changesByNode(ClusterView view, Change write, List<String> removed) {
         Map<String, Change> byNode = new LinkedHashMap<>();
-        for (String home : view.homes(record.id())) {
-            byNode.put(home, record);
+        view.homes(write.id()).forEach(home -> byNode.put(home, write));
+        if (!(write instanceof Change.RecordCopy record)) {
+            view.byWriteOwner(removed).keySet().forEach(owner -> byNode.put(owner, write));
+            return byNode;
         }
         RecordFingerprint fingerprint = ContentHash.fingerprint(record.instance(), record.entries());
         view.byWriteOwner(record.entries())
@@ -68,102 +72,105 @@ final class WriteFanOut {
         return byNode;
     }
 
+    /** Delivers the record that the primary has stored, and counts the acknowledgements. */
     CompletionStage<Acks> replicate(ClusterView view, PrimaryWrite.Result applied, long deadlineNanos) {
         Change.RecordCopy record = applied.response().record().orElseThrow();
-        Collection<String> homes = view.homes(record.id());
-        String primary = applied.primary().id();
-        Map<String, Change> changes =
-                changesByNode(view, record, applied.response().removed());
-        changes.remove(primary);
-        boolean otherRing = applied.response().node().ring() != view.hash();
-        if (otherRing) {
-            changes.putAll(postings(view, record, Set.of(primary)));
+        return deliver(view, applied, record, deadlineNanos)
+                .thenApply(responses ->
+                        count(view.homes(record.id()), applied.primary().id(), record.generation(), responses));
+    }
+
+    /** Delivers a record or a removal that the primary has applied, and returns the responses to the first step. */
+    CompletionStage<Map<String, ApplyResponse>> deliver(
+            ClusterView view, PrimaryWrite.Result applied, Change write, long deadlineNanos) {
+        Delivery delivery = new Delivery(view, applied, write, deadlineNanos);
+        return delivery.sendToReplicas()
+                .thenCompose(done -> delivery.postOnOtherRings())
+                .thenCompose(done -> delivery.removeMissedEntries())
+                .thenCompose(done -> delivery.followRingChanges(view, VIEWS_MAX))
+                .thenApply(done -> delivery.responses);
+    }
+
+    /** The steps of one write. Each starts when the one before has completed, so they need no lock. */
+    private final class Delivery {
+        private final ClusterView view;
+        private final String primary;
+        private final WriteResponse onPrimary;
+        private final Change write;
+        private final long deadlineNanos;
+        private final Set<String> removed;
+        private final Map<String, Change> sent = new HashMap<>();
+        private Map<String, ApplyResponse> responses = Map.of();
+
+        Delivery(ClusterView view, PrimaryWrite.Result applied, Change write, long deadlineNanos) {
+            this.view = view;
+            this.primary = applied.primary().id();
+            this.onPrimary = applied.response();
+            this.write = write;
+            this.deadlineNanos = deadlineNanos;
+            this.removed = new LinkedHashSet<>(onPrimary.removed());
         }
-        Map<String, Change> known = new LinkedHashMap<>(changes);
-        known.putIfAbsent(primary, record);
-        return send(view, changes, deadlineNanos).thenCompose(responses -> {
-            Set<String> others = new LinkedHashSet<>();
-            // The primary may not have known the old record, so collect the removed entries from all homes.
-            Set<String> removed = new LinkedHashSet<>(applied.response().removed());
-            responses.forEach((node, response) -> {
-                if (homes.contains(node)
-                        && !node.equals(primary)
-                        && response.node().ring() != view.hash()) {
-                    others.add(node); // it posted the record by a different ring
-                }
-                removed.addAll(response.outcomes().get(0).removed());
-            });
-            Function<ClusterView, Map<String, Change>> changesIn =
-                    seen -> changesByNode(seen, record, List.copyOf(removed));
-            boolean more = removed.size() > applied.response().removed().size();
-            return sendIfAny(view, postings(view, record, others), deadlineNanos)
-                    .thenCompose(done -> follow(view, more, changesIn, known, deadlineNanos))
-                    .thenApply(done -> count(homes, primary, record.generation(), responses));
-        });
-    }
 
-    private CompletionStage<Map<String, ApplyResponse>> sendIfAny(
-            ClusterView view, Map<String, Change> changes, long deadlineNanos) {
-        return changes.isEmpty() ? CompletableFuture.completedFuture(Map.of()) : send(view, changes, deadlineNanos);
-    }
+        /** If tag A is replaced by tag B, the owners of both get a message. Otherwise a lookup of A would still succeed. */
+        CompletionStage<?> sendToReplicas() {
+            Map<String, Change> changes = changesByNode(view, write, List.copyOf(removed));
+            changes.remove(primary);
+            addPostingsIfRingDiffers(primary, onPrimary.node(), changes);
+            sent.put(primary, write);
+            sent.putAll(changes);
+            return send(view, changes, deadlineNanos).thenAccept(received -> responses = received);
+        }
 
-    /**
-     * Sends the write to the nodes that need it in the latest view and have not received it.
-     *
-     * @param more true if some nodes need it in the original view too
-     */
-    CompletionStage<Void> follow(
-            ClusterView seen,
-            boolean more,
-            Function<ClusterView, Map<String, Change>> changesBy,
-            Map<String, Change> sent,
-            long deadlineNanos) {
-        return more
-                ? catchUp(seen, changesBy, sent, deadlineNanos, VIEWS_MAX)
-                : next(seen, changesBy, sent, deadlineNanos, VIEWS_MAX);
-    }
-
-    private CompletionStage<Void> next(
-            ClusterView seen,
-            Function<ClusterView, Map<String, Change>> changesBy,
-            Map<String, Change> sent,
-            long deadlineNanos,
-            int left) {
-        ClusterView now = context.view();
-        return now == seen || left == 0
-                ? CompletableFuture.completedFuture(null)
-                : catchUp(now, changesBy, sent, deadlineNanos, left - 1);
-    }
-
-    private CompletionStage<Void> catchUp(
-            ClusterView seen,
-            Function<ClusterView, Map<String, Change>> changesBy,
-            Map<String, Change> sent,
-            long deadlineNanos,
-            int left) {
-        Map<String, Change> unsent = new LinkedHashMap<>(changesBy.apply(seen));
-        unsent.entrySet().removeIf(change -> change.getValue().equals(sent.get(change.getKey())));
-        Map<String, Change> all = new LinkedHashMap<>(sent);
-        all.putAll(unsent);
-        return sendIfAny(seen, unsent, deadlineNanos)
-                .thenCompose(done -> next(seen, changesBy, all, deadlineNanos, left));
-    }
-
-    /** Returns explicit postings for homes that see another ring, and so cannot derive them from the record. */
-    private static Map<String, Change> postings(ClusterView view, Change.RecordCopy record, Set<String> nodes) {
-        Map<String, Change> postings = new LinkedHashMap<>();
-        for (String node : nodes) {
-            List<String> owned = new ArrayList<>();
-            for (String entry : record.entries()) {
-                if (view.writeOwners(entry).contains(node)) {
-                    owned.add(entry);
+        /**
+         * A home derives its postings from its own ring. If it inherits tag A from a node whose death it has not heard of yet, it
+         * stores the record without posting A. It therefore gets that posting explicitly.
+         */
+        CompletionStage<?> postOnOtherRings() {
+            Map<String, Change> postings = new LinkedHashMap<>();
+            for (String home : view.homes(write.id())) {
+                ApplyResponse response = responses.get(home);
+                if (response != null && !home.equals(primary)) {
+                    addPostingsIfRingDiffers(home, response.node(), postings);
                 }
             }
-            if (!owned.isEmpty()) {
-                postings.put(node, record.posted(owned, ContentHash.fingerprint(record.instance(), record.entries())));
+            return send(view, postings, deadlineNanos);
+        }
+
+        /** If the primary missed the write that added tag A, only the other homes report that this write removes A. */
+        CompletionStage<?> removeMissedEntries() {
+            responses
+                    .values()
+                    .forEach(response ->
+                            removed.addAll(response.outcomes().get(0).removed()));
+            return removed.size() > onPrimary.removed().size()
+                    ? sendUnsent(view)
+                    : CompletableFuture.completedFuture(null);
+        }
+
+        /** A node that joins during the write may copy tag A from an owner that the write has not reached yet. */
+        CompletionStage<?> followRingChanges(ClusterView seen, int viewsLeft) {
+            ClusterView latest = context.view();
+            return latest == seen || viewsLeft == 0
+                    ? CompletableFuture.completedFuture(null)
+                    : sendUnsent(latest).thenCompose(done -> followRingChanges(latest, viewsLeft - 1));
+        }
+
+        private CompletionStage<?> sendUnsent(ClusterView seen) {
+            Map<String, Change> unsent = changesByNode(seen, write, List.copyOf(removed));
+            sent.forEach(unsent::remove);
+            sent.putAll(unsent);
+            return send(seen, unsent, deadlineNanos);
+        }
+
+        private void addPostingsIfRingDiffers(String home, ReplicaStatus status, Map<String, Change> changes) {
+            if (status.ring() != view.hash() && write instanceof Change.RecordCopy record) {
+                List<String> owned = view.byWriteOwner(record.entries()).getOrDefault(home, List.of());
+                if (!owned.isEmpty()) {
+                    changes.put(
+                            home, record.posted(owned, ContentHash.fingerprint(record.instance(), record.entries())));
+                }
             }
         }
-        return postings;
     }
 
     private static Acks count(
@@ -197,30 +204,29 @@ final class WriteFanOut {
      */
     CompletionStage<Map<String, ApplyResponse>> send(
             ClusterView view, Map<String, Change> changes, long deadlineNanos) {
-        Map<String, ApplyResponse> responses = new HashMap<>();
+        if (changes.isEmpty()) {
+            return CompletableFuture.completedFuture(Map.of());
+        }
+        Map<String, ApplyResponse> responses = new ConcurrentHashMap<>();
         List<CompletionStage<?>> waited = new ArrayList<>();
         long nowNanos = context.nowNanos();
         long untilNanos = context.callDeadline(deadlineNanos);
-        changes.forEach((node, change) -> {
+        for (Map.Entry<String, Change> entry : changes.entrySet()) {
+            String node = entry.getKey();
+            Change change = entry.getValue();
             Optional<Replica> replica = context.peers().get(node, view);
             if (replica.isEmpty() || replica.get().isStalled()) {
                 hints.add(node, change, nowNanos);
-                return;
+                continue;
             }
             waited.add(replica.get().apply(List.of(change), untilNanos).whenComplete((applied, error) -> {
                 if (error != null) {
                     hints.add(node, change, context.nowNanos());
                 } else {
-                    synchronized (responses) {
-                        responses.put(node, applied);
-                    }
+                    responses.put(node, applied);
                 }
             }));
-        });
-        return Futures.all(waited).thenApply(done -> {
-            synchronized (responses) {
-                return new HashMap<>(responses);
-            }
-        });
+        }
+        return Futures.all(waited).thenApply(done -> responses);
     }
 }
