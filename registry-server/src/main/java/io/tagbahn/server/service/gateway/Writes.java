@@ -68,7 +68,10 @@ public final class Writes {
         return register(request, keys, deadlineNanos, command -> CompletableFuture.completedFuture(deadlineNanos));
     }
 
-    /** Like {@link #register}, but first reserves the request's generation on a majority. */
+    /**
+     * Like {@link #register}, but first reserves the request's generation on a majority. If two updates have both read
+     * generation 7, only one of them can write generation 8.
+     */
     public CompletionStage<WriteResult> update(RegisterRequest request, ReservedKeys keys, long deadlineNanos) {
         return register(request, keys, deadlineNanos, command -> coordinator().claim(command, deadlineNanos));
     }
@@ -80,37 +83,55 @@ public final class Writes {
             long deadlineNanos,
             Function<RegisterCommand, CompletionStage<Long>> prepare) {
         InstanceId id = request.instance().id();
+        Function<RegisterCommand, CompletionStage<WriteResult>> write =
+                command -> admit(request, command, prepare, deadlineNanos);
         return withinLimits(id, deadlineNanos, known -> {
             // One rule must allow both. The content is checked last, because its denial names a tag, which may come
             // from the stored registration.
             guard.check(caller, modifying(id, known).and(writing(request, keys, known)));
-            RegisterCommand command = RegisterCommand.of(caller.namespace(), request);
-            Function<RegisterCommand, CompletionStage<WriteResult>> write = chosen -> gate().register(
-                            chosen.instance().id(),
-                            request.persistent(),
-                            deadlineNanos,
-                            () -> prepare.apply(chosen)
-                                    .thenCompose(untilNanos -> request.persistent()
-                                            ? coordinator().registerPersistent(chosen, untilNanos)
-                                            : coordinator().register(chosen, untilNanos)));
-            if (request.mode() != RegisterMode.REPLACE || mayRegisterAnew(request)) {
-                return write.apply(command);
-            }
-            if (request.generation().isPresent()) {
-                known.ifPresent(stored -> checkStaysWithinLimits(request, stored));
-                return write.apply(command);
-            }
-            // Only an earlier meaning allows this registration. With a generation from the clock, its token could not
-            // change or end it.
-            LongFunction<CompletionStage<WriteResult>> after = generation -> {
-                guard.check(caller, Permissions.register(request.instance(), request.tags(), generation + 1));
-                return write.apply(command.withGeneration(OptionalLong.of(generation + 1)));
-            };
-            return after.apply(known.map(Change.RecordCopy::generation).orElse(caller.createdMillis()))
-                    .exceptionallyCompose(error -> Futures.cause(error) instanceof StaleGeneration stale
-                            ? after.apply(stale.current())
-                            : CompletableFuture.failedFuture(error));
+            return chooseGeneration(request, known, write);
         });
+    }
+
+    /**
+     * Keeps a registration within reach of its token. Suppose that an upload moves a tag out of the token's concept, and the
+     * instance then registers again. With a generation from the clock, which is after the upload, the token could no longer
+     * change or end the registration. The generation therefore counts up from the stored one.
+     */
+    private CompletionStage<WriteResult> chooseGeneration(
+            RegisterRequest request,
+            Optional<Change.RecordCopy> known,
+            Function<RegisterCommand, CompletionStage<WriteResult>> write) {
+        RegisterCommand command = RegisterCommand.of(caller.namespace(), request);
+        if (request.mode() != RegisterMode.REPLACE || mayRegisterAnew(request)) {
+            return write.apply(command);
+        }
+        if (request.generation().isPresent()) {
+            known.ifPresent(stored -> checkStaysWithinLimits(request, stored));
+            return write.apply(command);
+        }
+        LongFunction<CompletionStage<WriteResult>> after = generation -> {
+            guard.check(caller, Permissions.register(request.instance(), request.tags(), generation + 1));
+            return write.apply(command.withGeneration(OptionalLong.of(generation + 1)));
+        };
+        return after.apply(known.map(Change.RecordCopy::generation).orElse(caller.createdMillis()))
+                .exceptionallyCompose(error -> Futures.cause(error) instanceof StaleGeneration stale
+                        ? after.apply(stale.current())
+                        : CompletableFuture.failedFuture(error));
+    }
+
+    /** Writes through the namespace's gate. If the namespace is deleted meanwhile, the gate removes the instance again. */
+    private CompletionStage<WriteResult> admit(
+            RegisterRequest request,
+            RegisterCommand command,
+            Function<RegisterCommand, CompletionStage<Long>> prepare,
+            long deadlineNanos) {
+        Function<Long, CompletionStage<WriteResult>> store = untilNanos -> request.persistent()
+                ? coordinator().registerPersistent(command, untilNanos)
+                : coordinator().register(command, untilNanos);
+        Supplier<CompletionStage<WriteResult>> write =
+                () -> prepare.apply(command).thenCompose(store);
+        return gate().register(command.instance().id(), request.persistent(), deadlineNanos, write);
     }
 
     /** The client libraries then count up from the stored generation. */
@@ -152,13 +173,6 @@ public final class Writes {
     public CompletionStage<Boolean> deregister(LeaseRef lease, boolean findOut, long deadlineNanos) {
         guard.check(caller, Permissions.DEREGISTER);
         LeaseRef key = key(lease);
-        Supplier<CompletionStage<Void>> removal =
-                () -> coordinator().deregister(key, deadlineNanos).thenRun(() -> gate().deregistered(key.instanceId()));
-        Function<Optional<Change.RecordCopy>, CompletionStage<Boolean>> removalOf = known -> removal.get()
-                .thenCompose(done -> lease.generation() == 0
-                        ? retire(key.instanceId(), known, deadlineNanos)
-                        : CompletableFuture.completedFuture(null))
-                .thenApply(done -> known.isPresent());
         if (!caller.isUnlimited()) {
             // A limited token must not leave a tombstone that blocks later registrations by others.
             return withinLimits(
@@ -166,58 +180,71 @@ public final class Writes {
                     deadlineNanos,
                     known -> known.isEmpty() && lease.generation() > guard.epochMillis()
                             ? CompletableFuture.completedFuture(false)
-                            : removalOf.apply(known));
+                            : removeAndRetire(key, known, deadlineNanos));
         }
-        return findOut
-                ? stored(lease.instanceId(), deadlineNanos)
-                        // If the read fails, the instance may have been registered, but it may also be lost.
-                        .handle((known, error) -> error == null
-                                ? removalOf.apply(known)
-                                : removalOf.apply(Optional.empty()).thenApply(existed -> true))
-                        .thenCompose(Function.identity())
-                : removal.get().thenApply(done -> true);
+        if (!findOut) {
+            return remove(key, deadlineNanos).thenApply(done -> true);
+        }
+        // If the read fails, the instance may have been registered, but it may also be lost.
+        return stored(lease.instanceId(), deadlineNanos)
+                .handle((known, error) -> error == null
+                        ? removeAndRetire(key, known, deadlineNanos)
+                        : removeAndRetire(key, Optional.empty(), deadlineNanos).thenApply(existed -> true))
+                .thenCompose(Function.identity());
+    }
+
+    private CompletionStage<Void> remove(LeaseRef key, long deadlineNanos) {
+        return coordinator().deregister(key, deadlineNanos).thenRun(() -> gate().deregistered(key.instanceId()));
+    }
+
+    private CompletionStage<Boolean> removeAndRetire(
+            LeaseRef key, Optional<Change.RecordCopy> known, long deadlineNanos) {
+        return remove(key, deadlineNanos)
+                .thenCompose(done -> key.generation() == 0
+                        ? retire(key.instanceId(), known, deadlineNanos)
+                        : CompletableFuture.completedFuture(null))
+                .thenApply(done -> known.isPresent());
     }
 
     /** Records the deregistration of an instance if it is lost, so that its service is no longer listed. */
-    private CompletionStage<Void> retire(InstanceId key, Optional<Change.RecordCopy> known, long deadlineNanos) {
-        NodeData data = guard.data();
-        if (known.isPresent()) {
-            // The lease may have expired since the record was read, and then no home has logged a deregistration.
-            data.store()
-                    .leaseEvents()
-                    .retireLater(new LeaseEvent.Deregistered(
-                            key,
-                            Optional.of(known.get().instance().serviceName()),
-                            known.get().generation(),
-                            data.hybridMillis()));
-            return CompletableFuture.completedFuture(null);
+    private CompletionStage<?> retire(InstanceId key, Optional<Change.RecordCopy> known, long deadlineNanos) {
+        if (known.isEmpty()) {
+            return readLost(deadlineNanos).thenCompose(all -> retireLost(key, all, deadlineNanos));
         }
-        Supplier<CompletionStage<List<LostInstances.Lost>>> read =
-                () -> data.cluster().lost(caller.namespace(), guard.preliminaryDeadline(deadlineNanos));
-        return read.get().thenCompose(all -> {
-            List<Change.RecordCopy> lost = all.stream()
-                    .map(LostInstances.Lost::record)
-                    .filter(record -> record.id().equals(key))
-                    .toList();
-            long nowMillis = data.hybridMillis();
-            if (lost.isEmpty() && caller.isUnlimited()) {
-                // Nodes that cannot be reached may know of the loss.
-                return data.store()
-                        .leaseEvents()
-                        .retire(new LeaseEvent.Deregistered(key, Optional.empty(), nowMillis, nowMillis))
-                        .thenAccept(saved -> {});
-            }
-            List<CompletionStage<Boolean>> retired = lost.stream()
-                    .filter(record -> mayModify(record.plain()))
-                    .map(record -> new LeaseEvent.Deregistered(
-                            key, Optional.of(record.instance().serviceName()), record.generation(), nowMillis))
-                    .map(event -> data.store().leaseEvents().retire(event))
-                    .toList();
-            // Reading again copies the retirement to the other nodes.
-            return retired.isEmpty()
-                    ? CompletableFuture.completedFuture(null)
-                    : Futures.all(retired).thenCompose(saved -> read.get()).thenAccept(rest -> {});
-        });
+        // The lease may have expired since the record was read, and then no home has logged a deregistration.
+        guard.data().store().leaseEvents().retireLater(retirement(key, known.get()));
+        return CompletableFuture.completedFuture(null);
+    }
+
+    private CompletionStage<?> retireLost(InstanceId key, List<LostInstances.Lost> all, long deadlineNanos) {
+        var events = guard.data().store().leaseEvents();
+        List<Change.RecordCopy> lost = all.stream()
+                .map(LostInstances.Lost::record)
+                .filter(record -> record.id().equals(key))
+                .toList();
+        if (lost.isEmpty() && caller.isUnlimited()) {
+            // The lease may have expired on the other side of a partition, which reports the loss after the heal.
+            long nowMillis = guard.data().hybridMillis();
+            return events.retire(new LeaseEvent.Deregistered(key, Optional.empty(), nowMillis, nowMillis));
+        }
+        List<CompletionStage<Boolean>> retired = lost.stream()
+                .filter(record -> mayModify(record.plain()))
+                .map(record -> events.retire(retirement(key, record)))
+                .toList();
+        // Reading again copies the retirement to the other nodes.
+        return retired.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : Futures.all(retired).thenCompose(saved -> readLost(deadlineNanos));
+    }
+
+    private CompletionStage<List<LostInstances.Lost>> readLost(long deadlineNanos) {
+        return guard.data().cluster().lost(caller.namespace(), guard.preliminaryDeadline(deadlineNanos));
+    }
+
+    private LeaseEvent.Deregistered retirement(InstanceId key, Change.RecordCopy record) {
+        long nowMillis = guard.data().hybridMillis();
+        return new LeaseEvent.Deregistered(
+                key, Optional.of(record.instance().serviceName()), record.generation(), nowMillis);
     }
 
     private boolean mayModify(Change.RecordCopy plain) {
@@ -416,8 +443,7 @@ public final class Writes {
 
     private static Permission writing(RegisterRequest request, ReservedKeys keys, Optional<Change.RecordCopy> known) {
         // A client that registers again, as after a restart of the registry, repeats its generation. Eureka's clients
-        // have
-        // none, so each of their registrations may be a repeated one.
+        // have none, so each of their registrations may be a repeated one.
         long generation = Math.min(
                 request.generation().orElse(keys == ReservedKeys.EUREKA ? 0 : Permissions.NEW_REGISTRATION),
                 known.map(Change.RecordCopy::generation).orElse(Permissions.NEW_REGISTRATION));
