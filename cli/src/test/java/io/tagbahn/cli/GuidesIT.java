@@ -33,6 +33,7 @@ final class GuidesIT {
                 "docs/guides/release-gradually.md",
                 "docs/guides/find-out-why.md",
                 "docs/guides/retire-a-service.md",
+                "docs/guides/patch-hosts.md",
             })
     void examplesPrintWhatThePageShows(String page) throws IOException {
         PageExamples.read(Path.of("..", page)).verify(folder);
