@@ -14,12 +14,15 @@ import java.util.Optional;
  *
  * <p>An idle node sends each change at once. But every response brings a new poll, so the watchers of a changing service could
  * keep a node from its heartbeats. A busy node therefore gathers changes for an interval that grows with the number of watchers.
- * With 5,000 watchers, a poll stays open for at least a second, and its query runs about twice in that time. The first change
+ * With 5,000 polls, each stays open for at least a second, and its query runs about twice in that time. The first change
  * after a quiet interval is still sent at once.
  */
 final class WatchPacer {
 
-    private static final Duration INTERVAL_PER_WATCHER = Duration.ofNanos(200_000);
+    private static final Duration INTERVAL_PER_POLL = Duration.ofNanos(200_000);
+    /** An event costs less than a poll, because streams share its encoding and send no request. */
+    private static final Duration INTERVAL_PER_STREAM = Duration.ofNanos(50_000);
+
     private static final Duration INTERVAL_MAX = Duration.ofSeconds(5);
     static final Duration QUERY_INTERVAL_MIN = Duration.ofMillis(50);
     /** Lower than the limit for polls, because a new reader waits for the next query. */
@@ -84,8 +87,9 @@ final class WatchPacer {
     /** Adapts to the node's load, and returns the results to send now. */
     List<Held> tick(int readers, long nowNanos) {
         busy = load.isBusy().getAsBoolean();
-        int watchers = readers + load.streams().getAsInt();
-        intervalNanos = Math.min(INTERVAL_MAX.toNanos(), watchers * INTERVAL_PER_WATCHER.toNanos());
+        intervalNanos = Math.min(
+                INTERVAL_MAX.toNanos(),
+                readers * INTERVAL_PER_POLL.toNanos() + load.streams().getAsInt() * INTERVAL_PER_STREAM.toNanos());
         List<Held> released = new ArrayList<>();
         for (Held each : held.values()) {
             if (isDue(each.reader(), nowNanos) || (!busy && released.size() < EARLY_MAX)) {

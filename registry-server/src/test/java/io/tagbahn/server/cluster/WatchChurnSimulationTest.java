@@ -90,7 +90,7 @@ class WatchChurnSimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 55, 65", "2000, 6, 9", "1000000, 0, 1"})
+    @CsvSource({"0, 55, 65", "8000, 6, 9", "1000000, 0, 1"})
     void busyNodeGathersMoreChangesTheMoreStreamsItHas(int open, int resultsMin, int resultsMax) {
         busy = true;
         streams = open;

@@ -47,7 +47,7 @@ class WatchPacingSimulationTest {
                 node.inference,
                 node.ontologies,
                 NodeConfig.defaults().watches(),
-                new NodeLoad(() -> busy, () -> 5_000),
+                new NodeLoad(() -> busy, () -> 20_000),
                 cluster::nowNanos,
                 node::schedule);
         WatchTarget quiet = new WatchTarget.Entries(List.of("quiet"));
