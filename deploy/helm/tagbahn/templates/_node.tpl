@@ -10,7 +10,7 @@ at least 1 GiB starts with half of that as its heap. Options that size the heap,
 {{- $unitBytes := get (dict "" 1 "k" 1e3 "M" 1e6 "G" 1e9 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824) $unit | default 0 }}
 {{- $mebibytes := div (mulf (trimSuffix $unit $request | float64) $unitBytes | int64) 1048576 }}
 {{- if and (ge $mebibytes 1024) (not (regexMatch "-Xm[nsx]|HeapSize|AggressiveHeap|RAM|NewSize|NewRatio|@|OptionsFile|Flags=" .jvmOptions)) }}
-  {{- printf "-Xms%dm -Xmn128m " (div $mebibytes 2) }}
+  {{- printf "-Xms%dm -Xmn40m " (div $mebibytes 2) }}
 {{- end }}
 {{- .jvmOptions }}
 {{- end }}
