@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the launcher with a real JVM, which prints its final flags and then finds no main class. */
 @Tag("new-jdk")
@@ -55,6 +56,15 @@ final class JvmOptionsTest {
     })
     void usersOptionWins(String command, String variable, String option, String effect) {
         assertThat(launch(command, variable, option)).contains(" " + effect);
+    }
+
+    /** Java 21 has removed these collections, and later versions do not start with their option. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "-Xmx64m", "-XX:MaxRAM=256m", "-Xms1g -Xmn40m"})
+    void nodeMakesNoPreventiveCollectionsWithAnyHeap(String options) {
+        assertThat(launch("serve", "TAGBAHN_JVM_OPTS", options))
+                .contains(" UseG1GC = true")
+                .doesNotContain("G1UsePreventiveGC = true");
     }
 
     @Test

@@ -55,6 +55,9 @@ public final class Jvm {
         if (Files.isDirectory(Path.of("/sys/kernel/mm/transparent_hugepage"))) {
             arguments.add("-XX:+UseTransparentHugePages");
         }
+        if (Runtime.version().feature() < 20) {
+            arguments.add("-XX:-G1UsePreventiveGC");
+        }
         if (Runtime.version().feature() >= 24) {
             arguments.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
         }
