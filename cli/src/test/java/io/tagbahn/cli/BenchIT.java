@@ -210,9 +210,9 @@ final class BenchIT {
         assertThat(folder.resolve("results").resolve("peers-watch.svg")).isNotEmptyFile();
         assertThat(rows)
                 .extracting(each -> each.getAsJsonObject().get("row").getAsString())
-                .endsWith("deployment", "deployment-bytes", "deployment-cpu");
+                .endsWith("deployment", "deployment-bytes", "deployment-cpu", "deployment-lookups");
         assertThat(rows).allMatch(each -> each.getAsJsonObject().get("errors").getAsInt() == 0);
-        assertThat(rows.get(rows.size() - 2).getAsJsonObject().get("median").getAsDouble())
+        assertThat(rows.get(rows.size() - 3).getAsJsonObject().get("median").getAsDouble())
                 .as("bytes per replacement of one of 1,000 instances")
                 .isBetween(100.0, 1_000.0);
     }

@@ -10,8 +10,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import org.HdrHistogram.Histogram;
 
 /**
  * Replaces the instances of one large service while many clients watch it. A replacement deregisters the oldest instance and
@@ -21,6 +24,7 @@ import java.util.stream.IntStream;
 final class DeploymentLoad implements Contender.Load, AutoCloseable {
 
     static final int REPLACEMENTS_PER_SECOND = 10;
+    static final Duration LOOKUP_PAUSE = Duration.ofMillis(10);
 
     private static final String SERVICE = "deploy";
 
@@ -28,13 +32,17 @@ final class DeploymentLoad implements Contender.Load, AutoCloseable {
     private static final Duration OVERTIME = Duration.ofSeconds(1);
 
     private final Registry registry;
+    private final String otherService;
     private final Deque<String> ids = new ArrayDeque<>();
     private final Watchers watchers = new Watchers();
     private final List<Sample> bytes = new ArrayList<>();
+    private final List<Sample> lookups = new ArrayList<>();
     private int turns;
 
-    DeploymentLoad(Registry registry) {
+    /** @param otherService is looked up during the replacements */
+    DeploymentLoad(Registry registry, String otherService) {
         this.registry = registry;
+        this.otherService = otherService;
     }
 
     /** Registers the instances, and connects the watchers. */
@@ -62,17 +70,54 @@ final class DeploymentLoad implements Contender.Load, AutoCloseable {
         return List.copyOf(bytes);
     }
 
+    /** Returns the p99 latency of the other service's lookups in each round so far. */
+    List<Sample> lookups() {
+        return List.copyOf(lookups);
+    }
+
     @Override
     public Sample run(Duration duration) throws IOException, InterruptedException {
         long before = watchers.bytes();
+        CompletableFuture<Sample> latency = startLookups(duration);
         Sample sample = replace(duration);
         bytes.add(Sample.of((double) (watchers.bytes() - before) / sample.operations() / watchers.size()));
+        lookups.add(latency.join());
         return sample;
     }
 
     @Override
     public void warmUp(Duration duration) throws IOException, InterruptedException {
+        CompletableFuture<Sample> latency = startLookups(duration);
         replace(duration);
+        latency.join();
+    }
+
+    private CompletableFuture<Sample> startLookups(Duration duration) {
+        return CompletableFuture.supplyAsync(() -> lookUp(duration), task -> new Thread(task, "lookups").start());
+    }
+
+    /** A wrong response counts as an error. So does a failed connection, which also ends the lookups of this turn. */
+    private Sample lookUp(Duration duration) {
+        HttpConnection.Request request = registry.api().lookup(otherService);
+        List<String> expected = registry.api().found();
+        Histogram nanos = new Histogram(3);
+        long errors = 0;
+        try (HttpConnection reader = new HttpConnection(registry.httpPorts().get(0))) {
+            long endNanos = System.nanoTime() + duration.toNanos();
+            do {
+                long sentNanos = System.nanoTime();
+                if (reader.call(request).isOk(expected)) {
+                    nanos.recordValue(System.nanoTime() - sentNanos);
+                } else {
+                    errors++;
+                }
+                LockSupport.parkNanos(LOOKUP_PAUSE.toNanos());
+            } while (System.nanoTime() - endNanos < 0);
+        } catch (IOException e) {
+            errors++;
+        }
+        double p99Millis = nanos.getTotalCount() == 0 ? Double.NaN : nanos.getValueAtPercentile(99) / 1e6;
+        return new Sample(p99Millis, p99Millis, nanos.getTotalCount(), errors);
     }
 
     private Sample replace(Duration duration) throws IOException, InterruptedException {

@@ -263,17 +263,19 @@ public final class PeersBench {
                     plan.rounds().duration().multipliedBy(DEPLOYMENT_TURN_FACTOR),
                     plan.rounds().warmUp());
             notes.add(("deployment: %d watchers follow %d instances, of which %d a second are replaced for %d s. "
-                            + "The rows show the p99 delay, the bytes per replacement and watcher, and the servers' CPU time per replacement.")
+                            + "The rows show the p99 delay, the bytes per replacement and watcher, the servers' CPU time per replacement, "
+                            + "and the p99 latency of a client that looks up another service with pauses of %d ms.")
                     .formatted(
                             plan.deployment().watchers(),
                             plan.deployment().instances(),
                             DeploymentLoad.REPLACEMENTS_PER_SECOND,
-                            rounds.duration().toSeconds()));
+                            rounds.duration().toSeconds(),
+                            DeploymentLoad.LOOKUP_PAUSE.toMillis()));
             Map<String, DeploymentLoad> loads = new HashMap<>();
             try {
                 List<Contender> contenders = new ArrayList<>();
                 for (Registry registry : registries) {
-                    DeploymentLoad load = new DeploymentLoad(registry);
+                    DeploymentLoad load = new DeploymentLoad(registry, catalog.service(0));
                     loads.put(registry.name(), load);
                     load.start(plan.deployment());
                     contenders.add(registry.contender(load));
@@ -293,6 +295,12 @@ public final class PeersBench {
                         result -> result.samples().stream()
                                 .map(sample -> Sample.of(sample.cpuMicros() / 1e3))
                                 .toList());
+                addDerived(
+                        "deployment-lookups",
+                        Comparison.Unit.MILLIS,
+                        delays,
+                        result ->
+                                Objects.requireNonNull(loads.get(result.name())).lookups());
             } finally {
                 loads.values().forEach(DeploymentLoad::close);
             }
