@@ -38,9 +38,9 @@ import org.slf4j.LoggerFactory;
  * instance is cheaper than having none to call. Instances that were deregistered or drained are not retained,
  * and results from different namespaces are never merged.
  *
- * <p>Refreshes run on a fixed interval, not on a miss: sooner after a failure, but never sooner if the registry is
- * overloaded. The load on the registry therefore does not depend on how often results are read, whether before, during
- * or after an outage.
+ * <p>Refreshes run on a fixed interval, not on a miss: sooner after a failure, but not if the registry is overloaded,
+ * unless it has only just returned. The load on the registry therefore does not depend on how often results are read,
+ * whether before, during or after an outage.
  *
  * <p>Caffeine is not used, because a service without Jena would have to add it for one bounded map.
  */
@@ -283,7 +283,11 @@ final class DiscoveryCache {
 
     private Duration next(Entry<?> entry, @Nullable Throwable error) {
         int failures;
+        boolean hasJustReturned;
         synchronized (this) {
+            hasJustReturned = inGracePeriod
+                    && polling.nanos().getAsLong() - recoveredAtNanos
+                            < config.refreshEvery().toNanos();
             failures = entry.failures;
         }
         if (failures == 0) {
@@ -295,7 +299,9 @@ final class DiscoveryCache {
                     .retryAfter()
                     .map(each -> each.compareTo(RetryAfterWindows.MAX) < 0 ? each : RetryAfterWindows.MAX)
                     .orElse(Duration.ZERO);
-            return retryAfter.compareTo(config.refreshEvery()) > 0 ? retryAfter : jitteredInterval(0.8);
+            // Nodes that have just started shed load while they warm up, and the result is as old as the outage.
+            Duration pause = jitteredInterval(0.8).dividedBy(hasJustReturned ? 2 : 1);
+            return retryAfter.compareTo(pause) > 0 ? retryAfter : pause;
         }
         if (failures > EARLY_RETRIES) {
             return jitteredInterval(0.8);

@@ -4,8 +4,10 @@ package io.tagbahn.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.NotReady;
+import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.Signal;
 import io.tagbahn.model.Unreachable;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +17,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How a fleet of clients returns after all nodes have restarted, in virtual time. */
@@ -100,12 +103,18 @@ final class ReturnAfterOutageTest {
         assertAllFresh();
     }
 
-    @Test
-    void refreshThatFailsAfterTheReturnDoesNotWaitAnotherInterval() {
+    static List<RegistryException> refusals() {
+        return List.of(
+                new NotReady("stalled", Optional.empty()), new Overloaded("cold", Signal.STOP, Optional.empty()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("refusals")
+    void refreshThatFailsAfterTheReturnDoesNotWaitAnotherInterval(RegistryException refusal) {
         start(1);
         restartNodesAfterAnOutage();
         timer.run(Duration.ofSeconds(2));
-        reject(Optional.of(new NotReady("stalled", Optional.empty())));
+        reject(Optional.of(refusal));
         timer.run(Duration.ofMillis(300));
         reject(Optional.empty());
 
