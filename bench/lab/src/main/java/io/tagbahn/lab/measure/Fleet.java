@@ -36,7 +36,6 @@ final class Fleet {
 
     private final List<FleetMember> members = new ArrayList<>();
     private final int watches;
-    private volatile FleetClient.Release release = FleetClient.Release.CURRENT;
 
     Fleet(int clients, int javaClients, List<HostPort> nodes) {
         watches = (clients - javaClients) * FleetMember.WATCHES + javaClients * JavaFleetClient.WATCHES;
@@ -52,18 +51,13 @@ final class Fleet {
                 JavaFleetClient.start(member, nodes);
             } else {
                 EventLoops loops = threads.get(i % threads.size());
-                loops.group().execute(() -> new FleetClient(member, nodes, loops, () -> release).start());
+                loops.group().execute(() -> new FleetClient(member, nodes, loops).start());
             }
         }
     }
 
     int watches() {
         return watches;
-    }
-
-    /** Changes the behaviour of the modelled clients. */
-    void actAs(FleetClient.Release newRelease) {
-        release = newRelease;
     }
 
     /** Waits until a node has confirmed all instances of every watch since a time. Returns false if it gives up. */

@@ -34,7 +34,7 @@ public final class FleetBench {
             usage: bench/run FleetBench LAUNCHER CLIENTS [OPTION VALUE]...   where CLIENTS is a multiple of 100
               --nodes N           1 (the default) restarts a single node; 3 or more fail and restart a cluster's nodes
               --rounds N          how often to restart the single node in each way; default 1
-              --against LAUNCHER  also restart the single node as this earlier build, and print the ratios
+              --against LAUNCHER  restart the single node from its checkpoint as each build in turn, and print the ratios
               --java-clients N    how many clients are Java clients instead of models; default 1 in 200
               --steady SECONDS    the length of the warm-up, and of the measurement without faults; default 30""";
 

@@ -36,13 +36,6 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored") // every callback handles the failure itself
 final class FleetClient {
 
-    /** The client that is modelled. */
-    enum Release {
-        CURRENT,
-        /** Learns of a lost lease only from its next heartbeat, and ends no backoff early. The model spares the node this client's pings. */
-        EARLIER
-    }
-
     private static final long HEARTBEAT_MILLIS = 10_000;
     private static final long REGISTER_SPREAD_MILLIS = 1_000;
     private static final long REFRESH_MILLIS = 30_000;
@@ -56,7 +49,6 @@ final class FleetClient {
     private final FleetMember member;
     private final EventLoops loops;
     private final ScheduledExecutorService timer;
-    private final Supplier<Release> release;
     private final SplittableRandom random;
     /** The first one is this client's favourite. */
     private final List<HostPort> nodes;
@@ -69,11 +61,10 @@ final class FleetClient {
     private @Nullable LeaseRef lease;
     private @Nullable Future<?> nextHeartbeat;
 
-    FleetClient(FleetMember member, List<HostPort> nodes, EventLoops loops, Supplier<Release> release) {
+    FleetClient(FleetMember member, List<HostPort> nodes, EventLoops loops) {
         this.member = member;
         this.loops = loops;
         this.timer = loops.group().next();
-        this.release = release;
         this.random = new SplittableRandom(member.number());
         this.nodes = new ArrayList<>(nodes);
         Collections.shuffle(this.nodes, new Random(random.nextLong()));
@@ -149,7 +140,7 @@ final class FleetClient {
         connectionLost = false;
         connection.status(Duration.ofMillis(500)).whenComplete((status, error) -> {
             boolean restarted = status == null || status.getUptimeMillis() < GRACE_PERIOD.toMillis();
-            if (restarted && release.get() == Release.CURRENT) {
+            if (restarted) {
                 if (nextHeartbeat != null) {
                     nextHeartbeat.cancel(false);
                     renew();
@@ -240,7 +231,7 @@ final class FleetClient {
             if (connection != current() && connection.rpc.callsPending() == 0) {
                 connections.remove(connection);
                 connection.rpc.close();
-            } else if (connection.rpc.callsPending() > 0 && release.get() == Release.CURRENT) {
+            } else if (connection.rpc.callsPending() > 0) {
                 connection.ping();
             }
         }

@@ -24,7 +24,13 @@ final class FleetRestarts {
     /** Longer than a change takes to reach the checkpoint. */
     private static final Duration SETTLE = Duration.ofSeconds(8);
 
-    /** In the order of a round, in which the node with the empty directory writes the checkpoint for the next one. */
+    /**
+     * How long a node runs after a start from its checkpoint. By then, leases without a heartbeat have expired, and all watches
+     * have unmarked results. Otherwise the next node would have less to do, because its marked results would be no news.
+     */
+    private static final Duration RECOVERY = Duration.ofSeconds(42);
+
+    /** The earlier build starts from the checkpoint too, so both builds must be able to read it. */
     private enum Restart {
         EARLIER("earlier build"),
         EMPTY("empty directory"),
@@ -58,12 +64,12 @@ final class FleetRestarts {
 
     /** Returns the checks that failed. */
     List<String> run(int rounds) {
+        Restart baseline = earlier.isPresent() ? Restart.EARLIER : Restart.EMPTY;
+        Waiting.pause(SETTLE);
         for (int round = 1; round <= rounds; round++) {
-            for (Restart restart : Restart.values()) {
-                if (restart != Restart.EARLIER || earlier.isPresent()) {
-                    Cost cost = measure("round " + round + ", " + restart.label, restart);
-                    costs.computeIfAbsent(restart, first -> new ArrayList<>()).add(cost);
-                }
+            for (Restart restart : List.of(baseline, Restart.CHECKPOINT)) {
+                Cost cost = measure("round " + round + ", " + restart.label, restart);
+                costs.computeIfAbsent(restart, first -> new ArrayList<>()).add(cost);
             }
         }
         costs.forEach(this::printMedians);
@@ -72,30 +78,32 @@ final class FleetRestarts {
 
     private Cost measure(String name, Restart restart) {
         Fleet.Counts before = fleet.counts();
-        fleet.actAs(restart == Restart.EARLIER ? FleetClient.Release.EARLIER : FleetClient.Release.CURRENT);
         node.build(restart == Restart.EARLIER ? earlier.orElseThrow() : launcher);
         long killedNanos = System.nanoTime();
         node.kill();
         long exitedNanos = System.nanoTime();
-        if (restart != Restart.CHECKPOINT) {
+        if (restart == Restart.EMPTY) {
             cluster.forget(node);
         }
         node.start();
         node.awaitReady();
-        double readySeconds = (System.nanoTime() - killedNanos) / 1e9;
+        long readyNanos = System.nanoTime();
+        double readySeconds = (readyNanos - killedNanos) / 1e9;
         if (!fleet.awaitComplete(exitedNanos, RETURN_MAX)) {
             failures.add(name + ": some watches were still incomplete, so its figures are too low");
         }
         Cost cost = new Cost((System.nanoTime() - killedNanos) / 1e9, cpuSeconds());
-        Waiting.pause(SETTLE);
+        Duration recoveryLeft = RECOVERY.minusNanos(System.nanoTime() - readyNanos);
+        Duration pause = restart != Restart.EMPTY && recoveryLeft.compareTo(SETTLE) > 0 ? recoveryLeft : SETTLE;
+        Waiting.pause(pause);
         Fleet.Counts counts = fleet.counts().minus(before);
         System.out.printf(
                 "%s: ready after %.1f s, complete after %.1f s and %.1f s of CPU (%.1f s of CPU %d s later)%n    %s%n",
-                name, readySeconds, cost.seconds(), cost.cpuSeconds(), cpuSeconds(), SETTLE.toSeconds(), counts);
-        if (restart != Restart.EARLIER && counts.drops() > 0) {
+                name, readySeconds, cost.seconds(), cost.cpuSeconds(), cpuSeconds(), pause.toSeconds(), counts);
+        if (counts.drops() > 0) {
             failures.add(name + ": clients dropped live instances");
         }
-        if (restart == Restart.CHECKPOINT && counts.lostLeases() + counts.incompleteResults() > 0) {
+        if (restart != Restart.EMPTY && counts.lostLeases() + counts.incompleteResults() > 0) {
             failures.add(name + ": leases were lost, or results lacked instances");
         }
         return cost;
