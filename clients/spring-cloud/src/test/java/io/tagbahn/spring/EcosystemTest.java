@@ -8,8 +8,15 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpServer;
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.model.CallerRow;
+import io.tagbahn.model.CallersQuery;
+import io.tagbahn.model.ChangeOptions;
+import io.tagbahn.model.ChangeVerdict;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceChange;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.testing.RegistryCluster;
@@ -22,6 +29,8 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -153,6 +162,41 @@ class EcosystemTest {
         eventually(() -> routed("reviews"), "plain");
         reviews.close();
         eventually(() -> routed("reviews"), "404");
+    }
+
+    @Test
+    void aServiceThatOnlyTheLocatorWatchesIsRetiredWithAWaiverAndLeavesNobodyUnmet() {
+        InstanceId coupons = registry.register("coupons", plain).instance().id();
+        Registration refunds = registry.register("refunds", plain);
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(callers())
+                        .filteredOn(CallerRow::watching)
+                        .map(CallerRow::query)
+                        .contains("coupons"));
+        eventually(() -> routed("refunds"), "plain");
+
+        assertThat(drain(coupons, Set.of()).strandedCallers())
+                .map(CallerRow::caller)
+                .containsOnly("gateway");
+        assertThat(drain(coupons, Set.of("gateway")).changed()).containsExactly(coupons);
+        refunds.close();
+
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(callers())
+                        .filteredOn(CallerRow::unmet)
+                        .flatMap(CallerRow::unavailableServices)
+                        .contains("refunds")
+                        .doesNotContain("coupons"));
+    }
+
+    private List<CallerRow> callers() {
+        return registry.inventory().callers(CallersQuery.ALL).callers();
+    }
+
+    private ChangeVerdict drain(InstanceId id, Set<String> ignored) {
+        ChangeOptions ifSafe = new ChangeOptions(false, true, Optional.empty(), ignored, false);
+        InstanceChange.Action drain = new InstanceChange.SetStatus(InstanceStatus.DRAINING, Optional.empty());
+        return registry.inventory().change(new InstanceChange(List.of(id), drain, ifSafe), PATIENCE);
     }
 
     private static void eventually(Supplier<String> call, String expected) {
