@@ -16,7 +16,8 @@ from registry import LEASE_SECONDS, Registry
 TIMEOUT_SECONDS = 20
 BALANCER = "127.0.0.1:8500"
 DNS_CACHE = "127.0.0.2"
-DNS_NAMES = {"cards": "cards.service.tagbahn", "payment": "payment.concept.tagbahn"}
+# These programs send no name, so the registry tells them apart by address, as it would on separate hosts.
+ADDRESSES = {"haproxy": "127.0.5.1", "traefik": "127.0.5.2", "prometheus": "127.0.5.3"}
 
 # The clients keep this service registered, and nobody calls it. It is large enough to trigger self-preservation.
 STOCK = [f"127.0.3.{number}:8080" for number in range(1, 41)]
@@ -67,16 +68,25 @@ def get(port: int, path: str, host: str = "127.0.0.1") -> str:
     return body
 
 
+def dns_name(target: str) -> str:
+    return "payment.concept.tagbahn" if target == "payment" else f"{target}.service.tagbahn"
+
+
+def balancer_for(program: str) -> str:
+    """Returns an address of the balancer that makes the program's connections come from its own address."""
+    return f"{ADDRESSES[program]}:8500"
+
+
 def by_path(port: int, prefix: str = "call") -> Callable[[str], str]:
     return lambda target: get(port, f"/{prefix}/{target}")
 
 
 def by_host(port: int) -> Callable[[str], str]:
-    return lambda target: get(port, "/", DNS_NAMES[target])
+    return lambda target: get(port, "/", dns_name(target))
 
 
 def fetch(library: str, target: str) -> str:
-    command = [f"../{library}", DNS_NAMES[target], "8080"]
+    command = [f"../{library}", dns_name(target), "8080"]
     try:
         done = subprocess.run(command, capture_output=True, text=True, timeout=TIMEOUT_SECONDS)
     except subprocess.TimeoutExpired as error:
@@ -128,17 +138,20 @@ def haproxy(name: str, config: str) -> None:
 
 
 def start_haproxy(registry: Registry) -> None:
-    servers = "\n    ".join(f"nameserver {node.name} tcp@{node.host}:53" for node in registry.nodes)
+    source = f"source {ADDRESSES['haproxy']}"
+    servers = "\n    ".join(f"nameserver {node.name} tcp@{node.host}:53 {source}" for node in registry.nodes)
     haproxy("haproxy", example("haproxy.cfg", {r"nameserver node1 .*": servers, ":8080": ":7003"}))
 
 
 def start_balancer(registry: Registry) -> None:
     """Consul's clients take one address, so the migration guide puts a load balancer in front of the nodes."""
+    for address in ADDRESSES.values():
+        machine.run(["ip", "address", "replace", f"{address}/32", "dev", "lo"])
     tls = "ssl ca-file ca.pem" if registry.secured else ""
     servers = "\n".join(f"server {node.name} {node.host}:8500" for node in registry.nodes)
     config = f"""
         listen registry
-            bind {BALANCER}
+            bind {BALANCER},{balancer_for("traefik")},{balancer_for("prometheus")}
             mode http
             timeout connect 5s
             timeout check 5s
@@ -155,7 +168,7 @@ def start_balancer(registry: Registry) -> None:
 
 def start_traefik(registry: Registry) -> None:
     provider = {
-        "endpoint.address": BALANCER,
+        "endpoint.address": balancer_for("traefik"),
         "refreshinterval": "3s",
         "defaultrule": "Path(`/call/{{ .Name }}`)",
         **({"endpoint.token": registry.token} if registry.secured else {}),
@@ -205,8 +218,8 @@ def start_eureka(registry: Registry) -> None:
 
 
 def start_spring(registry: Registry) -> None:
-    meanings = {"tagbahn.discovery.meanings.payment": "payment"}
-    spring("spring", 7006, "spring", {**tagbahn_properties(registry, "checkout"), **meanings})
+    own = {"tagbahn.caller": "spring", "tagbahn.discovery.meanings.payment": "payment"}
+    spring("spring", 7006, "spring", {**tagbahn_properties(registry, "checkout"), **own})
 
 
 def start_clients(registry: Registry) -> None:

@@ -10,36 +10,39 @@ from collections.abc import Collection
 from typing import Any
 
 import machine
-from callers import BALANCER, get, haproxy
+from callers import ADDRESSES, BALANCER, CALLERS, Caller, balancer_for, get
 from registry import Connection, Registry
 from shop import Instance, Shop
 
 PROMETHEUS_PORT = 9090
-NAMING_PROXY = "127.0.0.1:8501"
 REFUSED = 2
 # Longer than the slowest caller's poll, two scrapes, and the 30 seconds for which an alert is pending.
 DRAINED_SECONDS = 45
-# The callers that would lose the service show up under these interfaces. Eureka's client is a doubt instead.
-INTERFACES = {"glibc": "dns", "orbitz": "consul", "java": "thrift"}
+# The callers that send no name and share an address. Only their interface tells them apart.
+INTERFACES = {"grpc": "thrift", "nginx": "dns", "dnsmasq": "dns", "musl": "dns", "glibc": "dns"}
 
 
 def retire(shop: Shop) -> None:
     registry = shop.registry
+    selected = {caller.name for caller in shop.callers}
     shop.begin("used service kept")
     prometheus = _start_prometheus(registry)
-    # Traefik polls every service that it routes to, so a service is unused only once it has opted out.
-    options = "--name coupons --id coupons-1 --address 127.0.4.2:8080 --tag traefik.enable=false".split()
+    options = "--name coupons --id coupons-1 --address 127.0.4.2:8080".split()
     process = machine.start("coupons", [registry.release, "register", *options], registry.variables())
     unused, crashing = Instance("coupons-1", process), shop.deploy("refunds")
-    _check_refusals(shop)
+    for each in shop.callers:
+        _check_refusal(shop, each)
 
     shop.begin("unused service retired")
     machine.wait_until("Prometheus discovers coupons", lambda: _finds('up{service="coupons"}'))
     _, verdict = _drain(registry, "coupons")
     waived = _objectors(verdict)
+    pollers = {ADDRESSES[name] for name in ("prometheus", "traefik") if name == "prometheus" or name in selected}
+    if not registry.secured and not pollers <= {row["caller"] for row in verdict["strandedCallers"]}:
+        shop.fail(f"not all of {pollers} poll coupons: {verdict}")
     has_gaps = any("caller" not in doubt for doubt in verdict.get("doubts", []))
     shop.rows[-1].notes.append(f"ignored callers: {', '.join(sorted(waived)) or 'none'}")
-    if "prometheus" in waived or _drain(registry, "coupons", waived, has_gaps)[0] != 0:
+    if _drain(registry, "coupons", waived, has_gaps)[0] != 0:
         shop.fail(f"coupons was not drained with the waivers of {verdict}")
     time.sleep(DRAINED_SECONDS)
     shop.deregister(unused)
@@ -60,20 +63,34 @@ def retire(shop: Shop) -> None:
     prometheus.terminate()
 
 
-def _check_refusals(shop: Shop) -> None:
-    """Each caller that the refusal names must be enough to keep cards, even if all others are waived."""
-    code, verdict = _drain(shop.registry, "cards")
-    selected = {caller.name for caller in shop.callers}
-    expected = {interface for name, interface in INTERFACES.items() if name in selected}
-    interfaces = {row["interface"] for row in verdict["strandedCallers"]}
-    has_reader = any("caller" in doubt for doubt in verdict.get("doubts", []))
-    if code != REFUSED or not expected <= interfaces or ("eureka" in selected and not has_reader):
-        shop.fail(f"the verdict on cards misses callers: {verdict}")
-    names = _objectors(verdict)
-    shop.rows[-1].notes.append(f"refused for {', '.join(sorted(names))}")
-    for name in names:
-        if _drain(shop.registry, "cards", names - {name}, allow_incomplete=True)[0] != REFUSED:
-            shop.fail(f"cards was drained under {name}")
+def _check_refusal(shop: Shop, caller: Caller) -> None:
+    """The caller must be enough to keep the service that it uses, even if all other names are waived."""
+    registry = shop.registry
+    service = "cards"
+    if INTERFACES.get(caller.name) == "dns":
+        # These share their interface too, so each gets a service that no other calls.
+        service = f"only-{caller.name}"
+        shop.deploy(service)
+        caller.await_target(service)
+    _, verdict = _drain(registry, service)
+    own = _names_of(caller, verdict, registry)
+    code, alone = _drain(registry, service, _objectors(verdict) - own, allow_incomplete=True)
+    if code != REFUSED or not _names_of(caller, alone, registry):
+        raise RuntimeError(f"{caller.name} did not keep {service}: {verdict}")
+    shop.rows[-1].notes.append(f"{caller.name} kept {service} as {', '.join(sorted(own))}")
+
+
+def _names_of(caller: Caller, verdict: Any, registry: Registry) -> set[str]:
+    """Returns the names under which a verdict lists the caller."""
+    distinct = {*CALLERS, *ADDRESSES.values()}
+    rows = verdict["strandedCallers"]
+    if caller.name == "eureka":
+        return {doubt["caller"] for doubt in verdict.get("doubts", []) if "caller" in doubt} - distinct
+    # A token takes the place of the address.
+    interface = "consul" if caller.name == "traefik" and registry.secured else INTERFACES.get(caller.name)
+    if interface:
+        return {row["caller"] for row in rows if row["interface"] == interface} - distinct
+    return {row["caller"] for row in rows} & {ADDRESSES.get(caller.name, caller.name)}
 
 
 def _drain(
@@ -94,21 +111,10 @@ def _objectors(verdict: Any) -> set[str]:
 
 def _start_prometheus(registry: Registry) -> machine.Process:
     program = machine.HERE / "target/programs/bin/prometheus"
-    # Prometheus's Consul client does not name itself, and here it shares its address with the real callers.
-    proxy = f"""
-        listen naming
-            bind {NAMING_PROXY}
-            mode http
-            timeout connect 5s
-            timeout client 11m
-            timeout server 11m
-            http-request set-header Tagbahn-Caller prometheus
-            server registry {BALANCER}"""
-    haproxy("naming-proxy", proxy)
     token = {"authorization": {"credentials": registry.token}} if registry.secured else {}
     scraped = {"metrics_path": "/metrics/services", "static_configs": [{"targets": [BALANCER]}], **token}
     discovered = {
-        "consul_sd_configs": [{"server": NAMING_PROXY, "refresh_interval": "2s", **token}],
+        "consul_sd_configs": [{"server": balancer_for("prometheus"), "refresh_interval": "2s", **token}],
         "relabel_configs": [
             {"source_labels": ["__meta_consul_service"], "regex": "coupons", "action": "keep"},
             {"source_labels": ["__meta_consul_service"], "target_label": "service"},

@@ -35,6 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
@@ -60,9 +61,11 @@ public final class Callers {
         Duration lease = Duration.ofSeconds(Long.parseLong(System.getenv("LEASE_SECONDS")));
         RegistryClientConfig config = RegistryClientConfig.defaults()
                 .withRegistries(System.getenv("TAGBAHN_REGISTRY"))
+                .withCaller("java")
                 .withLease(LeaseConfig.defaults().withDuration(lease));
         Consul.Builder builder = Consul.builder()
                 .withUrl(args[1])
+                .withHeaders(Map.of("Tagbahn-Caller", "orbitz"))
                 .withPing(false)
                 .withReadTimeoutMillis(TIMEOUT.toMillis());
         if (System.getenv("TAGBAHN_TOKEN_FILE") != null) {

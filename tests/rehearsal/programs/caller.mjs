@@ -4,7 +4,7 @@ import http from 'node:http';
 import { Client } from 'tagbahn';
 
 const [port, ...stock] = process.argv.slice(2);
-const registry = new Client();
+const registry = new Client({ caller: 'node' });
 for (const address of stock) {
   await registry.register('stock', address, { leaseMillis: 1000 * Number(process.env.LEASE_SECONDS) });
 }

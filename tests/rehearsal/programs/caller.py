@@ -9,7 +9,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 import tagbahn
 
 port, *stock = sys.argv[1:]
-registry = tagbahn.Client()
+registry = tagbahn.Client(caller="python")
 for address in stock:
     registry.register("stock", address, lease_seconds=float(os.environ["LEASE_SECONDS"]))
 payments = registry.watch(concept="payment")
