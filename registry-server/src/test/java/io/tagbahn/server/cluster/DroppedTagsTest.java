@@ -127,11 +127,7 @@ class DroppedTagsTest {
         start(5, 1);
         String reader = ownerOf(CARD);
         String id = idWithHomes(homes -> !homes.contains(reader));
-        String name = IntStream.range(0, 1_000)
-                .mapToObj(i -> "tag-" + i)
-                .filter(tag -> ownerOf(tag).equals(reader))
-                .findFirst()
-                .orElseThrow();
+        String name = tagOwnedBy(reader);
         await(register(reader, id, name));
         await(register(reader, id, "eu"));
         String other = cluster.running().stream()
@@ -146,6 +142,38 @@ class DroppedTagsTest {
                 .query(InstanceQuery.builder().all(name).build(), Visibility.ALL, cluster.deadline()));
 
         assertThat(found.result().degradedReason()).isEqualTo(DegradedReason.INCOMPLETE);
+    }
+
+    @Test
+    void silentHomesMarkALookupOfTagsFromTwoVersions() {
+        start(5, 1);
+        String id = idWithHomes(homes -> !homes.contains("n0") && !homes.contains("n1"));
+        List<String> tags = List.of(tagOwnedBy("n0"), tagOwnedBy("n1"));
+        await(register("n0", id, tags.get(1)));
+        cluster.lateAt.put("n1", Duration.ofMillis(150));
+        register("n0", id, tags.get(0));
+        cluster.run(Duration.ofMillis(30));
+        cluster.refused.addAll(homesOf(id));
+
+        var found = await(cluster.node("n0").inference.findTogether(tags, Visibility.ALL, cluster.deadline()));
+
+        assertThat(found.hasCommonInstance()).isFalse();
+        assertThat(found.degradedReason()).isEqualTo(DegradedReason.INCOMPLETE);
+    }
+
+    @Test
+    void oneRecordDecidesAnExclusionForAllInstancesWithItsTags() {
+        start(5, 1);
+        for (int i = 0; i < 30; i++) {
+            await(register("n0", "pay-" + i, CARD));
+        }
+        InstanceQuery query = InstanceQuery.builder().all(PAYMENT).not("canary").build();
+        int before = cluster.recordReads;
+
+        var found = await(cluster.node("n0").inference.query(query, Visibility.ALL, cluster.deadline()));
+
+        assertThat(found.result().total()).isEqualTo(30);
+        assertThat(cluster.recordReads - before).as("the homes of one instance").isBetween(2, 3);
     }
 
     /** A watch would keep the instance for good, because no posting changes when the home catches up. */
@@ -204,6 +232,14 @@ class DroppedTagsTest {
 
         cluster.run(Duration.ofSeconds(2));
         assertThat(await(match("n0", PAYMENT)).degraded()).isFalse();
+    }
+
+    private String tagOwnedBy(String node) {
+        return IntStream.range(0, 1_000)
+                .mapToObj(i -> "tag-" + i)
+                .filter(tag -> ownerOf(tag).equals(node))
+                .findFirst()
+                .orElseThrow();
     }
 
     private String ownerOf(String tag) {
