@@ -223,6 +223,8 @@ class HistorySimulationTest {
         HistoryScenario scenario = new HistoryScenario(1, 3);
         scenario.start();
         scenario.cluster.run(Duration.ofSeconds(10));
+        assertThat(scenario.cluster.runUntil(scenario.workload::hasAcknowledgedOverride, Duration.ofMinutes(1)))
+                .isTrue();
         SimulatedNode absent = scenario.cluster.node("n1");
         scenario.kill(absent);
         scenario.workload.stopWriting();

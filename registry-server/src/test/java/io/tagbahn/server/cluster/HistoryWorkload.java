@@ -143,6 +143,10 @@ final class HistoryWorkload {
         }
     }
 
+    boolean hasAcknowledgedOverride() {
+        return slots.stream().anyMatch(slot -> slot.hidden && !slot.busy);
+    }
+
     /** Clears all status overrides, and returns their number. */
     int clearOverrides() {
         List<Slot> hidden = slots.stream().filter(slot -> slot.hidden).toList();
