@@ -54,6 +54,9 @@ final class NoMajorityTest {
                 Outcome status = TestingShop.run(alone, token, "node");
                 assertThat(status.exitCode()).isEqualTo(3);
                 assertThat(status.err()).contains("has not met a majority");
+                assertThat(status.out())
+                        .contains("ontology   hidden (the node is not ready)")
+                        .doesNotContain("read scope");
             });
             assertThat(TestingRun.at(alone, "node", "--timeout", "1m").err()).contains("see its log");
 

@@ -78,9 +78,10 @@ public final class NodeCommand implements Callable<Integer> {
             out.line("version    " + status.version());
             out.line("ready      " + (status.ready() ? "yes" : "no"));
             out.line("replicas   " + status.replicas());
-            out.line("entries    " + shown(status.tags()));
-            out.line("instances  " + shown(status.instances()));
-            out.line("ontology   " + (status.ontologyVersion().isEmpty() ? "none" : status.ontologyVersion()));
+            out.line("entries    " + shown(status, status.tags()));
+            out.line("instances  " + shown(status, status.instances()));
+            out.line("ontology   "
+                    + shown(status, status.ontologyVersion().isEmpty() ? "none" : status.ontologyVersion()));
             out.line("uptime     " + Durations.format(status.uptime().truncatedTo(ChronoUnit.SECONDS)));
             status.clusterId().ifPresent(id -> out.line("cluster    " + id));
         }
@@ -106,7 +107,11 @@ public final class NodeCommand implements Callable<Integer> {
         }
     }
 
-    private static String shown(long count) {
-        return count < 0 ? "hidden (requires a token with the read scope)" : Long.toString(count);
+    /** A node withholds its counts and its ontologies together, also while it cannot check tokens yet. */
+    private static String shown(NodeStatus status, Object value) {
+        if (status.tags() >= 0) {
+            return value.toString();
+        }
+        return status.ready() ? "hidden (requires a token with the read scope)" : "hidden (the node is not ready)";
     }
 }
