@@ -7,6 +7,7 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.MemberState;
 import io.tagbahn.server.cluster.view.ClusterMember;
+import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
 import io.tagbahn.server.cluster.view.ReplicaPlan;
@@ -130,8 +131,17 @@ final class TestingCluster implements AutoCloseable {
     /** Like {@link #start}, and waits until no earlier ring receives writes. */
     void startAndSettle(String... ids) {
         start(ids);
-        eventually(() ->
-                nodes.values().stream().allMatch(node -> node.cluster().view().isStable()));
+        eventually(() -> nodes.values().stream().allMatch(this::isSettled));
+    }
+
+    /** A node applies a change of members in the background. Just after a {@link #kill}, its old view still looks stable. */
+    private boolean isSettled(Node node) {
+        ClusterView view = node.cluster().view();
+        synchronized (roster) {
+            return view.reachable().keySet().equals(roster.keySet())
+                    && view.isStable()
+                    && node.cluster().ownership().isBootstrapped();
+        }
     }
 
     /** Adds a member that is only an address, as if it had joined normally. */
