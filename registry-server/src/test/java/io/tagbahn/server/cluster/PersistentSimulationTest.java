@@ -4,6 +4,8 @@ package io.tagbahn.server.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tagbahn.model.HealthCheck;
+import io.tagbahn.model.HealthProbe;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -16,6 +18,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.cluster.write.WriteCoordinator;
+import io.tagbahn.server.cluster.write.WriteResult;
 import io.tagbahn.server.protocol.DigestScope;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.PersistentPage;
@@ -42,6 +45,8 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lookups show the last acknowledged write of a persistent instance, whatever happens to nodes and disks. */
 class PersistentSimulationTest {
@@ -293,6 +298,59 @@ class PersistentSimulationTest {
         assertThatThrownBy(finished(persist(any(), IDS.get(2)))::join)
                 .hasMessageContaining("limit of 2 persistent registrations");
         finished(persist(any(), IDS.get(1))).join();
+    }
+
+    @Test
+    void registrationSaysWhetherItDisplacedALease() {
+        start(1, 3);
+        finished(lease(at("n0"), ID, HOUR)).join();
+        assertThat(register(nextInstance(ID)).displacing()).isTrue();
+        assertThat(register(nextInstance(ID)).displacing()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void registrationKeepsAFailedCheckThatOnlyOneHomeKnows(int home) {
+        start(1, 3);
+        Instance checked = nextInstance(ID).withCheck(HealthCheck.of(new HealthProbe.Http("/ready", "")));
+        register(checked);
+        cluster.run(SECOND);
+        List<String> homes = List.copyOf(cluster.node("n0").cluster.view().homes(ID));
+        cluster.node(homes.get(home)).store.setVerdict(checked, true, "status 500", cluster.now());
+
+        register(checked);
+        cluster.run(Duration.ofMillis(20));
+
+        assertThat(cluster.running())
+                .allSatisfy(node -> assertThat(node.store.persistent().find(ID).flatMap(PersistentCopy::record))
+                        .hasValueSatisfying(
+                                record -> assertThat(record.verdict().reason()).isEqualTo("status 500")));
+    }
+
+    @Test
+    void nodeThatAppearsDuringAWriteHasItWhenTheCallReturns() {
+        start(1, 5);
+        SimulatedNode coordinator = cluster.node("n0");
+        coordinator.lookAway("n4", true);
+        cluster.run(Duration.ofMillis(10));
+        cluster.delayNanosMax = 50 * SimulatedCluster.MILLI;
+        CompletionStage<Boolean> received = persist(at("n0"), ID)
+                .thenApply(
+                        done -> cluster.node("n4").store.persistent().find(ID).isPresent());
+        cluster.runUntil(() -> coordinator.store.persistent().find(ID).isPresent(), SECOND);
+
+        coordinator.lookAway("n4", false);
+        finished(received).join();
+
+        assertThat(received).isCompletedWithValue(true);
+    }
+
+    private WriteResult register(Instance instance) {
+        RegisterCommand command = RegisterCommand.of(RegisterRequest.persistent(instance, List.of()));
+        CompletableFuture<WriteResult> call =
+                at("n0").registerPersistent(command, cluster.deadline()).toCompletableFuture();
+        finished(call).join();
+        return call.join();
     }
 
     private void start(long seed, int nodes) {
