@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * Self-preservation: pauses expiry when so many leases are silent that a network fault is likelier than that many
  * crashes.
  *
- * <p>A pause ends one heartbeat interval after the silent leases have fallen below the thresholds, and at the latest
- * after the configured multiple of their typical duration.
+ * <p>Once the silent leases have fallen below the thresholds, a pause ends when no more of them return for one heartbeat
+ * interval. It ends at the latest after the configured multiple of their typical duration.
  */
 final class SelfPreservation {
 
@@ -19,6 +19,9 @@ final class SelfPreservation {
     private long limitNanos;
     private long endsNanos;
     private long heartbeatIntervalNanos;
+
+    /** The fewest silent leases since they last fell below the thresholds. */
+    private int fewestSilent;
 
     SelfPreservation(SelfPreservationConfig config) {
         this.config = config;
@@ -48,6 +51,7 @@ final class SelfPreservation {
                 long holdNanos = holdNanos(census.typicalNanos());
                 limitNanos = nowNanos + holdNanos;
                 endsNanos = limitNanos;
+                fewestSilent = Integer.MAX_VALUE;
                 heartbeatIntervalNanos = census.typicalNanos() / LeaseCensus.HEARTBEATS_PER_LEASE;
                 pause = new ExpiryPause(census.silent(), census.total(), Duration.ofNanos(holdNanos));
             }
@@ -55,8 +59,10 @@ final class SelfPreservation {
             pause = null;
         } else if (massLoss) {
             endsNanos = limitNanos; // the heartbeats may have come back only briefly
-        } else if (endsNanos - nowNanos > heartbeatIntervalNanos) {
-            endsNanos = nowNanos + heartbeatIntervalNanos;
+            fewestSilent = Integer.MAX_VALUE;
+        } else if (census.silent() < fewestSilent) {
+            fewestSilent = census.silent();
+            endsNanos = nowNanos + Math.min(heartbeatIntervalNanos, limitNanos - nowNanos);
         }
     }
 }

@@ -161,6 +161,36 @@ class SelfPreservationTest {
         assertThat(store.expiryPauses()).isEmpty();
     }
 
+    /** Clients back off and reconnect one after another, so a fleet can take several heartbeat intervals to return. */
+    @ParameterizedTest
+    @ValueSource(ints = {40, 200, 5_000})
+    void pauseContinuesWhileHeartbeatsKeepReturning(int fleet) {
+        silence(fleet, fleet);
+        run(3_000);
+        long healedMillis = millis;
+        beating = instance -> millis - healedMillis >= 4_000L * instance / fleet;
+        run(5_000);
+
+        assertThat(store.instanceCount()).isEqualTo(fleet);
+        assertThat(store.expiryPauses()).isEmpty();
+    }
+
+    @Test
+    void returningHeartbeatsDoNotExtendThePauseBeyondItsLimit() {
+        silence(40, 40);
+        run(3_000);
+        for (int i = 0; i < 25; i++) {
+            int last = i;
+            beating = instance -> instance <= last;
+            store.heartbeat(List.of(lease(last)), now());
+            run(200);
+        }
+        assertThat(store.instanceCount()).isEqualTo(40);
+
+        run(TICK_MILLIS);
+        assertThat(store.expiryPauses()).isEmpty();
+    }
+
     @Test
     void pauseContinuesIfTheLossGrowsAgain() {
         silence(40, 100);
