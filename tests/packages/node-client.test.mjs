@@ -317,6 +317,15 @@ test('a node without namespaces gets no request', async () => {
   await assert.rejects(open({ registry: process.env.OLD_NODE, tls: false }).discover('cards'), Unavailable);
 });
 
+test('an error gives the reason of each node', async (t) => {
+  const closing = net.createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
+  t.after(() => closing.close());
+  await once(closing, 'listening');
+  const { port } = closing.address();
+  const client = open({ registry: `${process.env.OLD_NODE},127.0.0.1:${port}`, tls: false });
+  await assert.rejects(client.discover('cards'), { name: 'Unavailable', message: new RegExp(`(?=.*cannot run)(?=.*:${port}: )`) });
+});
+
 test('garbled responses are an outage', async () => {
   const client = open({ registry: process.env.GARBLING_NODE, tls: false, timeoutMillis: 100 });
   for (let round = 0; round < 30; round++) {

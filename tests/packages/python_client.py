@@ -273,6 +273,12 @@ class ClientTest(unittest.TestCase):
     def test_a_node_without_namespaces_gets_no_request(self):
         self.assertRaises(Unavailable, self.client(os.environ["OLD_NODE"], tls=False).discover, "cards")
 
+    def test_an_error_gives_the_reason_of_each_node(self):
+        dead = self.enterContext(socket.socket())
+        dead.bind(("127.0.0.1", 0))
+        client = self.client(f"{os.environ['OLD_NODE']},127.0.0.1:{dead.getsockname()[1]}", tls=False)
+        self.assertRaisesRegex(Unavailable, "(?=.*cannot run)(?=.*refused)", client.discover, "cards")
+
     def test_garbled_responses_are_an_outage(self):
         client = self.client(os.environ["GARBLING_NODE"], tls=False, timeout_seconds=0.1)
         for _ in range(30):

@@ -84,6 +84,8 @@ class Nodes {
     const deadline = performance.now() + Math.min(timeoutMillis, this.#settings.timeoutMillis);
     const attempts = Math.max(ATTEMPTS_MIN, this.#addresses.length);
     const responsesBefore = this.#responses;
+    /** @type {string[]} */
+    const reasons = [];
     for (let attempt = 0; ; attempt++) {
       const isLast = attempt + 1 === attempts;
       // An attempt leaves half of the time to the next ones, in case its node is frozen.
@@ -101,8 +103,10 @@ class Nodes {
             this.isSilent = true;
             this.#follower.wake();
           }
-          throw error;
+          // The last node may be dead, while another one has said why it is not ready. Other calls may share the error.
+          throw Object.assign(new Unavailable([...new Set([error.message, ...reasons])].join('; ')), error);
         }
+        reasons.push(error.message);
         await pause(pauseMillis);
       }
     }

@@ -80,6 +80,7 @@ class Nodes:
         attempts = max(ATTEMPTS_MIN, len(self._addresses))
         attempt = 0
         responses_before = self._responses
+        reasons: list[str] = []
         while True:
             is_last = attempt + 1 == attempts
             # An attempt leaves half of the time to the next ones, in case its node is frozen.
@@ -94,7 +95,10 @@ class Nodes:
                     if self._responses == responses_before and not self.is_silent:
                         self.is_silent = True
                         self._follower.wake()
+                    # The last node may be dead, while another one has said why it is not ready.
+                    error.args = ("; ".join(dict.fromkeys([str(error), *reasons])),)
                     raise
+                reasons.append(str(error))
                 time.sleep(pause)
             attempt += 1
 
