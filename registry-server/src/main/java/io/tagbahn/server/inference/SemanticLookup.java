@@ -238,7 +238,7 @@ final class SemanticLookup {
     }
 
     /** Merges two results for one tag. A complete result wins; two incomplete ones are united. */
-    private static MatchResponse.Found<InstanceView> better(
+    static MatchResponse.Found<InstanceView> better(
             MatchResponse.Found<InstanceView> one, MatchResponse.Found<InstanceView> other) {
         if (one.complete() || other.complete()) {
             return one.complete() ? one : other;

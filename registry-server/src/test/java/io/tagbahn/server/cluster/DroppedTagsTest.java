@@ -176,6 +176,52 @@ class DroppedTagsTest {
         assertThat(cluster.recordReads - before).as("the homes of one instance").isBetween(2, 3);
     }
 
+    @Test
+    void recordsThatDoNotFitIntoOneResponseAreReadInFurtherRounds() {
+        cluster.frameBytesMax = 64 << 10;
+        cluster.startAll(5);
+        for (int i = 0; i < 100; i++) {
+            String own = "urn:x:" + "t".repeat(200) + i + "-";
+            String[] tags = IntStream.range(0, 20)
+                    .mapToObj(n -> n == 0 ? CARD : own + n)
+                    .toArray(String[]::new);
+            await(register("n0", "pay-" + i, tags));
+        }
+        InstanceQuery query = InstanceQuery.builder().all(CARD).not("canary").build();
+
+        var found = await(cluster.node("n0").inference.query(query, Visibility.ALL, cluster.deadline()));
+
+        assertThat(found.result().total()).isEqualTo(100);
+        assertThat(found.result().degraded()).isFalse();
+    }
+
+    @Test
+    void silentHomeDoesNotMarkAnExclusionIfTheOthersAgreeWithThePostings() {
+        start(5, 3);
+        String id = idWithHomes(homes -> !homes.contains("n0"));
+        await(register("n0", id, CARD));
+        cluster.refused.add(homesOf(id).get(0));
+        InstanceQuery query = InstanceQuery.builder().all(PAYMENT).not("canary").build();
+
+        var found = await(cluster.node("n0").inference.query(query, Visibility.ALL, cluster.deadline()));
+
+        assertThat(found.result().total()).isEqualTo(1);
+        assertThat(found.result().degraded()).isFalse();
+    }
+
+    @Test
+    void localExclusionReadsNoRecord() {
+        start(3, 3);
+        await(register("n0", "pay", CARD));
+        InstanceQuery query = InstanceQuery.builder().all(PAYMENT).not("canary").build();
+        int before = cluster.recordReads;
+
+        var found = await(cluster.node("n0").inference.query(query, Visibility.ALL, cluster.deadline()));
+
+        assertThat(found.result().total()).isEqualTo(1);
+        assertThat(cluster.recordReads).isEqualTo(before);
+    }
+
     /** A watch would keep the instance for good, because no posting changes when the home catches up. */
     @Test
     void lateHomeDoesNotBringBackTheDroppedTag() {
