@@ -262,3 +262,11 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="TagbahnScrapeFailing", alertstate="firing"})
         eval_time: 40m
         exp_samples: [{labels: '{instance="r1"}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'tagbahn_router_certificate_expiry_timestamp_seconds{job="tagbahn-router",instance="r1",peer="clients"}', values: 1300000x40}
+      - {series: 'tagbahn_router_certificate_expiry_timestamp_seconds{job="tagbahn-router",instance="r2",peer="clients"}', values: 1200000x40}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="TagbahnRouterCertificateExpiring", alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{instance="r2"}', value: 1}]

@@ -134,7 +134,7 @@ groups:
         annotations:
           summary: "The certificate of {{ $labels.instance }} for {{ $labels.port }} expires within 14 days."
           command: "journalctl -u tagbahn"
-          description: "The certificate was not renewed, or the node has rejected the new files and logged why. Replace the files; the node reloads them without a restart."
+          description: "The certificate or one of its issuers was not renewed, or the node has rejected the new files and logged why. Replace the files; the node reloads them without a restart."
           runbook_url: docs/reference/alerts.md#tagbahncertificateexpiring
       - alert: TagbahnTokenExpiring
         expr: min by (job) (tagbahn_token_expiry_timestamp_seconds{lifetime="long"}) - time() < 3 * 86400
@@ -256,3 +256,11 @@ groups:
           command: "journalctl -u tagbahn-router"
           description: "The file has an error or cannot be read. The log names the line. Correct it before you restart the router, which would not start with it."
           runbook_url: docs/reference/alerts.md#tagbahnrouterreloadfailing
+      - alert: TagbahnRouterCertificateExpiring
+        expr: tagbahn_router_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} for {{ $labels.peer }} expires within 14 days."
+          command: "journalctl -u tagbahn-router"
+          description: "The certificate or one of its issuers was not renewed, or the router has rejected the new files and logged why. Replace the files; the router reloads them without a restart."
+          runbook_url: docs/reference/alerts.md#tagbahnroutercertificateexpiring

@@ -108,15 +108,48 @@ public final class Pem {
      */
     public static List<X509Certificate> validChain(Path file, Instant now, String remedy) throws BadPem {
         List<X509Certificate> chain = chain(file, remedy);
-        Instant from = chain.get(0).getNotBefore().toInstant();
-        Instant until = chain.get(0).getNotAfter().toInstant();
-        if (now.isAfter(until)) {
-            throw new BadPem(file, "the certificate expired at " + until + "; replace it");
-        }
-        if (now.isBefore(from)) {
-            throw new BadPem(file, "the certificate is not valid before " + from + "; check this machine's clock");
+        Optional<String> problem = validityProblem(chain.subList(0, 1), now);
+        if (problem.isPresent()) {
+            throw new BadPem(file, problem.get());
         }
         return chain;
+    }
+
+    /**
+     * Refuses to replace a valid chain with one in which any certificate is not valid at {@code now}. An invalid chain may always
+     * be replaced: some CAs append an expired cross-certificate, which peers ignore, to every chain that they issue.
+     */
+    public static void checkRenewal(
+            Path file, List<X509Certificate> current, List<X509Certificate> renewed, Instant now) throws BadPem {
+        Optional<String> problem = validityProblem(renewed, now);
+        if (problem.isPresent() && validityProblem(current, now).isEmpty()) {
+            throw new BadPem(file, problem.get());
+        }
+    }
+
+    private static Optional<String> validityProblem(List<X509Certificate> chain, Instant now) {
+        for (X509Certificate certificate : chain) {
+            String name = certificate.equals(chain.get(0))
+                    ? "the certificate"
+                    : "the certificate of the issuer " + certificate.getSubjectX500Principal();
+            Instant from = certificate.getNotBefore().toInstant();
+            Instant until = certificate.getNotAfter().toInstant();
+            if (now.isAfter(until)) {
+                return Optional.of(name + " expired at " + until + "; replace it");
+            }
+            if (now.isBefore(from)) {
+                return Optional.of(name + " is not valid before " + from + "; check this machine's clock");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the earliest expiry of any certificate in a chain, which must not be empty. */
+    public static Instant expiresAt(List<X509Certificate> chain) {
+        return chain.stream()
+                .map(certificate -> certificate.getNotAfter().toInstant())
+                .min(Instant::compareTo)
+                .orElseThrow();
     }
 
     /** Reads a certificate and its issuers, which may be in any order, and returns them leaf first. */

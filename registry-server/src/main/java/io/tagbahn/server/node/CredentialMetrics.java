@@ -25,7 +25,7 @@ final class CredentialMetrics {
     static void register(Metrics metrics, NodeAccess access, Optional<ClusterKeys> keys, InstantSource clock) {
         metrics.gauges(
                 "tagbahn_certificate_expiry_timestamp_seconds",
-                "When the node's certificate for clients or for members expires; +Inf if it has none.",
+                "When the node's certificate chain for clients or for members first expires; +Inf if it has none.",
                 "port",
                 () -> Map.of(
                         "clients",

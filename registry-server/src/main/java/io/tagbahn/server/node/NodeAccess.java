@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.access.Access;
@@ -22,6 +23,7 @@ import io.tagbahn.server.service.gateway.Audit;
 import io.tagbahn.server.service.gateway.AuditEntry;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.text.Causes;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +37,7 @@ import org.slf4j.LoggerFactory;
 /** The node's access control: its tokens and the TLS certificate of its client ports. */
 final class NodeAccess implements AutoCloseable {
 
+    private static final Duration TLS_POLL = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(NodeAccess.class);
 
     private final NodeConfig config;
@@ -43,13 +46,17 @@ final class NodeAccess implements AutoCloseable {
     private final TokenTable tokens;
     private final Access access;
     private final Optional<ReloadingTls> tls;
+
+    /** Has its own thread, so that a certificate is renewed even while the node is joining or its data directory fails. */
+    private final ThreadScheduler tlsWatch = new ThreadScheduler("tls-watch", ThreadScheduler.OnClose.DISCARD);
+
     private volatile @Nullable TokenReplicator replicator;
 
     private NodeAccess(AccessMode mode, NodeConfig config, DataDirectory directory, Node.Sources sources) {
         this.config = config;
         this.sources = sources;
         this.tls = config.access().tls().map(tlsFiles -> tls(tlsFiles, sources.clock()));
-        this.files = new AccessFiles(directory, tls);
+        this.files = new AccessFiles(directory);
         this.tokens = new TokenTable(files, config.access().tokensMax(), sources.clock());
         this.access =
                 new Access(mode, config.access().anonymousRule(), tokens::current, this::replicator, sources.clock());
@@ -57,7 +64,14 @@ final class NodeAccess implements AutoCloseable {
 
     /** @throws InvalidConfig if the certificate cannot be loaded */
     static NodeAccess open(AccessMode mode, NodeConfig config, DataDirectory directory, Node.Sources sources) {
-        return new NodeAccess(mode, config, directory, sources);
+        NodeAccess opened = new NodeAccess(mode, config, directory, sources);
+        opened.tls.ifPresent(opened::pollTls);
+        return opened;
+    }
+
+    private void pollTls(ReloadingTls certificates) {
+        certificates.refresh();
+        tlsWatch.after(TLS_POLL, () -> pollTls(certificates));
     }
 
     private static ReloadingTls tls(TlsFiles tlsFiles, InstantSource clock) {
@@ -117,7 +131,7 @@ final class NodeAccess implements AutoCloseable {
         return shared;
     }
 
-    /** Starts polling the data directory for bootstrap tokens, and the certificate files for changes. */
+    /** Starts polling the data directory for bootstrap tokens. */
     void start(String node, Audit audit) {
         files.start(bootstrapTokens -> addBootstrapTokens(bootstrapTokens, node, audit));
         if (access.mode() == AccessMode.OPEN) {
@@ -184,6 +198,7 @@ final class NodeAccess implements AutoCloseable {
 
     @Override
     public void close() {
+        tlsWatch.close();
         files.close();
     }
 }

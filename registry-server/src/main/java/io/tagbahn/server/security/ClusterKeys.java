@@ -2,6 +2,8 @@
 package io.tagbahn.server.security;
 
 import io.tagbahn.concurrent.Threads;
+import io.tagbahn.net.Pem;
+import io.tagbahn.net.ReloadedFiles;
 import io.tagbahn.net.TlsProvider;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -40,9 +42,7 @@ public final class ClusterKeys implements AutoCloseable {
     private final InstantSource clock;
     private final ScheduledThreadPoolExecutor watch;
     private final LongAdder reloads = new LongAdder();
-    private final LongAdder reloadsFailed = new LongAdder();
-    private volatile NodeKeys keys;
-    private String state;
+    private final ReloadedFiles<NodeKeys> keys;
     private Instant expiryWarnedAt = Instant.MIN;
 
     private ClusterKeys(Path directory, String cluster, String node, InstantSource clock) throws BadKeys {
@@ -50,8 +50,11 @@ public final class ClusterKeys implements AutoCloseable {
         this.cluster = cluster;
         this.node = node;
         this.clock = clock;
-        this.state = state();
-        this.keys = NodeKeys.read(directory, cluster, node);
+        this.keys = new ReloadedFiles<>(
+                "the cluster keys",
+                NodeKeys.FILES.stream().map(directory::resolve).toList(),
+                this::read,
+                log::warn);
         logLoaded("loaded");
         this.watch = new ScheduledThreadPoolExecutor(1, Threads.daemon("keys-watch"));
     }
@@ -71,32 +74,21 @@ public final class ClusterKeys implements AutoCloseable {
 
     /** Reloads the keys if their files have changed. Thread-safe. */
     synchronized void refresh() {
-        String now = state();
-        if (!now.equals(state)) {
-            try {
-                keys = NodeKeys.read(directory, cluster, node);
-                reloads.increment();
-                logLoaded("reloaded");
-            } catch (BadKeys | RuntimeException e) {
-                reloadsFailed.increment();
-                log.warn(
-                        "node {} cannot reload its keys and keeps the current ones: {}",
-                        node,
-                        String.valueOf(e.getMessage()));
-            }
-            state = now;
+        if (keys.refresh()) {
+            reloads.increment();
+            logLoaded("reloaded");
         }
         warnOfExpiry();
     }
 
     /** Reloads the keys even if their files seem unchanged. */
     public synchronized void reload() {
-        state = "";
+        keys.invalidate();
         refresh();
     }
 
     private void warnOfExpiry() {
-        Instant ends = keys.certificate().getNotAfter().toInstant();
+        Instant ends = expiresAt();
         Instant now = clock.instant();
         if (now.isAfter(ends.minus(EXPIRY_NOTICE)) && now.isAfter(expiryWarnedAt.plus(Duration.ofDays(1)))) {
             expiryWarnedAt = now;
@@ -108,19 +100,23 @@ public final class ClusterKeys implements AutoCloseable {
         }
     }
 
-    private String state() {
-        return FileStamps.of(NodeKeys.FILES.stream().map(directory::resolve).toList());
+    private NodeKeys read(Optional<NodeKeys> current) throws BadKeys {
+        NodeKeys renewed = NodeKeys.read(directory, cluster, node);
+        if (current.isPresent()) {
+            current.get().checkRenewal(directory, renewed);
+        }
+        return renewed;
     }
 
     private void logLoaded(String action) {
-        NodeKeys current = keys;
+        NodeKeys current = keys.current();
         log.info(
                 "node {} {} the keys in {}: certificate {} valid until {}, {} gossip key(s), primary key {}",
                 node,
                 action,
                 directory,
                 current.name(),
-                current.certificate().getNotAfter().toInstant(),
+                expiresAt(),
                 current.packets().size(),
                 fingerprint(current.packets().get(0)));
     }
@@ -137,7 +133,7 @@ public final class ClusterKeys implements AutoCloseable {
 
     /** Returns the current gossip keys, primary key first. */
     List<SecretKey> packetKeys() {
-        return keys.packets();
+        return keys.current().packets();
     }
 
     /** Creates a cipher for this process's datagrams. */
@@ -147,7 +143,7 @@ public final class ClusterKeys implements AutoCloseable {
 
     /** Returns the server side of TLS between nodes. */
     public TlsProvider accepting() {
-        return new PeerTls(() -> keys.context(), false, cluster, Optional.empty());
+        return new PeerTls(() -> keys.current().context(), false, cluster, Optional.empty());
     }
 
     /**
@@ -156,7 +152,7 @@ public final class ClusterKeys implements AutoCloseable {
      * @param expected id of the node to connect to, if known
      */
     public TlsProvider connecting(Optional<String> expected) {
-        return new PeerTls(() -> keys.context(), true, cluster, expected);
+        return new PeerTls(() -> keys.current().context(), true, cluster, expected);
     }
 
     /** Returns the number of successful reloads. */
@@ -166,12 +162,12 @@ public final class ClusterKeys implements AutoCloseable {
 
     /** Returns the number of failed reloads. */
     public long reloadsFailed() {
-        return reloadsFailed.sum();
+        return keys.failures();
     }
 
-    /** Returns when the node's certificate expires. */
+    /** Returns when the node's certificate or one of its issuers expires. */
     public Instant expiresAt() {
-        return keys.certificate().getNotAfter().toInstant();
+        return Pem.expiresAt(keys.current().chain());
     }
 
     @Override

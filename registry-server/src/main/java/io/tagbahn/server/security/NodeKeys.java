@@ -25,10 +25,10 @@ import javax.net.ssl.SSLContext;
  *
  * @param packets the gossip keys, primary key first
  * @param name the identity in the node's certificate
- * @param certificate the node's certificate
+ * @param chain the node's certificate and its issuers
  * @param context the TLS context for both client and server side
  */
-record NodeKeys(List<SecretKey> packets, CertifiedName name, X509Certificate certificate, SSLContext context) {
+record NodeKeys(List<SecretKey> packets, CertifiedName name, List<X509Certificate> chain, SSLContext context) {
 
     static final String PACKET_KEYS = "gossip.keys";
     static final String AUTHORITIES = "ca.pem";
@@ -44,6 +44,11 @@ record NodeKeys(List<SecretKey> packets, CertifiedName name, X509Certificate cer
 
     NodeKeys {
         packets = List.copyOf(packets);
+        chain = List.copyOf(chain);
+    }
+
+    X509Certificate certificate() {
+        return chain.get(0);
     }
 
     /**
@@ -56,6 +61,15 @@ record NodeKeys(List<SecretKey> packets, CertifiedName name, X509Certificate cer
     static NodeKeys read(Path directory, String cluster, String node) throws BadKeys {
         try {
             return readAll(directory, cluster, node);
+        } catch (BadPem e) {
+            throw new BadKeys(e);
+        }
+    }
+
+    /** Checks that keys from the same directory may replace these. */
+    void checkRenewal(Path directory, NodeKeys renewed) throws BadKeys {
+        try {
+            Pem.checkRenewal(directory.resolve(CERTIFICATE), chain, renewed.chain(), Instant.now());
         } catch (BadPem e) {
             throw new BadKeys(e);
         }
@@ -78,7 +92,7 @@ record NodeKeys(List<SecretKey> packets, CertifiedName name, X509Certificate cer
         return new NodeKeys(
                 packetKeys(directory.resolve(PACKET_KEYS)),
                 name,
-                own,
+                chain,
                 context(directory, key, chain, Pem.certificates(directory.resolve(AUTHORITIES), REMEDY)));
     }
 

@@ -3,6 +3,7 @@ package io.tagbahn.server.security;
 
 import io.tagbahn.net.BadPem;
 import io.tagbahn.net.Pem;
+import io.tagbahn.net.ReloadedFiles;
 import io.tagbahn.net.TlsProvider;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -29,8 +31,8 @@ import org.slf4j.LoggerFactory;
 /**
  * TLS 1.3 and 1.2 for the client-facing ports, with a certificate that can be replaced while the node runs.
  *
- * <p>{@link #refresh()} checks the files for changes. A new certificate applies to new connections. If the files are
- * unusable, for example while they are being replaced, the previous certificate stays in use and one warning is logged.
+ * <p>{@link #refresh()} checks the files for changes. A new certificate applies to new connections. See {@link ReloadedFiles} for
+ * what happens if the files are unusable.
  */
 public final class ReloadingTls implements TlsProvider {
 
@@ -42,18 +44,16 @@ public final class ReloadingTls implements TlsProvider {
 
     private final TlsFiles files;
     private final InstantSource clock;
-    private volatile Loaded loaded;
-    private String stamps;
+    private final ReloadedFiles<Loaded> loaded;
     private Instant expiryWarnedAt = Instant.MIN;
-    private volatile long reloads;
 
-    private record Loaded(SSLContext context, SSLContext seeking, X509Certificate certificate) {}
+    private record Loaded(SSLContext context, SSLContext seeking, List<X509Certificate> chain) {}
 
     private ReloadingTls(TlsFiles files, InstantSource clock) throws BadKeys {
         this.files = files;
         this.clock = clock;
-        this.stamps = FileStamps.of(files.all());
-        this.loaded = read();
+        this.loaded = new ReloadedFiles<>(
+                "the TLS certificate", files.all(), current -> read(files, current, clock.instant()), log::warn);
         logLoaded("loaded");
     }
 
@@ -66,17 +66,20 @@ public final class ReloadingTls implements TlsProvider {
         return new ReloadingTls(files, clock);
     }
 
-    private Loaded read() throws BadKeys {
+    private static Loaded read(TlsFiles files, Optional<Loaded> current, Instant now) throws BadKeys {
         try {
-            return readAll();
+            return readAll(files, current, now);
         } catch (BadPem e) {
             throw new BadKeys(e);
         }
     }
 
-    private Loaded readAll() throws BadKeys, BadPem {
+    private static Loaded readAll(TlsFiles files, Optional<Loaded> current, Instant now) throws BadKeys, BadPem {
         Path file = files.certificate();
-        List<X509Certificate> chain = Pem.validChain(file, clock.instant(), REMEDY);
+        List<X509Certificate> chain = Pem.validChain(file, now, REMEDY);
+        if (current.isPresent()) {
+            Pem.checkRenewal(file, current.get().chain(), chain, now);
+        }
         PrivateKey key = Pem.privateKey(files.key(), chain.get(0).getPublicKey(), file, REMEDY);
         try {
             TrustManager[] trust = files.clientAuthorities().isPresent()
@@ -88,7 +91,7 @@ public final class ReloadingTls implements TlsProvider {
             KeyManager[] own = Pem.keyManagers(key, chain);
             context.init(own, trust, new SecureRandom());
             Pem.forgetSessions(context);
-            return new Loaded(context, SeedTls.context(own), chain.get(0));
+            return new Loaded(context, SeedTls.context(own), chain);
         } catch (GeneralSecurityException | IOException e) {
             throw new BadKeys(file, e);
         }
@@ -96,64 +99,49 @@ public final class ReloadingTls implements TlsProvider {
 
     /** Reloads the files if they have changed. Call every few seconds, but not on an event loop. */
     public synchronized void refresh() {
-        String now = FileStamps.of(files.all());
-        if (!now.equals(stamps)) {
-            stamps = now;
-            try {
-                loaded = read();
-                reloads++;
-                logLoaded("reloaded");
-            } catch (BadKeys | RuntimeException e) {
-                log.warn(
-                        "cannot reload the TLS certificate; keeping the current one: {}",
-                        String.valueOf(e.getMessage()));
-            }
+        if (loaded.refresh()) {
+            logLoaded("reloaded");
         }
         warnOfExpiry();
     }
 
     /** Reloads the files even if they seem unchanged. */
     public synchronized void reload() {
-        stamps = "";
+        loaded.invalidate();
         refresh();
     }
 
     private void warnOfExpiry() {
-        Instant ends = loaded.certificate().getNotAfter().toInstant();
+        Instant ends = expiresAt();
         Instant now = clock.instant();
         if (now.isAfter(ends.minus(EXPIRY_NOTICE)) && now.isAfter(expiryWarnedAt.plus(Duration.ofDays(1)))) {
             expiryWarnedAt = now;
             log.warn(
-                    "the certificate in {} expires at {}; replace the file, and the node will reload it",
+                    "a certificate in {} expires at {}; replace the file, and the node will reload it",
                     files.certificate(),
                     ends);
         }
     }
 
     private void logLoaded(String action) {
-        X509Certificate certificate = loaded.certificate();
+        X509Certificate certificate = loaded.current().chain().get(0);
         log.info(
                 "{} the TLS certificate of {} from {}, valid until {}",
                 action,
                 certificate.getSubjectX500Principal(),
                 files.certificate(),
-                certificate.getNotAfter().toInstant());
+                expiresAt());
     }
 
-    /** Returns when the current certificate expires. */
+    /** Returns when the current certificate or one of its issuers expires. */
     public Instant expiresAt() {
-        return loaded.certificate().getNotAfter().toInstant();
-    }
-
-    /** Returns the number of successful reloads. */
-    public long reloads() {
-        return reloads;
+        return Pem.expiresAt(loaded.current().chain());
     }
 
     /** Creates the engine for a new client connection with the current certificate. Cheap enough for an event loop. */
     @Override
     public SSLEngine newEngine() {
-        SSLEngine engine = loaded.context().createSSLEngine();
+        SSLEngine engine = loaded.current().context().createSSLEngine();
         engine.setUseClientMode(false);
         SSLParameters parameters = engine.getSSLParameters();
         parameters.setProtocols(PROTOCOLS);
@@ -178,6 +166,6 @@ public final class ReloadingTls implements TlsProvider {
 
     /** Returns the client side of TLS for asking a seed's public port for its gossip address. */
     public TlsProvider seeking() {
-        return SeedTls.of(() -> loaded.seeking());
+        return SeedTls.of(() -> loaded.current().seeking());
     }
 }

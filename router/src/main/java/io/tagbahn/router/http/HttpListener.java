@@ -44,8 +44,8 @@ public final class HttpListener implements Listener {
     private HttpListener(Dispatcher dispatcher, HttpConfig config) {
         this.name = config.name();
         this.tlsReloader = new TlsReloader(config.tls());
-        HttpServerOptions server = serverOptions(config);
-        HttpClientOptions client = Upstreams.options(config.tls());
+        HttpServerOptions server = serverOptions(config, tlsReloader.current());
+        HttpClientOptions client = Upstreams.options(tlsReloader.current());
         ProxyHeaders headers = new ProxyHeaders(config.trustForwarded());
         RouteTable routes = new RouteTable(dispatcher, config);
         routes.replace(List.of());
@@ -71,7 +71,8 @@ public final class HttpListener implements Listener {
                 .description("Open connections of HTTP clients")
                 .tag("listener", name)
                 .register(dispatcher.meters());
-        tlsReloader.start(() -> reloadTls(config));
+        tlsReloader.registerMetrics(dispatcher.meters(), name);
+        tlsReloader.start(tls -> updateTls(config, tls));
         for (int i = 0; i < loops.size(); i++) {
             dispatcher.watchdog().watch(name + "-" + (i + 1), loops.get(i));
         }
@@ -83,9 +84,9 @@ public final class HttpListener implements Listener {
         routesFile.ifPresent(RoutesFile::reload);
     }
 
-    private void reloadTls(HttpConfig config) {
-        HttpServerOptions server = serverOptions(config);
-        HttpClientOptions client = Upstreams.options(config.tls());
+    private void updateTls(HttpConfig config, ProxyTls.Loaded tls) {
+        HttpServerOptions server = serverOptions(config, tls);
+        HttpClientOptions client = Upstreams.options(tls);
         loops.forEach(loop -> loop.updateTls(server, client));
     }
 
@@ -94,7 +95,7 @@ public final class HttpListener implements Listener {
         return dispatcher -> new HttpListener(dispatcher, config);
     }
 
-    private static HttpServerOptions serverOptions(HttpConfig config) {
+    private static HttpServerOptions serverOptions(HttpConfig config, ProxyTls.Loaded tls) {
         HttpServerOptions options = new HttpServerOptions()
                 .setHost(config.address().getAddress().getHostAddress())
                 .setPort(config.address().getPort())
@@ -111,9 +112,8 @@ public final class HttpListener implements Listener {
                 // The instance negotiates WebSocket extensions.
                 .setPerFrameWebSocketCompressionSupported(false)
                 .setPerMessageWebSocketCompressionSupported(false);
-        config.tls()
-                .listener()
-                .ifPresent(identity -> options.setSsl(true).setUseAlpn(true).setKeyCertOptions(identity.load()));
+        tls.listener()
+                .ifPresent(identity -> options.setSsl(true).setUseAlpn(true).setKeyCertOptions(identity.options()));
         return options;
     }
 

@@ -31,15 +31,36 @@ public record ProxyTls(Optional<Identity> listener, Optional<Path> upstreamAutho
     /** A certificate chain and its unencrypted private key. */
     public record Identity(Path certificate, Path key) {
 
-        KeyCertOptions load() {
+        private LoadedIdentity load(Optional<LoadedIdentity> current) {
             try {
-                List<X509Certificate> chain = Pem.validChain(certificate, Instant.now(), "pass a PEM certificate");
+                Instant now = Instant.now();
+                List<X509Certificate> chain = Pem.validChain(certificate, now, "pass a PEM certificate");
+                if (current.isPresent()) {
+                    Pem.checkRenewal(certificate, current.get().chain(), chain, now);
+                }
                 var privateKey = Pem.privateKey(key, chain.get(0).getPublicKey(), certificate, "pass a PEM key");
-                return KeyCertOptions.wrap((X509KeyManager) Pem.keyManagers(privateKey, chain)[0]);
+                return new LoadedIdentity(
+                        KeyCertOptions.wrap((X509KeyManager) Pem.keyManagers(privateKey, chain)[0]), chain);
             } catch (BadPem | GeneralSecurityException | IOException e) {
                 throw new InvalidArgument("TLS", Causes.describe(e));
             }
         }
+    }
+
+    record LoadedIdentity(KeyCertOptions options, List<X509Certificate> chain) {}
+
+    /** The contents of the files. */
+    record Loaded(
+            Optional<TrustOptions> upstreamTrust,
+            Optional<LoadedIdentity> listener,
+            Optional<LoadedIdentity> upstream) {}
+
+    /** @throws InvalidArgument if a file is unusable */
+    Loaded load(Optional<Loaded> current) {
+        return new Loaded(
+                upstreamAuthorities.map(ProxyTls::trust),
+                listener.map(identity -> identity.load(current.flatMap(Loaded::listener))),
+                upstream.map(identity -> identity.load(current.flatMap(Loaded::upstream))));
     }
 
     List<Path> files() {
@@ -50,7 +71,7 @@ public record ProxyTls(Optional<Identity> listener, Optional<Path> upstreamAutho
                 .toList();
     }
 
-    static TrustOptions trust(Path authorities) {
+    private static TrustOptions trust(Path authorities) {
         try {
             return TrustOptions.wrap(Pem.trustManagers(Pem.certificates(authorities, "pass PEM certificates"))[0]);
         } catch (BadPem | GeneralSecurityException | IOException e) {

@@ -1,60 +1,77 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.router.http;
 
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.text.FileState;
+import io.tagbahn.net.Pem;
+import io.tagbahn.net.ReloadedFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reloads a listener's TLS files when they change. Unusable files are logged once and leave the current ones in use. */
+/** Loads a listener's TLS files, and polls them for changes. */
 final class TlsReloader implements AutoCloseable {
 
-    private static final Duration POLL = Duration.ofMillis(500);
+    private static final Duration POLL = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(TlsReloader.class);
 
     private final List<Path> files;
     private final ThreadScheduler timer = new ThreadScheduler("router-tls", ThreadScheduler.OnClose.DISCARD);
-    private List<FileState> loaded;
+    private final ReloadedFiles<ProxyTls.Loaded> loaded;
 
-    /** Create it before the files are first read, so that it misses no change. */
+    /** @throws InvalidArgument if a file is unusable */
     TlsReloader(ProxyTls tls) {
         this.files = tls.files();
-        this.loaded = states();
+        this.loaded = new ReloadedFiles<>("the TLS files", files, tls::load, log::warn);
     }
 
-    /** @param reload reads and applies the files, or throws {@link InvalidArgument} */
-    void start(Runnable reload) {
+    ProxyTls.Loaded current() {
+        return loaded.current();
+    }
+
+    void registerMetrics(MeterRegistry meters, String listener) {
+        registerExpiry(meters, listener, "clients", () -> current().listener());
+        registerExpiry(meters, listener, "instances", () -> current().upstream());
+    }
+
+    private static void registerExpiry(
+            MeterRegistry meters, String listener, String peer, Supplier<Optional<ProxyTls.LoadedIdentity>> identity) {
+        Gauge.builder("tagbahn.router.certificate.expiry.timestamp.seconds", () -> expirySeconds(identity.get()))
+                .description(
+                        "When the certificate chain for clients or for instances first expires; +Inf if there is none")
+                .tags("listener", listener, "peer", peer)
+                .register(meters);
+    }
+
+    private static double expirySeconds(Optional<ProxyTls.LoadedIdentity> identity) {
+        return identity.isPresent() ? Pem.expiresAt(identity.get().chain()).getEpochSecond() : Double.POSITIVE_INFINITY;
+    }
+
+    /** @param listener receives each new version of the files */
+    void start(Consumer<ProxyTls.Loaded> listener) {
         if (!files.isEmpty()) {
-            timer.after(POLL, () -> poll(reload));
+            timer.after(POLL, () -> poll(listener));
         }
     }
 
     /** Makes the next poll read the files, even if they seem unchanged. */
     void reload() {
-        timer.execute(() -> loaded = List.of());
+        timer.execute(loaded::invalidate);
     }
 
-    private void poll(Runnable reload) {
-        timer.after(POLL, () -> poll(reload));
-        List<FileState> current = states();
-        if (current.equals(loaded)) {
-            return;
-        }
-        loaded = current;
-        try {
-            reload.run();
+    private void poll(Consumer<ProxyTls.Loaded> listener) {
+        timer.after(POLL, () -> poll(listener));
+        if (loaded.refresh()) {
+            listener.accept(current());
             log.info("reloaded the TLS files {}", files);
-        } catch (InvalidArgument e) {
-            log.warn("cannot reload the TLS files; keeping the current ones: {}", e.reason());
         }
-    }
-
-    private List<FileState> states() {
-        return files.stream().map(FileState::of).toList();
     }
 
     @Override

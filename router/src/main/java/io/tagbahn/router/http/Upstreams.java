@@ -83,7 +83,7 @@ final class Upstreams {
                 .build();
     }
 
-    static HttpClientOptions options(ProxyTls tls) {
+    static HttpClientOptions options(ProxyTls.Loaded tls) {
         HttpClientOptions options = new HttpClientOptions()
                 .setConnectTimeout(CONNECT_TIMEOUT_MILLIS)
                 .setKeepAliveTimeout(KEEP_ALIVE_SECONDS)
@@ -95,8 +95,8 @@ final class Upstreams {
                 .setHttp2MultiplexingLimit(HTTP2_STREAMS_MAX)
                 .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)
                 .setVerifyHost(true);
-        tls.upstreamAuthorities().ifPresent(file -> options.setTrustOptions(ProxyTls.trust(file)));
-        tls.upstream().ifPresent(identity -> options.setKeyCertOptions(identity.load()));
+        tls.upstreamTrust().ifPresent(options::setTrustOptions);
+        tls.upstream().ifPresent(identity -> options.setKeyCertOptions(identity.options()));
         return options;
     }
 

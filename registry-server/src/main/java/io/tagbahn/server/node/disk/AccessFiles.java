@@ -5,7 +5,6 @@ import io.tagbahn.concurrent.Threads;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.access.TokenLine;
 import io.tagbahn.server.access.cluster.TokenStore;
-import io.tagbahn.server.security.ReloadingTls;
 import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -21,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does the file I/O of access control on its own threads: persists tokens, imports them from the {@link TokenInbox},
- * and reloads TLS certificates. The token file has one token per line and is replaced atomically.
+ * Does the file I/O of access control on its own threads: persists tokens, and imports them from the {@link TokenInbox}.
+ * The token file has one token per line and is replaced atomically.
  */
 public final class AccessFiles implements TokenStore, AutoCloseable {
 
@@ -34,17 +32,15 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
 
     private final StoredFile file;
     private final BatchedWriter writer;
-    private final Optional<ReloadingTls> tls;
     private final TokenInbox inbox;
     private final ScheduledThreadPoolExecutor executor;
 
     private volatile List<Token> latest = List.of();
 
-    public AccessFiles(DataDirectory directory, Optional<ReloadingTls> tls) {
+    public AccessFiles(DataDirectory directory) {
         Path folder = directory.file(TokenInbox.FOLDER);
         this.file = directory.stored(NAME, DiskWriter.Content.TOKENS);
         this.writer = new BatchedWriter(directory.writer(), DiskWriter.Content.TOKENS, file.path(), this::write);
-        this.tls = tls;
         this.inbox = TokenInbox.of(directory.file(""));
         this.executor = new ScheduledThreadPoolExecutor(1, Threads.daemon("access-keeper"));
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -55,7 +51,7 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
         }
     }
 
-    /** Starts polling the inbox and the certificates. Tokens that are already in the inbox are valid on return. */
+    /** Starts polling the inbox. Tokens that are already in the inbox are valid on return. */
     @SuppressWarnings("FutureReturnValueIgnored") // the task ends with its executor
     public void start(TokenInbox.Importer importer) {
         poll(importer);
@@ -67,9 +63,8 @@ public final class AccessFiles implements TokenStore, AutoCloseable {
             // A file in the inbox may go only once its tokens are on disk.
             inbox.drain(tokens -> importer.take(tokens)
                     && writer.request().toCompletableFuture().join());
-            tls.ifPresent(ReloadingTls::refresh);
         } catch (RuntimeException e) {
-            log.error("failed to poll the token inbox and the TLS certificates", e);
+            log.error("failed to poll the token inbox", e);
         }
     }
 
