@@ -29,9 +29,6 @@ public record CallConfig(
         double retryShare,
         double retriesPerSecond) {
 
-    /** The sliding window of the retry budget. */
-    static final Duration RETRY_WINDOW = Duration.ofSeconds(10);
-
     private static final Duration TIMEOUT_MIN = Duration.ofMillis(1);
     private static final Duration TIMEOUT_MAX = Duration.ofMinutes(10);
     private static final int ATTEMPTS_MAX = 16;

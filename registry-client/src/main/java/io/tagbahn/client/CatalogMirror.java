@@ -113,7 +113,7 @@ final class CatalogMirror {
     private void retryAfterFailure(RegistryException error) {
         log.debug("cannot update the catalog mirror: {}", error.getMessage());
         setFailure(Optional.of(error));
-        scheduleRead(Fallbacks.isNotAllowed(error) ? DENIED_PAUSE : polling.pauseAfter(failures++), Duration.ZERO);
+        scheduleRead(Failures.isNotAllowed(error) ? DENIED_PAUSE : polling.pauseAfter(failures++), Duration.ZERO);
     }
 
     private void scheduleRead(Duration pause, Duration wait) {

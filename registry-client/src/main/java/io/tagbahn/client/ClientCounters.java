@@ -25,7 +25,7 @@ final class ClientCounters {
 
     final List<Observer> observers = new CopyOnWriteArrayList<>();
     /** The open watches whose last poll failed, and when each began to fail. */
-    final Map<Watch, Long> staleWatches = new ConcurrentHashMap<>();
+    final Map<Object, Long> staleWatches = new ConcurrentHashMap<>();
 
     final LongAdder calls = new LongAdder();
     final LongAdder attempts = new LongAdder();

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * The state of a {@link RegistryClient} or of one of its views: its configuration, its registrations and its shutdown hook.
  * A parent refers to a view only once the view has registered something, so other views need not be closed.
  */
-final class ClientRuntime implements AutoCloseable {
+final class ClientRuntime implements ClientContext, AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(ClientRuntime.class);
 
@@ -69,7 +69,7 @@ final class ClientRuntime implements AutoCloseable {
      * @param isBackground whether a read that starts now is left out
      * @param onWatch receives each watch that the view opens
      */
-    record Reporting(BooleanSupplier isBackground, Consumer<Watch> onWatch) {
+    record Reporting(BooleanSupplier isBackground, Consumer<WatchLoop> onWatch) {
         static final Reporting ALWAYS = new Reporting(() -> false, watch -> {});
         static final Reporting NEVER = new Reporting(() -> true, watch -> {});
     }
@@ -96,8 +96,16 @@ final class ClientRuntime implements AutoCloseable {
         this.callbacks = callbacks;
         this.parent = parent;
         this.calls = shared.calls.withContext(this::context);
-        this.keeper =
-                new LeaseKeeper(calls, config, shared.timer, callbacks, shared.clock, shared.nanos, shared.random);
+        this.keeper = new LeaseKeeper(
+                calls,
+                config,
+                shared.timer,
+                callbacks,
+                shared.clock,
+                shared.nanos,
+                shared.random,
+                Registration::new,
+                config.token().isFixed());
         keepers.add(keeper);
     }
 
@@ -111,11 +119,13 @@ final class ClientRuntime implements AutoCloseable {
         return new ClientRuntime(config, shared, callbacks, Optional.empty());
     }
 
-    ClientRuntime inNamespace(Namespace namespace) {
+    @Override
+    public ClientRuntime inNamespace(Namespace namespace) {
         return new ClientRuntime(config.withNamespace(namespace), shared, callbacks, Optional.of(this));
     }
 
-    ClientRuntime withoutFallback() {
+    @Override
+    public ClientRuntime withoutFallback() {
         return new ClientRuntime(config.withFallback(false), shared, callbacks, Optional.of(this));
     }
 
@@ -125,6 +135,11 @@ final class ClientRuntime implements AutoCloseable {
 
     ClientRuntime withReporting(Reporting other) {
         return new ClientRuntime(config, shared, callbacks, Optional.of(this), other);
+    }
+
+    @Override
+    public ClientRuntime unrecorded() {
+        return withReporting(Reporting.NEVER);
     }
 
     Reporting reporting() {
@@ -143,7 +158,8 @@ final class ClientRuntime implements AutoCloseable {
         shared.contexts.identifyAs(name, kind);
     }
 
-    RegistryClientConfig config() {
+    @Override
+    public RegistryClientConfig config() {
         return config;
     }
 
@@ -151,7 +167,8 @@ final class ClientRuntime implements AutoCloseable {
         return shared.random;
     }
 
-    LongSupplier nanos() {
+    @Override
+    public LongSupplier nanos() {
         return shared.nanos;
     }
 
@@ -167,7 +184,8 @@ final class ClientRuntime implements AutoCloseable {
         return shared.counters();
     }
 
-    RegistryCalls calls() {
+    @Override
+    public RegistryCalls calls() {
         return calls;
     }
 
@@ -180,8 +198,8 @@ final class ClientRuntime implements AutoCloseable {
         shared.cache.clear();
     }
 
-    /** Returns what {@link #lookup} has cached for a query. */
-    <A> Optional<DiscoveryCache.CachedResult<A>> cached(LookupQuery<A> query) {
+    @Override
+    public <A> Optional<DiscoveryCache.CachedResult<A>> cached(LookupQuery<A> query) {
         return shared.cache.cached(scoped(query));
     }
 
@@ -189,7 +207,8 @@ final class ClientRuntime implements AutoCloseable {
         return ScopedQuery.of(config.namespace(), config.fallback(), query);
     }
 
-    <A> Retainer<A> retainer(LookupQuery<A> query) {
+    @Override
+    public <A> Retainer<A> retainer(LookupQuery<A> query) {
         return shared.cache.retainer(query);
     }
 
@@ -208,13 +227,13 @@ final class ClientRuntime implements AutoCloseable {
         return result.whenComplete((value, error) -> removeCloseAction(fail));
     }
 
-    /** Returns an empty cache, for results that the registry's own inference would not give. */
-    DiscoveryCache newCache() {
+    @Override
+    public DiscoveryCache newCache() {
         return shared.newCache();
     }
 
-    /** Runs an action, which must be idempotent and remove itself, when this client or one of its parents closes. */
-    void addCloseAction(Runnable action) {
+    @Override
+    public void addCloseAction(Runnable action) {
         closeActions.add(action);
         parent.ifPresent(runtime -> runtime.addCloseAction(action));
         if (state != State.OPEN) {
@@ -222,7 +241,8 @@ final class ClientRuntime implements AutoCloseable {
         }
     }
 
-    void removeCloseAction(Runnable action) {
+    @Override
+    public void removeCloseAction(Runnable action) {
         closeActions.remove(action);
         parent.ifPresent(runtime -> runtime.removeCloseAction(action));
     }
@@ -251,7 +271,8 @@ final class ClientRuntime implements AutoCloseable {
         return Stream.concat(Stream.of(this), parent.stream().flatMap(ClientRuntime::lineage));
     }
 
-    Scheduler timer() {
+    @Override
+    public Scheduler timer() {
         return shared.timer;
     }
 
@@ -265,17 +286,18 @@ final class ClientRuntime implements AutoCloseable {
         polling().after(delay, once::request);
     }
 
-    /** Returns the context for polling loops, which run until the client is closed. */
-    PollingContext polling() {
+    @Override
+    public PollingContext polling() {
         return new PollingContext(calls, shared.timer, shared.nanos, shared.random, this::isClosed);
     }
 
-    boolean isClosed() {
+    @Override
+    public boolean isClosed() {
         return state != State.OPEN || (parent.isPresent() && parent.get().isClosed());
     }
 
-    /** Returns the single inference thread, which rejects tasks when its queue is full. */
-    Executor inference() {
+    @Override
+    public Executor inference() {
         return shared.inference;
     }
 

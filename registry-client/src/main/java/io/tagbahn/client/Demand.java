@@ -25,7 +25,7 @@ public final class Demand {
 
     private final LongSupplier nanos;
     private final AtomicLong usedNanos;
-    private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
+    private final Set<WatchLoop> watches = ConcurrentHashMap.newKeySet();
 
     /** Starts as if there had just been a use. */
     public Demand(LongSupplier nanos) {
@@ -45,7 +45,7 @@ public final class Demand {
         if (nowNanos - beforeNanos >= RESOLUTION_NANOS
                 && usedNanos.compareAndSet(beforeNanos, nowNanos)
                 && nowNanos - beforeNanos >= IDLE_AFTER.toNanos()) {
-            watches.forEach(Watch::announce);
+            watches.forEach(WatchLoop::announce);
         }
     }
 
@@ -53,8 +53,8 @@ public final class Demand {
         return nanos.getAsLong() - usedNanos.get() >= IDLE_AFTER.toNanos();
     }
 
-    private void add(Watch watch) {
-        watches.removeIf(Watch::hasEnded);
+    private void add(WatchLoop watch) {
+        watches.removeIf(WatchLoop::hasEnded);
         watches.add(watch);
     }
 }

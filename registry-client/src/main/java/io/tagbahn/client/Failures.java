@@ -8,6 +8,7 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Signal;
+import io.tagbahn.model.Unauthorized;
 import io.tagbahn.text.Causes;
 import java.time.Duration;
 import java.util.Optional;
@@ -62,5 +63,10 @@ final class Failures {
             Thread.currentThread().interrupt();
             throw new OutcomeUnknown("interrupted while waiting for a response", e);
         }
+    }
+
+    /** Returns whether the token is valid, but lacks the permission for a call. */
+    static boolean isNotAllowed(RegistryException error) {
+        return error instanceof Unauthorized denied && denied.reason() == Unauthorized.Reason.NOT_ALLOWED;
     }
 }

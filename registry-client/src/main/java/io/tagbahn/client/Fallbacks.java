@@ -32,7 +32,7 @@ final class Fallbacks {
     private Fallbacks() {}
 
     /** Fetches the fallback list of the client's namespace. The result is empty if only the registry can follow it. */
-    static CompletableFuture<Optional<List<Namespace>>> fetch(ClientRuntime runtime) {
+    static CompletableFuture<Optional<List<Namespace>>> fetch(ClientContext runtime) {
         return runtime.calls()
                 .read((node, context) -> node.access()
                         .listNamespaces(false, context)
@@ -68,11 +68,6 @@ final class Fallbacks {
                 : Optional.empty();
     }
 
-    /** Returns whether the token is valid, but may not list the tags of a namespace. */
-    static boolean isNotAllowed(RegistryException error) {
-        return error instanceof Unauthorized denied && denied.reason() == Unauthorized.Reason.NOT_ALLOWED;
-    }
-
     /** Returns true if a lookup goes on to the next namespace, because it has found nothing or only unconfirmed copies. */
     static boolean continues(SemanticAnswer answer) {
         return answer.matches().stream()
@@ -86,7 +81,7 @@ final class Fallbacks {
                 || (before.matches().isEmpty() && !next.matches().isEmpty());
         SemanticAnswer result = isBetter ? next : before;
         return before.mayBeIncomplete() || next.mayBeIncomplete()
-                ? result.aged(DegradedReason.INCOMPLETE, Freshness.NOW)
+                ? SemanticAnswers.marked(result, DegradedReason.INCOMPLETE, Freshness.NOW)
                 : result;
     }
 
@@ -113,9 +108,9 @@ final class Fallbacks {
         found.matches().forEach(match -> hosts.put(match.tag(), match.instances()));
         SemanticAnswer own = Matches.of(TagIndex.of(closure, Matches.parse(hosts.keySet())), query, query.limit())
                 .answer(new TagPeers(hosts, false), found.degradedReason());
-        return after(empty, own)
-                .withDiagnostic(
-                        "in fallback namespaces, only the tags that the registry's own inference finds were"
-                                + " examined; to examine all, name the client's namespace and let its token read the fallbacks");
+        return SemanticAnswers.withDiagnostic(
+                after(empty, own),
+                "in fallback namespaces, only the tags that the registry's own inference finds were"
+                        + " examined; to examine all, name the client's namespace and let its token read the fallbacks");
     }
 }

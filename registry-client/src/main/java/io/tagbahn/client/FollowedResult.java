@@ -23,7 +23,7 @@ final class FollowedResult<A> {
     /** @param staleSinceNanos when the client learned that the result may no longer be current */
     private record Known<A>(A result, OptionalLong staleSinceNanos) {}
 
-    private final ClientRuntime runtime;
+    private final ClientContext runtime;
     private final LookupQuery<A> query;
     private final DiscoveryCache outages;
     private final Retainer<A> retainer;
@@ -35,7 +35,7 @@ final class FollowedResult<A> {
      * @param outages tracks the outages and grace periods
      * @param recheck passes the registry's last result to {@link #answered} again; runs on the timer thread
      */
-    FollowedResult(ClientRuntime runtime, LookupQuery<A> query, DiscoveryCache outages, Runnable recheck) {
+    FollowedResult(ClientContext runtime, LookupQuery<A> query, DiscoveryCache outages, Runnable recheck) {
         this.runtime = runtime;
         this.query = query;
         this.outages = outages;

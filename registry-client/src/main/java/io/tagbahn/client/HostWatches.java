@@ -69,7 +69,7 @@ final class HostWatches {
         }
     }
 
-    private final ClientRuntime runtime;
+    private final ClientContext runtime;
     private final ExecutorService thread;
     private final Consumer<MatchQuery> listener;
     private final CoalescingTask opening;
@@ -78,7 +78,7 @@ final class HostWatches {
     private final Set<Batch> batches = new LinkedHashSet<>();
 
     /** @param listener called with each query whose instances may have changed */
-    HostWatches(ClientRuntime runtime, ExecutorService thread, Consumer<MatchQuery> listener) {
+    HostWatches(ClientContext runtime, ExecutorService thread, Consumer<MatchQuery> listener) {
         this.runtime = runtime;
         this.thread = thread;
         this.listener = listener;

@@ -7,24 +7,24 @@ import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
 
 /** A watch of a {@link SemanticCopy}. It holds the newest result and failure, and reports changes on the copy's thread. */
-final class LatestResponse<A> implements Watch.Observer {
+final class LatestResponse<A> implements WatchLoop.Observer {
 
     private final Function<WatchUpdate, Optional<A>> resultOf;
     private final CoalescingTask listener;
-    private final Watch watch;
+    private final WatchLoop watch;
     private volatile Optional<A> result = Optional.empty();
     private volatile Optional<RegistryException> failure = Optional.empty();
 
     /** Starts the watch. */
     LatestResponse(
-            ClientRuntime runtime,
+            ClientContext runtime,
             WatchedTarget target,
             Function<WatchUpdate, Optional<A>> resultOf,
             ExecutorService thread,
             Runnable listener) {
         this.resultOf = resultOf;
         this.listener = new CoalescingTask(thread, runtime.timer(), listener);
-        this.watch = new Watch(runtime.polling(), target, this);
+        this.watch = new WatchLoop(runtime.polling(), target, this);
         watch.start();
     }
 

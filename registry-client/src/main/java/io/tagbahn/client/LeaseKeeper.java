@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -74,6 +75,8 @@ final class LeaseKeeper {
     private final Generations generations;
     private final LongSupplier nanos;
     private final RandomGenerator random;
+    private final BiFunction<LeaseKeeper, LeaseState, Registration> newHandle;
+    private final boolean hasFixedToken;
     /** Active registrations. Any thread may add one; their state is confined to the timer thread. */
     private final Map<InstanceId, LeaseState> leases = new ConcurrentHashMap<>();
 
@@ -90,7 +93,11 @@ final class LeaseKeeper {
             Callbacks callbacks,
             InstantSource clock,
             LongSupplier nanos,
-            RandomGenerator random) {
+            RandomGenerator random,
+            BiFunction<LeaseKeeper, LeaseState, Registration> newHandle,
+            boolean hasFixedToken) {
+        this.hasFixedToken = hasFixedToken;
+        this.newHandle = newHandle;
         this.calls = new RegisteringCalls(registryCalls, config, nanos);
         this.counters = registryCalls.counters();
         this.config = config;
@@ -109,9 +116,10 @@ final class LeaseKeeper {
      */
     Registration keep(Instance instance, List<Tag> tags, RegistrationListener listener) {
         Objects.requireNonNull(listener, "listener");
-        Registration handle = new Registration(this, listener, new LeaseData(instance, tags, generations.next()));
-        LeaseState lease = handle.lease();
-        lease.await(lease.wanted.generation(), handle.firstResponse());
+        LeaseData data = new LeaseData(instance, tags, generations.next());
+        LeaseState lease = new LeaseState(state -> newHandle.apply(this, state), listener, callbacks.inOrder(), data);
+        Registration handle = lease.handle;
+        lease.await(lease.wanted.generation(), lease.firstResponse());
         synchronized (leases) {
             if (closed) {
                 throw new Unreachable("the client is closed");
@@ -324,7 +332,7 @@ final class LeaseKeeper {
         lease.state = RegistrationState.REGISTERED;
         lease.publish();
         lease.complete(sent.generation(), grant);
-        lease.handle.firstGrant().complete(grant);
+        lease.firstGrant().complete(grant);
         if (before == RegistrationState.REGISTERING) {
             log.info(
                     "registered {} with {}",
@@ -371,8 +379,7 @@ final class LeaseKeeper {
 
     /** Returns whether the token is missing or invalid, and its source may yet supply another. */
     private boolean awaitsToken(Unauthorized denied) {
-        return denied.reason() != Unauthorized.Reason.NOT_ALLOWED
-                && !config.token().isFixed();
+        return denied.reason() != Unauthorized.Reason.NOT_ALLOWED && !hasFixedToken;
     }
 
     private void stale(LeaseState lease, LeaseData sent, StaleGeneration stale) {
@@ -491,7 +498,7 @@ final class LeaseKeeper {
         lease.state = state;
         lease.publish();
         lease.fail(Long.MAX_VALUE, reason);
-        lease.handle.firstGrant().completeExceptionally(reason);
+        lease.firstGrant().completeExceptionally(reason);
         leases.remove(lease.wanted.instance().id(), lease);
     }
 

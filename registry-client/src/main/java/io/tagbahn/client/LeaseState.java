@@ -2,17 +2,21 @@
 package io.tagbahn.client;
 
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.Tag;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
-/** The {@link LeaseKeeper}'s state of one registration. Confined to the timer thread. */
+/** The {@link LeaseKeeper}'s state of one registration. Confined to the timer thread, except where noted. */
 final class LeaseState {
 
     /** Updates of one registration that may be waiting for the registry's response. */
@@ -20,6 +24,18 @@ final class LeaseState {
 
     /** A caller waiting for the registry to accept this generation or a later one. */
     private record Waiter(long generation, CompletableFuture<LeaseGrant> answer) {}
+
+    /** A snapshot of the newest data and the current state. */
+    record View(
+            Instance instance,
+            List<Tag> tags,
+            RegistrationState state,
+            Optional<LeaseGrant> grant,
+            long renewedAtNanos) {}
+
+    private final CompletableFuture<LeaseGrant> firstResponse = new CompletableFuture<>();
+    private final CompletableFuture<LeaseGrant> firstGrant = new CompletableFuture<>();
+    private volatile View view;
 
     final Registration handle;
     final RegistrationListener listener;
@@ -62,11 +78,31 @@ final class LeaseState {
 
     private final Deque<Waiter> waiters = new ArrayDeque<>(); // in ascending order of generation
 
-    LeaseState(Registration handle, RegistrationListener listener, Executor events, LeaseData wanted) {
-        this.handle = handle;
+    LeaseState(
+            Function<LeaseState, Registration> newHandle,
+            RegistrationListener listener,
+            Executor events,
+            LeaseData wanted) {
         this.listener = listener;
         this.events = events;
         this.wanted = wanted;
+        this.view = new View(wanted.instance(), wanted.tags(), state, grant, 0);
+        this.handle = newHandle.apply(this);
+    }
+
+    /** Returns the state that was last published. Thread-safe. */
+    View view() {
+        return view;
+    }
+
+    /** Returns the outcome of the first attempt, which fails if the registry is not reachable yet. Thread-safe. */
+    CompletableFuture<LeaseGrant> firstResponse() {
+        return firstResponse;
+    }
+
+    /** Returns the first grant, however many attempts that takes. Thread-safe. */
+    CompletableFuture<LeaseGrant> firstGrant() {
+        return firstGrant;
     }
 
     /** Returns whether this is a standby that waits for its id to become free. */
@@ -137,6 +173,6 @@ final class LeaseState {
 
     /** Publishes the current state to the handle. */
     void publish() {
-        handle.publish(new Registration.View(wanted.instance(), wanted.tags(), state, grant, renewedAtNanos));
+        view = new View(wanted.instance(), wanted.tags(), state, grant, renewedAtNanos);
     }
 }

@@ -26,7 +26,7 @@ final class LiveQuery {
         FAILED
     }
 
-    private final ClientRuntime runtime;
+    private final ClientContext runtime;
     private final LookupQuery.Semantic lookup;
     private final RegistryCopy data;
     private final FollowedResult<SemanticAnswer> followed;
@@ -37,7 +37,7 @@ final class LiveQuery {
 
     /** @param outages tracks the outages and grace periods of the whole copy */
     LiveQuery(
-            ClientRuntime runtime,
+            ClientContext runtime,
             MatchQuery query,
             RegistryCopy data,
             DiscoveryCache outages,

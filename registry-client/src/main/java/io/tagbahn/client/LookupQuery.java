@@ -183,7 +183,7 @@ sealed interface LookupQuery<A>
 
         @Override
         public SemanticAnswer aged(SemanticAnswer result, DegradedReason reason, Freshness freshness) {
-            return result.aged(reason, freshness);
+            return SemanticAnswers.marked(result, reason, freshness);
         }
     }
 

@@ -66,7 +66,9 @@ record Matches(MatchQuery query, MatchResult result, String ontologyVersion, int
         }
         SemanticAnswer answer = new SemanticAnswer(
                 matches, ontologyVersion, ofEntries.worst(hosts.degradedReason()), result.diagnostics(), Freshness.NOW);
-        return query.limitDiagnostic(matches.size()).map(answer::withDiagnostic).orElse(answer);
+        return query.limitDiagnostic(matches.size())
+                .map(text -> SemanticAnswers.withDiagnostic(answer, text))
+                .orElse(answer);
     }
 
     /** Returns how many tags to request instead, if the answer has room for tags that were not examined. */

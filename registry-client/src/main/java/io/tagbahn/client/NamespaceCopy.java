@@ -41,13 +41,11 @@ final class NamespaceCopy implements CatalogMirror.Listener {
     private volatile TagIndex index;
 
     /** @param listener called with each query whose result may have changed */
-    NamespaceCopy(ClientRuntime runtime, ExecutorService thread, Consumer<MatchQuery> listener) {
+    NamespaceCopy(ClientContext runtime, ExecutorService thread, Consumer<MatchQuery> listener) {
         this.thread = thread;
         this.listener = listener;
         this.entries = new CatalogMirror(
-                runtime.withReporting(ClientRuntime.Reporting.NEVER).polling(),
-                runtime.config().inference().entriesMax(),
-                this);
+                runtime.unrecorded().polling(), runtime.config().inference().entriesMax(), this);
         this.hosts = new HostWatches(runtime.withoutFallback(), thread, listener);
         this.notifyingAll = new CoalescingTask(thread, runtime.timer(), this::notifyQueries);
         this.index = TagIndex.empty(Closure.empty()).withNames(entries::contains);
@@ -70,7 +68,7 @@ final class NamespaceCopy implements CatalogMirror.Listener {
 
     /** Returns whether the token may not read the namespace's catalog. */
     boolean isNotAllowed() {
-        return entries.failure().filter(Fallbacks::isNotAllowed).isPresent();
+        return entries.failure().filter(Failures::isNotAllowed).isPresent();
     }
 
     /**

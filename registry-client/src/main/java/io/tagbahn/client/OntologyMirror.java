@@ -4,6 +4,7 @@ package io.tagbahn.client;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Threads;
+import io.tagbahn.model.Criticality;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.OntologyDocument;
 import io.tagbahn.model.OntologyInfo;
@@ -41,12 +42,13 @@ final class OntologyMirror implements OntologySource {
     private static final Logger log = LoggerFactory.getLogger(OntologyMirror.class);
 
     private static final Duration REASONING_RETRY = Duration.ofMinutes(5);
+    private static final Duration DOWNLOAD_TIMEOUT = Duration.ofSeconds(60);
 
     /** @param bytes what it was charged to its budget */
     private record Parsed(Ontology ontology, long bytes) {}
 
-    private final ClientRuntime runtime;
-    private final RegistryOntologies registry;
+    private final ClientContext runtime;
+
     private final Optional<Reasoning> reasoning;
 
     /** Parses documents and waits for the reasoner. Its queue holds one task, because updates run one at a time. */
@@ -71,9 +73,9 @@ final class OntologyMirror implements OntologySource {
 
     private volatile Compiled latest = Compiled.NONE;
 
-    OntologyMirror(ClientRuntime runtime, Optional<Reasoning> reasoning) {
+    OntologyMirror(ClientContext runtime, Optional<Reasoning> reasoning) {
         this.runtime = runtime;
-        this.registry = new RegistryOntologies(runtime);
+
         this.reasoning = reasoning;
     }
 
@@ -117,7 +119,7 @@ final class OntologyMirror implements OntologySource {
 
     private CompletableFuture<Compiled> fetch(String reported) {
         OntologyBudget budget = reasoning.isPresent() ? OntologyBudget.forReasoner() : OntologyBudget.forClosure();
-        return registry.listing()
+        return download((node, context) -> node.semantics().listOntologies(context))
                 .thenComposeAsync(infos -> fetch(infos, budget), compiler)
                 .thenAcceptAsync(fetched -> compile(fetched, reported, budget), compiler)
                 .handle((done, error) -> {
@@ -148,10 +150,15 @@ final class OntologyMirror implements OntologySource {
         budget.requireDownloads(changed);
         CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
         for (OntologyInfo info : changed) {
-            all = all.thenCompose(before -> registry.getting(info.iri(), budget.documentBytesMax()))
+            all = all.thenCompose(before -> download((node, context) ->
+                            node.semantics().getOntology(info.iri(), budget.documentBytesMax(), context)))
                     .thenAcceptAsync(document -> fetched.put(info.iri().value(), parse(document, budget)), compiler);
         }
         return all.thenApply(done -> fetched);
+    }
+
+    private <T> CompletableFuture<T> download(RegistryCalls.NodeCall<T> call) {
+        return runtime.calls().call(DOWNLOAD_TIMEOUT, Criticality.NORMAL, call);
     }
 
     private Parsed parse(OntologyDocument document, OntologyBudget budget) {

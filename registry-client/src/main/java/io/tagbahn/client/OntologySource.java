@@ -50,10 +50,10 @@ interface OntologySource {
 
         /** Marks a result as degraded if it was inferred with outdated ontologies. */
         SemanticAnswer flagIfOutdated(SemanticAnswer answer) {
-            return failure.map(reason -> answer.aged(DegradedReason.INCOMPLETE, answer.freshness())
-                            .withDiagnostic(
-                                    "using outdated ontologies, because reasoning over the current ones failed: "
-                                            + reason.getMessage()))
+            return failure.map(reason -> SemanticAnswers.withDiagnostic(
+                            SemanticAnswers.marked(answer, DegradedReason.INCOMPLETE, answer.freshness()),
+                            "using outdated ontologies, because reasoning over the current ones failed: "
+                                    + reason.getMessage()))
                     .orElse(answer);
         }
     }

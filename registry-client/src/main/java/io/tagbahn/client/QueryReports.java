@@ -28,21 +28,19 @@ final class QueryReports {
     /** @param derived the tags that only the client's reasoner matched when the query last found instances */
     private record Report(long dueNanos, List<String> derived) {}
 
-    private final ClientRuntime runtime;
-    private final ClientRuntime reader;
+    private final ClientContext runtime;
+    private final ClientContext reader;
     private final OntologySource ontologies;
     private final Map<MatchQuery, Report> reports = new ConcurrentHashMap<>();
 
-    QueryReports(ClientRuntime runtime, OntologySource ontologies) {
+    QueryReports(ClientContext runtime, OntologySource ontologies) {
         this.runtime = runtime;
         this.ontologies = ontologies;
-        this.reader = ontologies instanceof OntologySource.Fixed
-                ? runtime
-                : runtime.withReporting(ClientRuntime.Reporting.NEVER);
+        this.reader = ontologies instanceof OntologySource.Fixed ? runtime : runtime.unrecorded();
     }
 
     /** Returns the view that reads tags and hosts. Its reads of hosts are recorded only if the queries cannot be. */
-    ClientRuntime reader() {
+    ClientContext reader() {
         return reader;
     }
 

@@ -10,7 +10,6 @@ import io.tagbahn.model.Tag;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -31,39 +30,28 @@ public final class Registration implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Registration.class);
 
-    /** A snapshot of the newest data and the current state. */
-    record View(
-            Instance instance,
-            List<Tag> tags,
-            RegistrationState state,
-            Optional<LeaseGrant> grant,
-            long renewedAtNanos) {}
-
     private final LeaseKeeper keeper;
     private final LeaseState lease;
-    private final CompletableFuture<LeaseGrant> firstResponse = new CompletableFuture<>();
-    private final CompletableFuture<LeaseGrant> firstGrant = new CompletableFuture<>();
-    private final Map<String, String> pendingReasons = new ConcurrentHashMap<>();
-    private volatile View view;
 
-    Registration(LeaseKeeper keeper, RegistrationListener listener, LeaseData data) {
+    private final Map<String, String> pendingReasons = new ConcurrentHashMap<>();
+
+    Registration(LeaseKeeper keeper, LeaseState lease) {
         this.keeper = keeper;
-        this.view = new View(data.instance(), data.tags(), RegistrationState.REGISTERING, Optional.empty(), 0);
-        this.lease = new LeaseState(this, listener, keeper.callbacks().inOrder(), data);
+        this.lease = lease;
     }
 
     public InstanceId id() {
-        return view.instance().id();
+        return lease.view().instance().id();
     }
 
     /** Returns the most recently supplied instance, even if the registry has not accepted it yet. */
     public Instance instance() {
-        return view.instance();
+        return lease.view().instance();
     }
 
     /** Returns the most recently supplied tags, even if the registry has not accepted them yet. */
     public List<Tag> tags() {
-        return view.tags();
+        return lease.view().tags();
     }
 
     /**
@@ -76,7 +64,7 @@ public final class Registration implements AutoCloseable {
 
     /** Returns the current state. It is {@code LOST} as soon as the lease has run out, for example during a pause. */
     public RegistrationState state() {
-        View now = view;
+        LeaseState.View now = lease.view();
         boolean expired = now.state() == RegistrationState.REGISTERED
                 && keeper.nanos() - now.renewedAtNanos()
                         > now.grant().orElseThrow().lease().toNanos();
@@ -85,7 +73,7 @@ public final class Registration implements AutoCloseable {
 
     /** Returns the most recent lease grant, or empty before the first one. */
     public Optional<LeaseGrant> grant() {
-        return view.grant();
+        return lease.view().grant();
     }
 
     /**
@@ -93,7 +81,7 @@ public final class Registration implements AutoCloseable {
      * registration ends without a grant.
      */
     public CompletionStage<LeaseGrant> registered() {
-        return keeper.callbacks().on(firstGrant);
+        return keeper.callbacks().on(lease.firstGrant());
     }
 
     /**
@@ -177,7 +165,7 @@ public final class Registration implements AutoCloseable {
     /** Waits for the first attempt. If that throws, the caller gets no handle, so the registration is abandoned. */
     Registration acceptedOrAbandoned() {
         try {
-            keeper.await(firstResponse);
+            keeper.await(lease.firstResponse());
             return this;
         } catch (RegistryException e) {
             keeper.abandon(lease);
@@ -187,13 +175,14 @@ public final class Registration implements AutoCloseable {
 
     /** Asynchronous version of {@link #acceptedOrAbandoned}. Cancelling the stage abandons the registration too. */
     CompletionStage<Registration> acceptedOrAbandonedAsync() {
-        CompletionStage<Registration> stage = keeper.callbacks().on(firstResponse.handle((grant, error) -> {
-            if (error != null) {
-                keeper.abandon(lease); // before the stage fails, so that a continuation can register again
-                throw Failures.of(error);
-            }
-            return this;
-        }));
+        CompletionStage<Registration> stage = keeper.callbacks()
+                .on(lease.firstResponse().handle((grant, error) -> {
+                    if (error != null) {
+                        keeper.abandon(lease); // before the stage fails, so that a continuation can register again
+                        throw Failures.of(error);
+                    }
+                    return this;
+                }));
         stage.whenComplete((handle, error) -> {
             if (!equals(handle)) {
                 keeper.abandon(lease);
@@ -209,21 +198,6 @@ public final class Registration implements AutoCloseable {
 
     LeaseState lease() {
         return lease;
-    }
-
-    /**
-     * Returns the outcome of the first attempt. Unlike the first grant, it fails if the registry is not reachable yet.
-     */
-    CompletableFuture<LeaseGrant> firstResponse() {
-        return firstResponse;
-    }
-
-    CompletableFuture<LeaseGrant> firstGrant() {
-        return firstGrant;
-    }
-
-    void publish(View newView) {
-        view = newView;
     }
 
     private Instance checked(Instance instance) {

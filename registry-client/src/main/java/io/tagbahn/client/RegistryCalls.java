@@ -51,6 +51,9 @@ import java.util.random.RandomGenerator;
  */
 final class RegistryCalls {
 
+    /** The sliding window of the retry budget. */
+    private static final Duration RETRY_WINDOW = Duration.ofSeconds(10);
+
     /** One attempt of a call on one node. */
     interface NodeCall<T> {
         CompletionStage<T> on(RegistryNode node, CallContext context);
@@ -135,7 +138,7 @@ final class RegistryCalls {
         this.random = random;
         this.counters = counters;
         this.backoff = new Backoff(config.backoffMin(), config.backoffMax());
-        this.budget = new RetryBudget(config.retryShare(), config.retriesPerSecond(), CallConfig.RETRY_WINDOW, nanos);
+        this.budget = new RetryBudget(config.retryShare(), config.retriesPerSecond(), RETRY_WINDOW, nanos);
         this.retryAfterWindows = new RetryAfterWindows(nanos);
         this.waiting = ConcurrentHashMap.newKeySet();
         this.held = new AtomicInteger();

@@ -29,7 +29,7 @@ final class RegistryCopy {
     /** A query that the registry runs. */
     private record Delegation(MatchQuery sent, LatestResponse<SemanticAnswer> response) {}
 
-    private final ClientRuntime runtime;
+    private final ClientContext runtime;
     private final OntologySource source;
     private final ExecutorService thread;
     private final Consumer<MatchQuery> listener;
@@ -44,7 +44,7 @@ final class RegistryCopy {
      * @param allChanged called if the result of any query may have changed
      */
     RegistryCopy(
-            ClientRuntime runtime,
+            ClientContext runtime,
             OntologySource source,
             ExecutorService thread,
             Consumer<MatchQuery> listener,

@@ -97,15 +97,15 @@ public final class RegistryOntologies {
      * @throws RegistryException {@code NotFound} if no document has this IRI
      */
     public OntologyDocument get(Iri iri) {
-        return await(getting(iri, DOCUMENT_BYTES_MAX));
+        return await(download(iri, DOCUMENT_BYTES_MAX));
     }
 
     /** Asynchronous version of {@link #get}. */
     public CompletionStage<OntologyDocument> getAsync(Iri iri) {
-        return runtime.callbacks().on(getting(iri, DOCUMENT_BYTES_MAX));
+        return runtime.callbacks().on(download(iri, DOCUMENT_BYTES_MAX));
     }
 
-    CompletableFuture<OntologyDocument> getting(Iri iri, int bytesMax) {
+    private CompletableFuture<OntologyDocument> download(Iri iri, int bytesMax) {
         return call((node, context) -> node.semantics().getOntology(iri, bytesMax, context));
     }
 
@@ -119,7 +119,7 @@ public final class RegistryOntologies {
         return runtime.callbacks().on(listing());
     }
 
-    CompletableFuture<List<OntologyInfo>> listing() {
+    private CompletableFuture<List<OntologyInfo>> listing() {
         return call((node, context) -> node.semantics().listOntologies(context));
     }
 

@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Passes the results of a watch through a {@link FollowedResult}, so that the listener sees what a lookup would return. */
-final class RetainingObserver<A> implements Watch.Observer {
+final class RetainingObserver<A> implements WatchLoop.Observer {
 
-    private final ClientRuntime runtime;
+    private final ClientContext runtime;
     private final LookupQuery<A> query;
     private final Function<WatchUpdate, Optional<A>> resultOf;
     private final WatchDelivery<A> delivery;
@@ -26,7 +26,7 @@ final class RetainingObserver<A> implements Watch.Observer {
     private volatile boolean closed;
 
     RetainingObserver(
-            ClientRuntime runtime,
+            ClientContext runtime,
             LookupQuery<A> query,
             Function<WatchUpdate, Optional<A>> resultOf,
             WatchDelivery<A> delivery) {

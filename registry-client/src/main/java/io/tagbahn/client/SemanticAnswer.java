@@ -6,7 +6,6 @@ import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -66,16 +65,5 @@ public record SemanticAnswer(
         Map<InstanceId, Instance> byId = new LinkedHashMap<>();
         matches.forEach(match -> match.instances().forEach(instance -> byId.putIfAbsent(instance.id(), instance)));
         return List.copyOf(byId.values());
-    }
-
-    /** Returns a copy for serving from a cache. */
-    SemanticAnswer aged(DegradedReason newReason, Freshness newFreshness) {
-        return new SemanticAnswer(matches, ontologyVersion, newReason, diagnostics, newFreshness);
-    }
-
-    SemanticAnswer withDiagnostic(String diagnostic) {
-        List<String> all = new ArrayList<>(diagnostics);
-        all.add(diagnostic);
-        return new SemanticAnswer(matches, ontologyVersion, degradedReason, all, freshness);
     }
 }

@@ -47,7 +47,8 @@ public final class SemanticIndex {
     /** In effect no limit, because each call has a deadline and the reasoner has its own limits. */
     private static final Duration LOADING_MAX = Duration.ofDays(365);
 
-    private final ClientRuntime runtime;
+    private final ClientRuntime client;
+    private final ClientContext runtime;
     private final OntologySource ontologies;
     private final DiscoveryCache cache;
     private final QueryReports reports;
@@ -55,6 +56,7 @@ public final class SemanticIndex {
     private final Map<Namespace, TagListing> fallbacks = new ConcurrentHashMap<>();
 
     SemanticIndex(ClientRuntime client, OntologySource ontologies, DiscoveryCache cache) {
+        this.client = client;
         this.reports = new QueryReports(client, ontologies);
         this.runtime = reports.reader();
         this.ontologies = ontologies;
@@ -145,12 +147,12 @@ public final class SemanticIndex {
      * @throws RegistryException if the registry call fails and the query has no cached result
      */
     public SemanticAnswer discover(MatchQuery query) {
-        return runtime.awaitQuery(reports.asked(query, answer(query)));
+        return client.awaitQuery(reports.asked(query, answer(query)));
     }
 
     /** The asynchronous form of {@link #discover(MatchQuery)}. */
     public CompletionStage<SemanticAnswer> discoverAsync(MatchQuery query) {
-        return runtime.callbacks().on(reports.asked(query, answer(query)));
+        return client.callbacks().on(reports.asked(query, answer(query)));
     }
 
     /** Identifies the set of ontologies that the last query used. */
@@ -159,7 +161,7 @@ public final class SemanticIndex {
     }
 
     CompletableFuture<SemanticAnswer> answer(MatchQuery query) {
-        return runtime.whileOpen(() -> infer(query));
+        return client.whileOpen(() -> infer(query));
     }
 
     private CompletableFuture<SemanticAnswer> infer(MatchQuery query) {
@@ -195,7 +197,7 @@ public final class SemanticIndex {
                 .thenCompose(list -> list.isEmpty()
                         ? delegated.get()
                         : inFallbacks(found, list.get(), query, closure, deadline)
-                                .exceptionallyCompose(error -> Fallbacks.isNotAllowed(Failures.of(error))
+                                .exceptionallyCompose(error -> Failures.isNotAllowed(Failures.of(error))
                                         ? delegated.get()
                                         : CompletableFuture.failedFuture(error)));
     }

@@ -16,16 +16,16 @@ import java.util.concurrent.CompletableFuture;
 /** Looks up the instances of many tags in sequential batches. */
 final class TagHosts {
 
-    private final ClientRuntime runtime;
+    private final ClientContext runtime;
     private final QueryDeadline deadline;
 
-    TagHosts(ClientRuntime runtime, QueryDeadline deadline) {
+    TagHosts(ClientContext runtime, QueryDeadline deadline) {
         this.runtime = runtime;
         this.deadline = deadline;
     }
 
     /** Splits tags into batches that each fit in one call. */
-    static List<List<String>> parts(ClientRuntime runtime, List<String> tags) {
+    static List<List<String>> parts(ClientContext runtime, List<String> tags) {
         return TagParts.splitTexts(
                 tags,
                 runtime.config().inference().tagsPerCallMax(),

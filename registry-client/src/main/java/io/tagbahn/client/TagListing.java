@@ -23,7 +23,7 @@ final class TagListing {
 
     private record Listing(NamesPage page, long fetchedAtNanos) {}
 
-    private final ClientRuntime runtime;
+    private final ClientContext runtime;
     /** A recorded listing would make this client look as if it depended on every service. */
     private final RegistryCalls unrecorded;
 
@@ -36,10 +36,9 @@ final class TagListing {
     private Set<String> entries = Set.of();
     private @Nullable TagIndex index;
 
-    TagListing(ClientRuntime runtime) {
+    TagListing(ClientContext runtime) {
         this.runtime = runtime.withoutFallback();
-        this.unrecorded =
-                this.runtime.withReporting(ClientRuntime.Reporting.NEVER).calls();
+        this.unrecorded = this.runtime.unrecorded().calls();
         this.config = runtime.config().inference();
     }
 

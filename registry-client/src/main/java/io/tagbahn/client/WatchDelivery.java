@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Delivers the newest result to a listener, skipping those that it was too slow for. */
-final class WatchDelivery<A> implements Watch.Observer {
+final class WatchDelivery<A> implements WatchLoop.Observer {
 
     private final Function<WatchUpdate, Optional<A>> resultOf;
     private final WatchListener<A> listener;
@@ -76,7 +76,7 @@ final class WatchDelivery<A> implements Watch.Observer {
     }
 
     /** Makes a failure the listener's last event if the client is closed before the watch. */
-    void finishWith(ClientRuntime runtime) {
+    void finishWith(ClientContext runtime) {
         Runnable finish = () -> {
             onEnd.run();
             synchronized (this) {

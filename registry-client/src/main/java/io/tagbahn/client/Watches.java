@@ -74,10 +74,10 @@ public final class Watches {
             Function<WatchUpdate, Optional<A>> resultOf,
             WatchListener<A> listener) {
         WatchDelivery<A> delivery = new WatchDelivery<>(runtime.callbacks(), runtime.timer(), resultOf, listener);
-        Watch.Observer observer = retains ? new RetainingObserver<>(runtime, query, resultOf, delivery) : delivery;
+        WatchLoop.Observer observer = retains ? new RetainingObserver<>(runtime, query, resultOf, delivery) : delivery;
         delivery.finishWith(runtime);
-        Watch watch = new Watch(runtime.polling(), target, observer);
+        WatchLoop watch = new WatchLoop(runtime.polling(), target, observer);
         runtime.reporting().onWatch().accept(watch);
-        return watch.start();
+        return new Watch(watch.start());
     }
 }

@@ -103,6 +103,6 @@ final class Withdrawals {
 
     /** A node of an earlier release cannot tell, and a token need not be allowed to read a fallback directly. */
     private static boolean isFinal(RegistryException error) {
-        return Fallbacks.isNotAllowed(error) || (error instanceof RegistryFault fault && fault.isUnknownMethod());
+        return Failures.isNotAllowed(error) || (error instanceof RegistryFault fault && fault.isUnknownMethod());
     }
 }

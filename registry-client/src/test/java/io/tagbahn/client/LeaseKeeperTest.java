@@ -386,7 +386,7 @@ class LeaseKeeperTest {
         client.registry.refusedTags.add("urn:t:20005");
         Registration registration = client.keeper.keep(BOOKS, tags, events);
         client.timer.run(Duration.ofSeconds(1));
-        assertThat(failure(registration.firstResponse()))
+        assertThat(failure(registration.lease().firstResponse()))
                 .isInstanceOfSatisfying(
                         InvalidArgument.class, e -> assertThat(e.field()).isEqualTo("serviceTags[20005]"));
     }
@@ -396,11 +396,11 @@ class LeaseKeeperTest {
         cut();
         Registration registration = client.keeper.keep(BOOKS, tags("urn:a"), events);
         client.timer.run(Duration.ofMinutes(2));
-        assertThat(failure(registration.firstResponse())).isInstanceOf(Unreachable.class);
-        assertThat(registration.firstGrant()).isNotDone();
+        assertThat(failure(registration.lease().firstResponse())).isInstanceOf(Unreachable.class);
+        assertThat(registration.lease().firstGrant()).isNotDone();
         heal();
         client.timer.run(Duration.ofSeconds(6));
-        assertThat(registration.firstGrant()).isCompleted();
+        assertThat(registration.lease().firstGrant()).isCompleted();
         assertThat(client.registry.tags(BOOKS.id())).containsExactly("urn:a");
     }
 
@@ -412,7 +412,7 @@ class LeaseKeeperTest {
         CompletableFuture<Void> closed = client.keeper.close(Duration.ofSeconds(1));
         client.timer.run(Duration.ofSeconds(2));
         assertThat(closed).isDone();
-        assertThat(failure(registration.firstGrant())).isInstanceOf(Unreachable.class);
+        assertThat(failure(registration.lease().firstGrant())).isInstanceOf(Unreachable.class);
     }
 
     @Test

@@ -52,8 +52,8 @@ class LongPollingTest {
         IntStream.range(0, nodes.size()).forEach(i -> client.nodes.get(i).meaning = Optional.of(nodes.get(i)));
     }
 
-    private Watch watch(QueueingExecutor callbacks) {
-        return new Watch(
+    private WatchLoop watch(QueueingExecutor callbacks) {
+        return new WatchLoop(
                         loops,
                         TARGET,
                         new WatchDelivery<>(new Callbacks(callbacks), client.timer, WatchUpdate::tags, listener))
@@ -263,7 +263,7 @@ class LongPollingTest {
     @Test
     void nothingIsDeliveredAfterClose() {
         QueueingExecutor callbacks = new QueueingExecutor(1);
-        Watch watch = watch(callbacks);
+        WatchLoop watch = watch(callbacks);
         client.timer.run(Duration.ofMillis(100));
         assertThat(callbacks.waiting).hasSize(1);
         watch.close();

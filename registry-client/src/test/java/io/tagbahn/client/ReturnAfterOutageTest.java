@@ -131,7 +131,7 @@ final class ReturnAfterOutageTest {
     void watchesReturnOverFiveSecondsAlthoughLookupsNoticeTheRestartAtOnce(long seed) {
         start(seed);
         for (SimulatedClient client : clients) {
-            new Watch(
+            new WatchLoop(
                             client.loops,
                             new WatchedTarget.Tags(List.of("books")),
                             new WatchDelivery<>(

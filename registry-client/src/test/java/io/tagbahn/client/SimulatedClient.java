@@ -64,7 +64,15 @@ final class SimulatedClient {
         loops = new PollingContext(guard, timer, timer, random.split(), () -> closed);
         kept = new DiscoveryCache(loops, config.kept(), tally);
         keeper = new LeaseKeeper(
-                guard, config, timer, new Callbacks(new DirectExecutor()), timer, timer, random.split());
+                guard,
+                config,
+                timer,
+                new Callbacks(new DirectExecutor()),
+                timer,
+                timer,
+                random.split(),
+                Registration::new,
+                config.token().isFixed());
     }
 
     static RegistryCalls.ContextSource contextsOf(RegistryClientConfig config) {

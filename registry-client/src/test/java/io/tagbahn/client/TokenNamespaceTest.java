@@ -158,7 +158,7 @@ class TokenNamespaceTest {
             assertThatThrownBy(() -> rotating.register("refunds", "10.0.0.1:6")).isInstanceOf(Unauthorized.class);
 
             Registration waiting = rotating.keepRegistered(instance, List.of(), RegistrationListener.NONE);
-            assertThat(waiting.firstResponse()).failsWithin(TestNodes.PATIENCE);
+            assertThat(waiting.lease().firstResponse()).failsWithin(TestNodes.PATIENCE);
             Files.writeString(file, operator.tokens().create(request).token());
 
             assertThat(waiting.registered()).succeedsWithin(TestNodes.PATIENCE);
