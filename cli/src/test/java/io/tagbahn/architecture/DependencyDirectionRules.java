@@ -16,6 +16,7 @@ import static io.tagbahn.architecture.Packages.CACHE;
 import static io.tagbahn.architecture.Packages.CALLS;
 import static io.tagbahn.architecture.Packages.CLI;
 import static io.tagbahn.architecture.Packages.CLIENT;
+import static io.tagbahn.architecture.Packages.CLIENT_INTERNAL;
 import static io.tagbahn.architecture.Packages.CLUSTER;
 import static io.tagbahn.architecture.Packages.CODEC;
 import static io.tagbahn.architecture.Packages.CONCURRENT;
@@ -61,6 +62,9 @@ import static io.tagbahn.architecture.Packages.YAML;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.SemanticCopy;
+import io.tagbahn.client.SemanticIndex;
 import io.tagbahn.model.Backoff;
 import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.health.probe.Prober;
@@ -76,7 +80,8 @@ import java.util.stream.Collectors;
 final class DependencyDirectionRules {
 
     /** The client's classes that map its own types to the generated ones. */
-    private static final String CLIENT_WIRE = "io\\.tagbahn\\.client\\.Thrift\\w+(\\$.*)?";
+    private static final String CLIENT_WIRE =
+            "io\\.tagbahn\\.client\\.internal\\.(transport|cache)\\.Thrift\\w+(\\$.*)?";
 
     @ArchTest
     static final ArchRule modelDependsOnTheJdkOnly = classes()
@@ -172,6 +177,28 @@ final class DependencyDirectionRules {
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(RESILIENCE, ANNOTATION, "java..", "org.jspecify..")
                     .or(type(Backoff.class)));
+
+    @ArchTest
+    static final ArchRule clientImplementationDependsDownwards = downwards(
+            "io.tagbahn.client.internal",
+            List.of(Set.of("inference"), Set.of("watches"), Set.of("cache", "leases"), Set.of("transport")));
+
+    // Settings, results and listeners are public API and cannot leave their package, so the implementation uses them
+    // there.
+    @ArchTest
+    static final ArchRule clientImplementationDoesNotKnowItsEntryPoints = noClasses()
+            .that()
+            .resideInAPackage(CLIENT_INTERNAL)
+            .should()
+            .dependOnClassesThat(belongToAnyOf(RegistryClient.class, SemanticCopy.class, SemanticIndex.class));
+
+    @ArchTest
+    static final ArchRule onlyTheClientUsesItsImplementation = noClasses()
+            .that()
+            .resideOutsideOfPackages("io.tagbahn.client", CLIENT_INTERNAL)
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage(CLIENT_INTERNAL);
 
     // client.calls uses the client like any application does.
     @ArchTest
@@ -522,6 +549,7 @@ final class DependencyDirectionRules {
     static final ArchRule packagesHaveNoCycles = slices().matching("io.tagbahn.(**)")
             .should()
             .beFreeOfCycles()
+            .ignoreDependency(resideInAnyPackage(CLIENT_INTERNAL), resideInAnyPackage("io.tagbahn.client"))
             .ignoreDependency(resideInAnyPackage(CLUSTER), type(ClusterConfig.class))
             .ignoreDependency(resideInAnyPackage(NODE), belongToAnyOf(InvalidConfig.class, ListenAddress.class));
 

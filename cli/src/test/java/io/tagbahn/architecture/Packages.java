@@ -49,6 +49,7 @@ final class Packages {
     static final String SPARQL_EDGE = "io.tagbahn.server.edge.sparql..";
     static final String NODE = "io.tagbahn.server.node..";
     static final String CLIENT = "io.tagbahn.client..";
+    static final String CLIENT_INTERNAL = "io.tagbahn.client.internal..";
     static final String RESILIENCE = "io.tagbahn.client.resilience..";
     static final String CALLS = "io.tagbahn.client.calls..";
     static final String ROUTER = "io.tagbahn.router..";

@@ -2,8 +2,10 @@
 package io.tagbahn.architecture;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static io.tagbahn.architecture.Packages.ANNOTATION;
 import static io.tagbahn.architecture.Packages.CLIENT;
+import static io.tagbahn.architecture.Packages.CLIENT_INTERNAL;
 import static io.tagbahn.architecture.Packages.MODEL;
 import static io.tagbahn.architecture.Packages.SEMANTICS;
 import static io.tagbahn.architecture.Packages.TEXT;
@@ -24,7 +26,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Every public type that users of the client get is either supported or {@link Internal}. */
+/** Every public type that users of the client get is supported, or is {@link Internal}, or is in an internal package. */
 final class PublicApiRules {
 
     private static final Path FROZEN = Path.of("../tests/compatibility/frozen-api.txt");
@@ -70,12 +72,16 @@ final class PublicApiRules {
     }
 
     private static Stream<JavaClass> publicTypes(JavaClasses classes) {
-        return classes.that(resideInAnyPackage(ANNOTATION, MODEL, SEMANTICS, TEXT, CLIENT)).stream()
+        return classes
+                .that(resideInAnyPackage(ANNOTATION, MODEL, SEMANTICS, TEXT, CLIENT))
+                .that(resideOutsideOfPackage(CLIENT_INTERNAL))
+                .stream()
                 .filter(type -> withEnclosing(type).allMatch(PublicApiRules::isVisible));
     }
 
     private static boolean isInternal(JavaClass type) {
-        return withEnclosing(type).anyMatch(each -> each.isAnnotatedWith(Internal.class));
+        return resideInAnyPackage(CLIENT_INTERNAL).test(type)
+                || withEnclosing(type).anyMatch(each -> each.isAnnotatedWith(Internal.class));
     }
 
     private static boolean isVisible(HasModifiers element) {

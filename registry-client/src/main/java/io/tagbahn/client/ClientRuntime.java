@@ -1,6 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.client.internal.cache.DiscoveryCache;
+import io.tagbahn.client.internal.cache.Retainer;
+import io.tagbahn.client.internal.leases.LeaseKeeper;
+import io.tagbahn.client.internal.transport.Callbacks;
+import io.tagbahn.client.internal.transport.CoalescingTask;
+import io.tagbahn.client.internal.transport.Failures;
+import io.tagbahn.client.internal.transport.LookupQuery;
+import io.tagbahn.client.internal.transport.PollingContext;
+import io.tagbahn.client.internal.transport.RegistryCalls;
+import io.tagbahn.client.internal.transport.ScopedQuery;
+import io.tagbahn.client.internal.watches.ClientContext;
+import io.tagbahn.client.internal.watches.WatchLoop;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CallerKind;

@@ -2,6 +2,7 @@
 package io.tagbahn.client;
 
 import io.tagbahn.annotation.Internal;
+import io.tagbahn.client.internal.watches.WatchLoop;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import io.tagbahn.client.DiscoveryCache.CachedResult;
+import io.tagbahn.client.internal.cache.DiscoveryCache.CachedResult;
+import io.tagbahn.client.internal.cache.ThriftCacheCodec;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.text.Causes;

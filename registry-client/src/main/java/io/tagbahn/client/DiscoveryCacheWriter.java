@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.client.internal.cache.DiscoveryCache;
+import io.tagbahn.client.internal.transport.ClientCounters;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.text.Causes;

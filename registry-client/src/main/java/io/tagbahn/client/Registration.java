@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.client.internal.leases.LeaseKeeper;
+import io.tagbahn.client.internal.leases.LeaseState;
+import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.model.AdminState;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.NotReady;

@@ -2,6 +2,10 @@
 package io.tagbahn.client;
 
 import io.tagbahn.annotation.Internal;
+import io.tagbahn.client.internal.transport.EntryPages;
+import io.tagbahn.client.internal.transport.LookupQuery;
+import io.tagbahn.client.internal.transport.QueryDeadline;
+import io.tagbahn.client.internal.transport.RegistryNode;
 import io.tagbahn.model.CallerKind;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.HeartbeatResult;

@@ -2,6 +2,7 @@
 package io.tagbahn.client;
 
 import io.tagbahn.annotation.Internal;
+import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.model.CallerList;
 import io.tagbahn.model.CallersQuery;
 import io.tagbahn.model.ChangeVerdict;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.client.internal.transport.Failures;
+import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.model.ChangeOptions;
 import io.tagbahn.model.ConceptPage;
 import io.tagbahn.model.ConceptQuery;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.NewToken;
 import io.tagbahn.model.RegistryException;

@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.client.internal.cache.DiscoveryCache;
+import io.tagbahn.client.internal.inference.LiveQuery;
+import io.tagbahn.client.internal.inference.OntologyMirror;
+import io.tagbahn.client.internal.inference.OntologySource;
+import io.tagbahn.client.internal.inference.QueryReports;
+import io.tagbahn.client.internal.inference.RegistryCopy;
+import io.tagbahn.client.internal.transport.CoalescingTask;
+import io.tagbahn.client.internal.transport.QueryDeadline;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;

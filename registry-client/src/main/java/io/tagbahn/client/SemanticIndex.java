@@ -1,6 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.client.internal.cache.DiscoveryCache;
+import io.tagbahn.client.internal.inference.Fallbacks;
+import io.tagbahn.client.internal.inference.OntologyMirror;
+import io.tagbahn.client.internal.inference.OntologySource;
+import io.tagbahn.client.internal.inference.QueryReports;
+import io.tagbahn.client.internal.inference.TagListing;
+import io.tagbahn.client.internal.transport.Failures;
+import io.tagbahn.client.internal.transport.LookupQuery;
+import io.tagbahn.client.internal.transport.QueryDeadline;
+import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;

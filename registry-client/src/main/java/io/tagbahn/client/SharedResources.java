@@ -1,6 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.client.internal.cache.DiscoveryCache;
+import io.tagbahn.client.internal.transport.ClientCounters;
+import io.tagbahn.client.internal.transport.NodeListRefresher;
+import io.tagbahn.client.internal.transport.NodePicker;
+import io.tagbahn.client.internal.transport.NodeTls;
+import io.tagbahn.client.internal.transport.PollingContext;
+import io.tagbahn.client.internal.transport.RegistryCalls;
+import io.tagbahn.client.internal.transport.RegistryNode;
+import io.tagbahn.client.internal.transport.RestartDetector;
+import io.tagbahn.client.internal.transport.ThriftConnection;
+import io.tagbahn.client.internal.transport.ThriftNode;
+import io.tagbahn.client.internal.transport.ThriftPolls;
 import io.tagbahn.concurrent.ElasticExecutor;
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.concurrent.Threads;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.client.internal.watches.WatchLoop;
+
 /**
  * A subscription to a discovery result, active until it is closed.
  *

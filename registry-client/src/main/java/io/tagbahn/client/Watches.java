@@ -2,6 +2,12 @@
 package io.tagbahn.client;
 
 import io.tagbahn.annotation.Internal;
+import io.tagbahn.client.internal.transport.LookupQuery;
+import io.tagbahn.client.internal.transport.WatchUpdate;
+import io.tagbahn.client.internal.transport.WatchedTarget;
+import io.tagbahn.client.internal.watches.RetainingObserver;
+import io.tagbahn.client.internal.watches.WatchDelivery;
+import io.tagbahn.client.internal.watches.WatchLoop;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.QueryResult;

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.client.internal.transport.SemanticNode;
+import io.tagbahn.client.internal.transport.WatchDelta;
+import io.tagbahn.client.internal.transport.WatchUpdate;
+import io.tagbahn.client.internal.transport.WatchedTarget;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
 import io.tagbahn.model.ChangeOptions;

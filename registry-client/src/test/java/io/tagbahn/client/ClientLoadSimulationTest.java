@@ -3,6 +3,7 @@ package io.tagbahn.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.ServiceName;

@@ -4,7 +4,8 @@ package io.tagbahn.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tagbahn.client.DiscoveryCache.CachedResult;
+import io.tagbahn.client.internal.cache.DiscoveryCache.CachedResult;
+import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Degree;
 import io.tagbahn.model.Freshness;

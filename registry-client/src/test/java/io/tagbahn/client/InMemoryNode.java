@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.client.internal.transport.AccessNode;
+import io.tagbahn.client.internal.transport.BackupNode;
+import io.tagbahn.client.internal.transport.InventoryNode;
+import io.tagbahn.client.internal.transport.RegistryNode;
+import io.tagbahn.client.internal.transport.SemanticNode;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
@@ -32,7 +37,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** A node on a link that can be slow, lossy, cut or hung, in virtual time. */
-final class InMemoryNode implements RegistryNode {
+public final class InMemoryNode implements RegistryNode {
 
     private final HostPort address;
     private final InMemoryRegistry registry;
@@ -40,35 +45,35 @@ final class InMemoryNode implements RegistryNode {
     private final RandomGenerator random;
 
     /** The context of each call, in call order. */
-    final List<CallContext> calls = new ArrayList<>();
+    public final List<CallContext> calls = new ArrayList<>();
 
     Duration startedAt = Duration.ZERO;
-    boolean down;
-    boolean hung;
+    public boolean down;
+    public boolean hung;
     /** Executes calls but drops the responses. */
-    boolean mute;
+    public boolean mute;
 
     double lossShare;
     Duration delayMax = Duration.ofMillis(1);
     /** Thrown instead of a response. */
-    Optional<RegistryException> rejection = Optional.empty();
+    public Optional<RegistryException> rejection = Optional.empty();
     /** Consulted before each call; supplies a rejection if the node is at capacity. */
     Supplier<Optional<RegistryException>> admission = Optional::empty;
 
     /** The instances returned for every name. */
-    Supplier<List<Instance>> hosts = List::of;
+    public Supplier<List<Instance>> hosts = List::of;
 
-    DegradedReason degradedReason = DegradedReason.NONE;
+    public DegradedReason degradedReason = DegradedReason.NONE;
     /** The number of lookups received. */
-    int lookups;
+    public int lookups;
     /** The members that the node reports. */
-    Supplier<List<Member>> members = List::of;
+    public Supplier<List<Member>> members = List::of;
     /** The id that the node reports. */
-    String id;
+    public String id;
     /** Handles semantic queries. */
     Optional<SemanticNode> meaning = Optional.empty();
 
-    InMemoryNode(int number, InMemoryRegistry registry, SteppedTimer timer, RandomGenerator random) {
+    public InMemoryNode(int number, InMemoryRegistry registry, SteppedTimer timer, RandomGenerator random) {
         this.address = HostPort.parse("10.0.0." + number + ":21300");
         this.id = "node-" + number;
         this.registry = registry;

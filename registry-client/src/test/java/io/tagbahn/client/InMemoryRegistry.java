@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /** An in-memory registry that follows the Thrift API's contract for registrations. */
-final class InMemoryRegistry {
+public final class InMemoryRegistry {
 
     record Entry(Instance instance, Set<String> tags, long generation, long expiresAtNanos) {}
 
@@ -44,7 +44,7 @@ final class InMemoryRegistry {
 
     private final LongSupplier nanos;
 
-    InMemoryRegistry(LongSupplier nanos) {
+    public InMemoryRegistry(LongSupplier nanos) {
         this.nanos = nanos;
     }
 

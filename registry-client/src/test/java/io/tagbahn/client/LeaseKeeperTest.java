@@ -7,6 +7,9 @@ import static io.tagbahn.client.SimulatedClient.tags;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tagbahn.client.internal.leases.Heartbeat;
+import io.tagbahn.client.internal.leases.LeaseKeeper;
+import io.tagbahn.client.internal.leases.LeaseState;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseGrant;

@@ -3,6 +3,16 @@ package io.tagbahn.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.client.internal.inference.CatalogMirror;
+import io.tagbahn.client.internal.transport.Callbacks;
+import io.tagbahn.client.internal.transport.CoalescingTask;
+import io.tagbahn.client.internal.transport.PollingContext;
+import io.tagbahn.client.internal.transport.RegistryNode;
+import io.tagbahn.client.internal.transport.WatchDelta;
+import io.tagbahn.client.internal.transport.WatchUpdate;
+import io.tagbahn.client.internal.transport.WatchedTarget;
+import io.tagbahn.client.internal.watches.WatchDelivery;
+import io.tagbahn.client.internal.watches.WatchLoop;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Overloaded;

@@ -3,6 +3,13 @@ package io.tagbahn.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.client.internal.transport.Callbacks;
+import io.tagbahn.client.internal.transport.LookupQuery;
+import io.tagbahn.client.internal.transport.NodeListRefresher;
+import io.tagbahn.client.internal.transport.WatchUpdate;
+import io.tagbahn.client.internal.transport.WatchedTarget;
+import io.tagbahn.client.internal.watches.WatchDelivery;
+import io.tagbahn.client.internal.watches.WatchLoop;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;

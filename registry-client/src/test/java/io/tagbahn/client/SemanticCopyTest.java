@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.tagbahn.client.internal.transport.WatchUpdate;
+import io.tagbahn.client.internal.transport.WatchedTarget;
+import io.tagbahn.client.internal.watches.LatestResponse;
 import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.CallersQuery;
 import io.tagbahn.model.ChangeOptions;

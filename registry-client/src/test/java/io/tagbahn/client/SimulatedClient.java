@@ -1,6 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.client.internal.cache.DiscoveryCache;
+import io.tagbahn.client.internal.leases.LeaseKeeper;
+import io.tagbahn.client.internal.transport.Callbacks;
+import io.tagbahn.client.internal.transport.ClientCounters;
+import io.tagbahn.client.internal.transport.NodePicker;
+import io.tagbahn.client.internal.transport.PollingContext;
+import io.tagbahn.client.internal.transport.RegistryCalls;
+import io.tagbahn.client.internal.transport.RestartDetector;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
@@ -15,21 +23,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** A client's retry and lease logic in virtual time, over in-memory nodes. */
-final class SimulatedClient {
+public final class SimulatedClient {
 
-    final SteppedTimer timer;
+    public final SteppedTimer timer;
     final InMemoryRegistry registry;
-    final List<InMemoryNode> nodes;
+    public final List<InMemoryNode> nodes;
     final NodePicker picker;
-    boolean closed;
-    final ClientCounters tally = new ClientCounters();
+    public boolean closed;
+    public final ClientCounters tally = new ClientCounters();
     final RestartDetector restarts;
-    final RegistryCalls guard;
+    public final RegistryCalls guard;
     final LeaseKeeper keeper;
     final PollingContext loops;
-    final DiscoveryCache kept;
+    public final DiscoveryCache kept;
 
-    SimulatedClient(RegistryClientConfig config, int nodeCount, long seed) {
+    public SimulatedClient(RegistryClientConfig config, int nodeCount, long seed) {
         this(config, nodeCount, seed, new SteppedTimer());
     }
 
@@ -75,12 +83,12 @@ final class SimulatedClient {
                 config.token().isFixed());
     }
 
-    static RegistryCalls.ContextSource contextsOf(RegistryClientConfig config) {
+    public static RegistryCalls.ContextSource contextsOf(RegistryClientConfig config) {
         return timeout ->
                 CompletableFuture.completedFuture(config.context(config.token().token(), Optional.empty()));
     }
 
-    static Instance instance(String name, int port) {
+    public static Instance instance(String name, int port) {
         return Instance.of(new ServiceName(name), HostPort.parse("10.1.0.1:" + port));
     }
 
@@ -89,7 +97,7 @@ final class SimulatedClient {
     }
 
     /** The exception of a completed future. */
-    static Throwable failure(CompletableFuture<?> answer) {
+    public static Throwable failure(CompletableFuture<?> answer) {
         return answer.handle((value, error) -> {
                     if (error == null) {
                         throw new AssertionError("succeeded with " + value);

@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /** A manually advanced scheduler. Tasks run on the calling thread, in time order. */
-final class SteppedTimer implements Scheduler, LongSupplier, InstantSource {
+public final class SteppedTimer implements Scheduler, LongSupplier, InstantSource {
 
     private record Task(long atNanos, long order, Runnable runnable) {}
 
@@ -47,7 +47,7 @@ final class SteppedTimer implements Scheduler, LongSupplier, InstantSource {
         return Duration.ofNanos(nowNanos - 1_000_000_000L);
     }
 
-    void run(Duration time) {
+    public void run(Duration time) {
         long until = nowNanos + time.toNanos();
         while (!tasks.isEmpty() && tasks.peek().atNanos <= until) {
             step();
@@ -56,7 +56,7 @@ final class SteppedTimer implements Scheduler, LongSupplier, InstantSource {
     }
 
     /** Runs until the condition holds. Fails on timeout or if no task is left. */
-    void runUntil(Duration atMost, BooleanSupplier condition) {
+    public void runUntil(Duration atMost, BooleanSupplier condition) {
         long until = nowNanos + atMost.toNanos();
         while (!condition.getAsBoolean()) {
             if (tasks.isEmpty() || tasks.peek().atNanos > until) {

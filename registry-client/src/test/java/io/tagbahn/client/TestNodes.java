@@ -11,19 +11,19 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
 /** Nodes inside this process. */
-final class TestNodes {
+public final class TestNodes {
 
-    static final Duration PATIENCE = Duration.ofSeconds(30);
+    public static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private TestNodes() {}
 
     /** Starts a wait that polls often and gives up late. */
-    static ConditionFactory await() {
+    public static ConditionFactory await() {
         return Awaitility.await().pollInterval(Duration.ofMillis(10)).atMost(PATIENCE);
     }
 
     /** @param port 0 for a free one */
-    static Node start(Path folder, int port) {
+    public static Node start(Path folder, int port) {
         return start(folder, port, Map.of());
     }
 

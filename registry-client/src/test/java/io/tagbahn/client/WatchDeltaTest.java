@@ -3,6 +3,10 @@ package io.tagbahn.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.client.internal.transport.RegistryCalls;
+import io.tagbahn.client.internal.transport.WatchDelta;
+import io.tagbahn.client.internal.transport.WatchUpdate;
+import io.tagbahn.client.internal.transport.WatchedTarget;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.HostPort;

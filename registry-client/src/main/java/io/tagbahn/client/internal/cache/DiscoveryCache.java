@@ -1,0 +1,561 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.cache;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.tagbahn.client.KeptConfig;
+import io.tagbahn.client.internal.transport.ClientCounters;
+import io.tagbahn.client.internal.transport.Failures;
+import io.tagbahn.client.internal.transport.LocalLimit;
+import io.tagbahn.client.internal.transport.LookupQuery;
+import io.tagbahn.client.internal.transport.PollingContext;
+import io.tagbahn.client.internal.transport.RetryAfterWindows;
+import io.tagbahn.client.internal.transport.ScopedQuery;
+import io.tagbahn.model.Backoff;
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Freshness;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NoPeersAvailable;
+import io.tagbahn.model.NotFound;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.OutcomeUnknown;
+import io.tagbahn.model.Overloaded;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.RegistryFault;
+import io.tagbahn.model.Unreachable;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Caches the last good result of each discovery query and serves it while the registry is unavailable. If
+ * {@code kept.refreshEvery} is set, serves all calls from the cache and refreshes it in the background.
+ *
+ * <p>A complete result, even an empty one, replaces the cached result. A failure does not. A result that lacks cached
+ * instances is merged with the cached result for {@code kept.refillTime} in two cases: if it may be incomplete, and
+ * after an outage or a restart, because a restarted registry knows only the instances that have registered again. Trying a dead
+ * instance is cheaper than having none to call. Instances that were deregistered or drained are not retained,
+ * and results from different namespaces are never merged.
+ *
+ * <p>Refreshes run on a fixed interval, not on a miss: sooner after a failure, but not if the registry is overloaded,
+ * unless it has only just returned. The load on the registry therefore does not depend on how often results are read,
+ * whether before, during or after an outage.
+ *
+ * <p>Caffeine is not used, because a service without Jena would have to add it for one bounded map.
+ */
+public final class DiscoveryCache {
+
+    /** Further failures mean an outage. The registry then returns to the usual rate of refreshes, with their usual spread. */
+    private static final int EARLY_RETRIES = 2;
+
+    private static final Logger log = LoggerFactory.getLogger(DiscoveryCache.class);
+
+    /** The cache entry of one query. Guarded by the cache's lock. */
+    private static final class Entry<A> {
+        private final LookupQuery<A> query;
+        private final Retainer<A> retainer;
+        /** The last complete result, merged with the partial ones that have followed it. */
+        private Optional<A> good = Optional.empty();
+
+        private long goodAtNanos;
+
+        /** Present if the registry reported no instances. */
+        private Optional<NoPeersAvailable> none = Optional.empty();
+        /** Whether the entry is being refreshed in the background, and so may be served without a call. */
+        private boolean refreshing;
+
+        /** Whether the served result contains data that the registry has not confirmed. */
+        private boolean unconfirmed;
+
+        private int failures;
+        private long usedAtNanos;
+        private long bytes;
+        private boolean evicted;
+        private Optional<CompletableFuture<A>> inFlight = Optional.empty();
+
+        Entry(LookupQuery<A> query, Retainer<A> retainer) {
+            this.retainer = retainer;
+            this.query = query;
+        }
+    }
+
+    /** The outcome of a call: a result, possibly stale, or an error. */
+    private record Outcome<A>(Optional<A> result, Optional<RegistryException> error, Optional<Duration> staleAge) {
+        static <A> Outcome<A> of(A result) {
+            return new Outcome<>(Optional.of(result), Optional.empty(), Optional.empty());
+        }
+
+        static <A> Outcome<A> stale(A result, Duration age) {
+            return new Outcome<>(Optional.of(result), Optional.empty(), Optional.of(age));
+        }
+
+        static <A> Outcome<A> of(RegistryException error) {
+            return new Outcome<>(Optional.empty(), Optional.of(error), Optional.empty());
+        }
+    }
+
+    private final PollingContext polling;
+    private final KeptConfig config;
+    private final ClientCounters counters;
+    private final OutageProbe probe;
+    private final Withdrawals withdrawals;
+    /** In least-recently-used order. */
+    @GuardedBy("this")
+    private final Map<LookupQuery<?>, Entry<?>> entries = new LinkedHashMap<>(16, 0.75f, true);
+
+    @GuardedBy("this")
+    private long bytes;
+
+    @GuardedBy("this")
+    private boolean outage;
+
+    @GuardedBy("this")
+    private boolean inGracePeriod;
+
+    @GuardedBy("this")
+    private long recoveredAtNanos;
+
+    @GuardedBy("this")
+    private OptionalLong restartNanos = OptionalLong.empty();
+
+    @GuardedBy("this")
+    private long version;
+
+    public DiscoveryCache(PollingContext polling, KeptConfig config, ClientCounters counters) {
+        this.polling = polling;
+        this.config = config;
+        this.counters = counters;
+        this.probe = new OutageProbe(polling);
+        this.withdrawals = new Withdrawals(polling);
+    }
+
+    public <A> Retainer<A> retainer(LookupQuery<A> query) {
+        return new Retainer<>(query, withdrawals);
+    }
+
+    /** Returns the cached result of a query, without making a call. */
+    public synchronized <A> Optional<CachedResult<A>> cached(LookupQuery<A> query) {
+        if (!entries.containsKey(query)) {
+            return Optional.empty();
+        }
+        Entry<A> entry = entry(query);
+        return entry.good.map(result ->
+                new CachedResult<>(query, result, age(entry, polling.nanos().getAsLong())));
+    }
+
+    /** Resolves a query. The future fails only with a {@link RegistryException}. */
+    public <A> CompletableFuture<A> lookup(LookupQuery<A> query) {
+        if (config.entriesMax() == 0) {
+            return fetch(query);
+        }
+        if (config.refreshEvery().isZero()) {
+            Optional<Outcome<A>> stale = probe.isSilent() ? lastGood(query) : Optional.empty();
+            return stale.map(this::toFuture).orElseGet(() -> resolve(query, probe.observe(query, fetch(query))));
+        }
+        return fromMemory(query);
+    }
+
+    private synchronized <A> Optional<Outcome<A>> lastGood(LookupQuery<A> query) {
+        return entries.containsKey(query) && entry(query).good.isPresent()
+                ? Optional.of(serveStale(entry(query), polling.nanos().getAsLong()))
+                : Optional.empty();
+    }
+
+    /** Caches a response to a query, or substitutes the cached result for it. */
+    public <A> CompletableFuture<A> resolve(LookupQuery<A> query, CompletableFuture<A> response) {
+        return config.entriesMax() == 0
+                ? response
+                : response.handle((result, error) -> applyResponse(query, result, error))
+                        .thenCompose(this::toFuture);
+    }
+
+    private <A> CompletableFuture<A> toFuture(Outcome<A> outcome) {
+        if (outcome.staleAge().isPresent()) {
+            counters.servedStale(outcome.staleAge().get());
+        }
+        return outcome.error()
+                .<CompletableFuture<A>>map(CompletableFuture::failedFuture)
+                .orElseGet(
+                        () -> CompletableFuture.completedFuture(outcome.result().orElseThrow()));
+    }
+
+    private <A> CompletableFuture<A> fetch(LookupQuery<A> query) {
+        return polling.calls().lookup(query);
+    }
+
+    // ------------------------------------------------------------ background refresh
+
+    private <A> CompletableFuture<A> fromMemory(LookupQuery<A> query) {
+        CompletableFuture<A> first;
+        synchronized (this) {
+            long now = polling.nanos().getAsLong();
+            Entry<A> entry = entry(query);
+            entry.usedAtNanos = now;
+            if (entry.refreshing) {
+                return toFuture(cachedOutcome(entry, now));
+            }
+            if (entry.inFlight.isPresent()) {
+                return entry.inFlight.get().copy();
+            }
+            first = new CompletableFuture<>();
+            entry.inFlight = Optional.of(first);
+        }
+        CompletionStage<A> stage = fetch(query);
+        stage.whenComplete((result, error) -> {
+            Outcome<A> outcome = applyResponse(query, result, error);
+            synchronized (this) {
+                Entry<A> entry = entry(query);
+                entry.inFlight = Optional.empty();
+                if (entry.good.isEmpty() && entry.none.isEmpty()) {
+                    forget(entry);
+                } else if (!entry.refreshing) {
+                    entry.refreshing = true;
+                    scheduleRefresh(entry, jitteredInterval(0.2));
+                }
+            }
+            CompletionStage<A> handedOut = toFuture(outcome);
+            handedOut.whenComplete((handed, failure) -> {
+                if (failure == null) {
+                    first.complete(handed);
+                } else {
+                    first.completeExceptionally(failure);
+                }
+            });
+        });
+        return first.copy();
+    }
+
+    private <A> Outcome<A> cachedOutcome(Entry<A> entry, long now) {
+        if (entry.none.isPresent()) {
+            return Outcome.of(entry.none.get());
+        }
+        A shown = entry.good.orElseThrow();
+        if (entry.failures > 0 || entry.unconfirmed) {
+            return markedStale(entry, shown, now);
+        }
+        return Outcome.of(
+                entry.query.aged(shown, entry.query.degradedReason(shown), new Freshness(age(entry, now), false)));
+    }
+
+    private static <A> Outcome<A> markedStale(Entry<A> entry, A result, long now) {
+        Duration age = age(entry, now);
+        return Outcome.stale(entry.query.aged(result, DegradedReason.INCOMPLETE, new Freshness(age, true)), age);
+    }
+
+    private static Duration age(Entry<?> entry, long now) {
+        return Duration.ofNanos(Math.max(0, now - entry.goodAtNanos));
+    }
+
+    private void scheduleRefresh(Entry<?> entry, Duration delay) {
+        polling.after(delay, () -> refresh(entry));
+    }
+
+    private <A> void refresh(Entry<A> entry) {
+        synchronized (this) {
+            long idleNanos = polling.nanos().getAsLong() - entry.usedAtNanos;
+            boolean wanted = !entry.evicted && idleNanos < config.idleAfter().toNanos();
+            if (!wanted || polling.isClosed().getAsBoolean()) {
+                entry.refreshing = false;
+                return;
+            }
+        }
+        counters.refreshes.increment();
+        CompletionStage<A> stage = polling.calls().refresh(entry.query::send);
+        stage.whenComplete((result, error) -> {
+            Duration delay = jitteredInterval(0.8);
+            try {
+                refreshed(entry, result, error);
+                delay = next(entry, error);
+            } catch (RuntimeException e) {
+                log.warn("cannot cache a discovery result", e); // the refresh is still rescheduled
+            } finally {
+                scheduleRefresh(entry, delay);
+            }
+        });
+    }
+
+    private synchronized <A> void refreshed(Entry<A> entry, @Nullable A result, @Nullable Throwable error) {
+        if (!entry.evicted) {
+            applyResponse(entry.query, result, error);
+        }
+    }
+
+    private Duration next(Entry<?> entry, @Nullable Throwable error) {
+        int failures;
+        boolean hasJustReturned;
+        synchronized (this) {
+            hasJustReturned = inGracePeriod
+                    && polling.nanos().getAsLong() - recoveredAtNanos
+                            < config.refreshEvery().toNanos();
+            failures = entry.failures;
+        }
+        if (failures == 0) {
+            return jitteredInterval(0.8);
+        }
+        counters.refreshesFailed.increment();
+        if (error != null && Failures.of(error) instanceof Overloaded overloaded) {
+            Duration retryAfter = overloaded
+                    .retryAfter()
+                    .map(each -> each.compareTo(RetryAfterWindows.MAX) < 0 ? each : RetryAfterWindows.MAX)
+                    .orElse(Duration.ZERO);
+            // Nodes that have just started shed load while they warm up, and the result is as old as the outage.
+            Duration pause = jitteredInterval(0.8).dividedBy(hasJustReturned ? 2 : 1);
+            return retryAfter.compareTo(pause) > 0 ? retryAfter : pause;
+        }
+        if (failures > EARLY_RETRIES) {
+            return jitteredInterval(0.8);
+        }
+        Duration interval = config.refreshEvery();
+        Duration first = Duration.ofNanos(Math.max(1, interval.toNanos() / 4));
+        return new Backoff(first, interval).pauseAtLeastHalf(failures - 1, polling.random());
+    }
+
+    /** Returns a random fraction of the refresh interval, between {@code from} and 1. */
+    private Duration jitteredInterval(double from) {
+        double part = from + (1 - from) * polling.random().nextDouble();
+        return Duration.ofNanos((long) (config.refreshEvery().toNanos() * part));
+    }
+
+    // ------------------------------------------------------------ applying responses
+
+    private synchronized <A> Outcome<A> applyResponse(
+            LookupQuery<A> query, @Nullable A result, @Nullable Throwable error) {
+        long now = polling.nanos().getAsLong();
+        if (result != null) {
+            recordAvailable(now);
+            return applyResult(entry(query), result, now);
+        }
+        RegistryException cause =
+                Failures.of(error == null ? new IllegalStateException("the call completed without a result") : error);
+        if (cause instanceof NoPeersAvailable nothing) {
+            recordAvailable(now);
+            return applyEmpty(entry(query), nothing, now);
+        }
+        if (!isOutage(cause)) {
+            recordAvailable(now);
+            Entry<?> refused = entries.get(query);
+            if (refused != null && cause instanceof NotFound) {
+                evict(refused); // the namespace has been deleted
+                version++;
+            } else if (refused != null) {
+                refused.unconfirmed = true; // the cached result was not confirmed
+            }
+            return Outcome.of(cause);
+        }
+        recordFailure(cause);
+        Entry<A> entry = entry(query);
+        entry.failures++;
+        if (entry.good.isEmpty()) {
+            if (entry.none.isEmpty()) {
+                forget(entry); // nothing to fall back on
+            }
+            return Outcome.of(cause);
+        }
+        return serveStale(entry, now);
+    }
+
+    /** Notes a failed call, and returns whether the last good result may be served instead. */
+    public synchronized boolean recordFailure(RegistryException cause) {
+        outage |= isOutage(cause)
+                && !(cause instanceof Overloaded
+                        || cause instanceof RegistryFault
+                        || cause.getCause() instanceof LocalLimit);
+        return isOutage(cause);
+    }
+
+    /** Notes that the registry has responded, and returns whether its results may still lack live instances. */
+    public synchronized boolean isInGracePeriod() {
+        recordAvailable(polling.nanos().getAsLong());
+        return inGracePeriod;
+    }
+
+    private static boolean isOutage(RegistryException cause) {
+        return cause instanceof Unreachable
+                || cause instanceof OutcomeUnknown
+                || cause instanceof NotReady
+                || cause instanceof Overloaded
+                || cause instanceof RegistryFault;
+    }
+
+    @GuardedBy("this")
+    private void recordAvailable(long now) {
+        probe.responded();
+        OptionalLong restart = polling.calls().lastRestartNanos();
+        if (!restart.equals(restartNanos)) {
+            restartNanos = restart;
+            inGracePeriod = true;
+            recoveredAtNanos = restart.orElseThrow();
+        }
+        if (outage) {
+            outage = false;
+            inGracePeriod = true;
+            recoveredAtNanos = now;
+            // Each refresh keeps its turn, because they are spread evenly. If it still fails, it gets an early retry
+            // again.
+            entries.values().forEach(entry -> entry.failures = Math.min(entry.failures, EARLY_RETRIES - 1));
+        }
+        inGracePeriod &= now - recoveredAtNanos < config.refillTime().toNanos();
+    }
+
+    private <A> Outcome<A> serveStale(Entry<A> entry, long now) {
+        A good = entry.good.orElseThrow();
+        entry.unconfirmed = true;
+        return markedStale(entry, good, now);
+    }
+
+    @GuardedBy("this")
+    private <A> Outcome<A> applyResult(Entry<A> entry, A result, long now) {
+        LookupQuery<A> query = entry.query;
+        entry.failures = 0;
+        entry.none = Optional.empty();
+        boolean young = now - entry.goodAtNanos < config.refillTime().toNanos();
+        boolean suspect = inGracePeriod || (query.degradedReason(result) == DegradedReason.INCOMPLETE && young);
+        Optional<A> merged = entry.retainer.merge(result, entry.good.filter(known -> suspect));
+        if (merged.isEmpty()) {
+            store(entry, result, now);
+            return Outcome.of(result);
+        }
+        store(entry, merged.get(), entry.goodAtNanos);
+        return serveStale(entry, now);
+    }
+
+    @GuardedBy("this")
+    private <A> Outcome<A> applyEmpty(Entry<A> entry, NoPeersAvailable nothing, long now) {
+        entry.failures = 0;
+        entry.good = entry.retainer.keep(inGracePeriod ? entry.good : Optional.empty());
+        if (entry.good.isPresent()) {
+            return serveStale(entry, now);
+        }
+        entry.unconfirmed = false;
+        entry.none = Optional.of(nothing);
+        version++;
+        weigh(entry, 0);
+        return Outcome.of(nothing);
+    }
+
+    @GuardedBy("this")
+    private <A> void store(Entry<A> entry, A result, long now) {
+        entry.good = Optional.of(result);
+        entry.unconfirmed = false;
+        entry.goodAtNanos = now;
+        version++;
+        weigh(entry, entry.query.bytes(result));
+    }
+
+    // ------------------------------------------------------------ eviction
+
+    /** Returns the entry of a query, creating it if needed, and marks it most recently used. */
+    @SuppressWarnings("unchecked") // an entry has the result type of its query
+    @GuardedBy("this")
+    private <A> Entry<A> entry(LookupQuery<A> query) {
+        Entry<A> known = (Entry<A>) entries.get(query);
+        if (known != null) {
+            return known;
+        }
+        Entry<A> fresh = new Entry<>(query, retainer(query));
+        fresh.usedAtNanos = polling.nanos().getAsLong();
+        entries.put(query, fresh);
+        evictOverflow();
+        return fresh;
+    }
+
+    @GuardedBy("this")
+    private void forget(Entry<?> entry) {
+        if (entry.inFlight.isEmpty()) {
+            evict(entry);
+        }
+    }
+
+    @GuardedBy("this")
+    private void evict(Entry<?> entry) {
+        if (!entry.evicted) {
+            entries.remove(entry.query);
+            bytes -= entry.bytes;
+            entry.evicted = true;
+        }
+    }
+
+    @GuardedBy("this")
+    private void weigh(Entry<?> entry, long newBytes) {
+        if (newBytes > config.bytesMax()) {
+            evict(entry); // it would evict everything else and still not fit
+        } else if (!entry.evicted) {
+            bytes += newBytes - entry.bytes;
+            entry.bytes = newBytes;
+            evictOverflow();
+        }
+    }
+
+    @GuardedBy("this")
+    private void evictOverflow() {
+        Iterator<Entry<?>> oldest = entries.values().iterator();
+        while (oldest.hasNext() && (entries.size() > config.entriesMax() || bytes > config.bytesMax())) {
+            Entry<?> entry = oldest.next();
+            bytes -= entry.bytes;
+            entry.bytes = 0;
+            entry.evicted = true;
+            oldest.remove();
+        }
+    }
+
+    public synchronized void clear() {
+        List.copyOf(entries.values()).forEach(this::evict);
+        version++;
+    }
+
+    synchronized int size() {
+        return entries.size();
+    }
+
+    synchronized long bytes() {
+        return bytes;
+    }
+
+    // ------------------------------------------------------------ persistence
+
+    /** A result and its age. */
+    public record CachedResult<A>(LookupQuery<A> query, A result, Duration age) {
+        public CachedResult<A> scoped(Optional<Namespace> namespace, boolean fallback) {
+            return new CachedResult<>(ScopedQuery.of(namespace, fallback, query), result, age);
+        }
+    }
+
+    /** Increases whenever a result changes. */
+    public synchronized long version() {
+        return version;
+    }
+
+    /** Returns all results, least recently used first. */
+    public synchronized List<CachedResult<?>> good() {
+        long now = polling.nanos().getAsLong();
+        List<CachedResult<?>> good = new ArrayList<>();
+        entries.values().forEach(entry -> addGood(entry, now, good));
+        return good;
+    }
+
+    private static <A> void addGood(Entry<A> entry, long now, List<CachedResult<?>> good) {
+        entry.good.ifPresent(result -> good.add(new CachedResult<>(entry.query, result, age(entry, now))));
+    }
+
+    /** Loads results saved by an earlier process. They serve as fallbacks until the registry responds. */
+    public synchronized void restore(List<CachedResult<?>> good) {
+        long now = polling.nanos().getAsLong();
+        good.forEach(each -> restore(each, now));
+    }
+
+    @GuardedBy("this")
+    private <A> void restore(CachedResult<A> good, long now) {
+        if (!entries.containsKey(good.query())) {
+            store(entry(good.query()), good.result(), now - good.age().toNanos());
+        }
+    }
+}

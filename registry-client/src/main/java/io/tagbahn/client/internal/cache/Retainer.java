@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.cache;
+
+import io.tagbahn.client.internal.transport.LookupQuery;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Retains the instances that one query's result has lost, unless the registry reports them as deregistered or drained. Used
+ * by one thread at a time.
+ */
+public final class Retainer<A> {
+
+    private final LookupQuery<A> query;
+    private final Withdrawals withdrawals;
+    private Optional<Withdrawals.Request> request = Optional.empty();
+
+    Retainer(LookupQuery<A> query, Withdrawals withdrawals) {
+        this.query = query;
+        this.withdrawals = withdrawals;
+    }
+
+    /**
+     * Returns a fresh result together with the known instances that it lacks, or empty if the fresh result stands as it is.
+     *
+     * @param known the previous result, or empty if the fresh one can be trusted
+     */
+    public Optional<A> merge(A fresh, Optional<A> known) {
+        Optional<A> kept = known.map(this::withoutWithdrawn)
+                .filter(each -> !query.hasMoved(fresh, each) && !query.covers(fresh, each));
+        follow(kept.map(each -> missing(each, ids(fresh))));
+        return kept.map(each -> query.merge(fresh, each));
+    }
+
+    /** Like {@link #merge}, for a response that there are no instances. */
+    Optional<A> keep(Optional<A> known) {
+        Optional<A> kept = known.map(this::withoutWithdrawn).filter(each -> !query.isEmpty(each));
+        follow(kept.map(each -> missing(each, Set.of())));
+        return kept;
+    }
+
+    private A withoutWithdrawn(A known) {
+        Set<InstanceId> withdrawn =
+                request.map(Withdrawals.Request::takeWithdrawn).orElse(Set.of());
+        return withdrawn.isEmpty() ? known : query.without(known, withdrawn);
+    }
+
+    private void follow(Optional<List<Instance>> missing) {
+        if (missing.isEmpty()) {
+            request = Optional.empty();
+            return;
+        }
+        request = Optional.of(request.orElseGet(Withdrawals.Request::new));
+        withdrawals.ask(request.get(), missing.get());
+    }
+
+    private Set<InstanceId> ids(A result) {
+        return query.instances(result).values().stream()
+                .flatMap(List::stream)
+                .map(Instance::id)
+                .collect(Collectors.toSet());
+    }
+
+    private List<Instance> missing(A known, Set<InstanceId> present) {
+        return query.instances(known).values().stream()
+                .flatMap(List::stream)
+                .filter(instance -> !present.contains(instance.id()))
+                .toList();
+    }
+}

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference;
+
+import io.tagbahn.client.SemanticAnswer;
+import io.tagbahn.client.internal.transport.Failures;
+import io.tagbahn.client.internal.transport.SemanticAnswers;
+import io.tagbahn.client.internal.watches.ClientContext;
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Freshness;
+import io.tagbahn.model.ImportMetadata;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NamespaceInfo;
+import io.tagbahn.model.NamespaceStatus;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.RegistryFault;
+import io.tagbahn.model.TagPeers;
+import io.tagbahn.model.Unauthorized;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.TagIndex;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The rules of fallback for inference in the client, which tries one namespace after another as the registry does.
+ *
+ * <p>A token gets results from its namespace's fallbacks even if it may not list their tags. The registry then has to run
+ * the query.
+ */
+public final class Fallbacks {
+
+    private Fallbacks() {}
+
+    /** Fetches the fallback list of the client's namespace. The result is empty if only the registry can follow it. */
+    public static CompletableFuture<Optional<List<Namespace>>> fetch(ClientContext runtime) {
+        return runtime.calls()
+                .read((node, context) -> node.access()
+                        .listNamespaces(false, context)
+                        .thenApply(usable -> listOf(
+                                context.token().isPresent()
+                                        ? context.namespace()
+                                        : Optional.of(context.namespace().orElse(Namespace.DEFAULT)),
+                                usable)))
+                .exceptionally(error -> {
+                    RegistryException cause = Failures.of(error);
+                    if (cause instanceof RegistryFault fault && fault.isUnknownMethod()) {
+                        return Optional.of(List.of()); // the node's release has no namespaces
+                    }
+                    if (cause instanceof Unauthorized) {
+                        return Optional.empty();
+                    }
+                    throw cause;
+                });
+    }
+
+    /** @param own empty if the token chooses the namespace, which may then be any of the usable ones */
+    private static Optional<List<Namespace>> listOf(Optional<Namespace> own, List<NamespaceStatus> usable) {
+        List<NamespaceInfo> definitions =
+                usable.stream().map(NamespaceStatus::definition).toList();
+        List<List<Namespace>> candidates = definitions.stream()
+                .filter(definition -> own.isEmpty() || own.get().equals(definition.name()))
+                .map(NamespaceInfo::fallback)
+                .distinct()
+                .toList();
+        List<Namespace> names = definitions.stream().map(NamespaceInfo::name).toList();
+        return candidates.size() == 1 && names.containsAll(candidates.get(0))
+                ? Optional.of(candidates.get(0))
+                : Optional.empty();
+    }
+
+    /** Returns true if a lookup goes on to the next namespace, because it has found nothing or only unconfirmed copies. */
+    public static boolean continues(SemanticAnswer answer) {
+        return answer.matches().stream()
+                .flatMap(match -> match.instances().stream())
+                .allMatch(ImportMetadata::isUnconfirmed);
+    }
+
+    /** Returns the result of a lookup that {@linkplain #continues continued} in the next namespace. */
+    public static SemanticAnswer after(SemanticAnswer before, SemanticAnswer next) {
+        boolean isBetter = !continues(next)
+                || (before.matches().isEmpty() && !next.matches().isEmpty());
+        SemanticAnswer result = isBetter ? next : before;
+        return before.mayBeIncomplete() || next.mayBeIncomplete()
+                ? SemanticAnswers.marked(result, DegradedReason.INCOMPLETE, Freshness.NOW)
+                : result;
+    }
+
+    /**
+     * Checks the result of the last namespace.
+     *
+     * @throws io.tagbahn.model.InvalidArgument if nothing matched an ambiguous prefix, not even a tag of that spelling
+     */
+    public static SemanticAnswer last(SemanticAnswer answer, MatchQuery query, Closure closure) {
+        if (answer.matches().isEmpty()) {
+            closure.concepts().find(query.pattern().spelling());
+        }
+        return answer;
+    }
+
+    /** Returns the query with its names resolved, because the registry's ontologies may not define them. */
+    public static MatchQuery forRegistry(MatchQuery query, Closure closure) {
+        return query.withPattern(closure.concepts().resolve(query.pattern()).get(0));
+    }
+
+    /** Matches the tags that the registry found again with the client's own ontologies, and says that it did so. */
+    public static SemanticAnswer rematched(
+            SemanticAnswer empty, SemanticAnswer found, MatchQuery query, Closure closure) {
+        Map<String, List<Instance>> hosts = new HashMap<>();
+        found.matches().forEach(match -> hosts.put(match.tag(), match.instances()));
+        SemanticAnswer own = Matches.of(TagIndex.of(closure, Matches.parse(hosts.keySet())), query, query.limit())
+                .answer(new TagPeers(hosts, false), found.degradedReason());
+        return SemanticAnswers.withDiagnostic(
+                after(empty, own),
+                "in fallback namespaces, only the tags that the registry's own inference finds were"
+                        + " examined; to examine all, name the client's namespace and let its token read the fallbacks");
+    }
+}

@@ -1,0 +1,236 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.tagbahn.client.internal.transport.Failures;
+import io.tagbahn.client.internal.transport.OntologyBudget;
+import io.tagbahn.client.internal.transport.RegistryCalls;
+import io.tagbahn.client.internal.transport.RegistryNode;
+import io.tagbahn.client.internal.watches.ClientContext;
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.concurrent.Threads;
+import io.tagbahn.model.Criticality;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.OntologyDocument;
+import io.tagbahn.model.OntologyInfo;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.Ontology;
+import io.tagbahn.semantics.OntologyParser;
+import io.tagbahn.semantics.OntologyScope;
+import io.tagbahn.semantics.RdfFormat;
+import io.tagbahn.semantics.Reasoning;
+import io.tagbahn.semantics.ReasoningLimits;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows the registry's ontologies, and compiles each version once. Fetches only the documents that have changed.
+ * Thread-safe.
+ *
+ * <p>A version that exceeds its {@link OntologyBudget} is left to the registry. With a reasoner, the previous version stays in use.
+ */
+public final class OntologyMirror implements OntologySource {
+
+    private static final Logger log = LoggerFactory.getLogger(OntologyMirror.class);
+
+    private static final Duration REASONING_RETRY = Duration.ofMinutes(5);
+    private static final Duration DOWNLOAD_TIMEOUT = Duration.ofSeconds(60);
+
+    /** @param bytes what it was charged to its budget */
+    private record Parsed(Ontology ontology, long bytes) {}
+
+    private final ClientContext runtime;
+
+    private final Optional<Reasoning> reasoning;
+
+    /** Parses documents and waits for the reasoner. Its queue holds one task, because updates run one at a time. */
+    private final ThreadPoolExecutor compiler = new ThreadPoolExecutor(
+            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.daemon("tagbahn-client-ontologies"));
+
+    /** The last update, and the version that the registry reported before it. */
+    @GuardedBy("this")
+    private CompletableFuture<Compiled> update = CompletableFuture.completedFuture(Compiled.NONE);
+
+    @GuardedBy("this")
+    private String requestedVersion = "";
+
+    // Written by one update at a time.
+    private Map<String, Parsed> documents = Map.of();
+    private String reportedVersion = "";
+    private OntologyScope scope = OntologyScope.EVERYTHING;
+    /** The version that the documents yield. It differs from the reported one while a change reaches the nodes. */
+    private volatile Optional<String> documentsVersion = Optional.empty();
+    /** When to run the reasoner again after it reached its time limit; a busy machine may have been the cause. */
+    private volatile OptionalLong retryNanos = OptionalLong.empty();
+
+    private volatile Compiled latest = Compiled.NONE;
+
+    public OntologyMirror(ClientContext runtime, Optional<Reasoning> reasoning) {
+        this.runtime = runtime;
+
+        this.reasoning = reasoning;
+    }
+
+    @Override
+    public CompletableFuture<Compiled> current() {
+        return runtime.calls().read(RegistryNode::status).thenCompose(status -> compiled(status.ontologyVersion()));
+    }
+
+    @Override
+    public Compiled latest() {
+        return latest;
+    }
+
+    @Override
+    public boolean infersLikeTheRegistry() {
+        return reasoning.isEmpty();
+    }
+
+    private CompletableFuture<Compiled> compiled(String reported) {
+        CompletableFuture<Void> start = new CompletableFuture<>();
+        CompletableFuture<Compiled> next;
+        synchronized (this) {
+            if (!update.isDone() && reported.equals(requestedVersion)) {
+                return update;
+            }
+            if (update.isDone() && documentsVersion.equals(Optional.of(reported)) && !isRetryDue()) {
+                return CompletableFuture.completedFuture(latest);
+            }
+            next = Futures.all(List.of(update, start)).toCompletableFuture().thenCompose(done -> fetch(reported));
+            update = next;
+            requestedVersion = reported;
+        }
+        start.complete(null); // outside the lock, because a call runs the application's token source
+        return next;
+    }
+
+    private boolean isRetryDue() {
+        OptionalLong due = retryNanos;
+        return due.isPresent() && runtime.nanos().getAsLong() - due.getAsLong() >= 0;
+    }
+
+    private CompletableFuture<Compiled> fetch(String reported) {
+        OntologyBudget budget = reasoning.isPresent() ? OntologyBudget.forReasoner() : OntologyBudget.forClosure();
+        return download((node, context) -> node.semantics().listOntologies(context))
+                .thenComposeAsync(infos -> fetch(infos, budget), compiler)
+                .thenAcceptAsync(fetched -> compile(fetched, reported, budget), compiler)
+                .handle((done, error) -> {
+                    if (error != null) {
+                        RegistryException cause = Failures.of(error);
+                        if (!(cause instanceof InvalidArgument invalid && Failures.isInvalidRequest(invalid))) {
+                            throw cause;
+                        }
+                        failed(invalid, reported);
+                        reportedVersion = reported;
+                    }
+                    return latest;
+                });
+    }
+
+    private CompletableFuture<Map<String, Parsed>> fetch(List<OntologyInfo> infos, OntologyBudget budget) {
+        Map<String, Parsed> fetched = new HashMap<>();
+        List<OntologyInfo> changed = new ArrayList<>();
+        for (OntologyInfo info : infos) {
+            Parsed known = documents.get(info.iri().value());
+            if (known != null && known.ontology().contentHash().equals(info.contentHash())) {
+                fetched.put(info.iri().value(), known);
+                budget.keep(known.bytes());
+            } else {
+                changed.add(info);
+            }
+        }
+        budget.requireDownloads(changed);
+        CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
+        for (OntologyInfo info : changed) {
+            all = all.thenCompose(before -> download((node, context) ->
+                            node.semantics().getOntology(info.iri(), budget.documentBytesMax(), context)))
+                    .thenAcceptAsync(document -> fetched.put(info.iri().value(), parse(document, budget)), compiler);
+        }
+        return all.thenApply(done -> fetched);
+    }
+
+    private <T> CompletableFuture<T> download(RegistryCalls.NodeCall<T> call) {
+        return runtime.calls().call(DOWNLOAD_TIMEOUT, Criticality.NORMAL, call);
+    }
+
+    private Parsed parse(OntologyDocument document, OntologyBudget budget) {
+        long beforeBytes = budget.chargedBytes();
+        budget.charge(document.document().length);
+        Ontology parsed = new OntologyParser()
+                .parse(document.info().iri(), RdfFormat.ofMediaType(document.mediaType()), document.document(), budget);
+        // A reasoner needs all triples.
+        return new Parsed(reasoning.isPresent() ? parsed : parsed.condensed(), budget.chargedBytes() - beforeBytes);
+    }
+
+    private void compile(Map<String, Parsed> fetched, String reported, OntologyBudget budget) {
+        boolean isRetry = isRetryDue();
+        if (!isRetry && documentsVersion.isPresent() && reported.equals(reportedVersion) && fetched.equals(documents)) {
+            return; // the nodes disagree, and compiling again would not help
+        }
+        List<Ontology> ontologies =
+                fetched.values().stream().map(Parsed::ontology).toList();
+        budget.charge(ontologies.stream().mapToLong(Ontology::closureBytes).sum());
+        scope = scopeOf(ontologies, reported);
+        String version = Closure.versionOf(ontologies, scope);
+        documents = fetched;
+        if (isRetry || !documentsVersion.equals(Optional.of(version))) {
+            try {
+                Closure closure = reasoning.isPresent()
+                        ? reasoning.get().compile(ontologies, scope, budget)
+                        : Closure.of(ontologies, scope);
+                latest = Compiled.of(closure);
+                retryNanos = OptionalLong.empty();
+            } catch (InvalidArgument e) {
+                failed(e, version);
+            }
+        }
+        reportedVersion = reported;
+        documentsVersion = Optional.of(version);
+    }
+
+    /** The scope is a setting of the registry. It is the one under which the documents yield the reported version. */
+    private OntologyScope scopeOf(List<Ontology> ontologies, String reported) {
+        return Stream.of(OntologyScope.values())
+                .filter(candidate -> Closure.versionOf(ontologies, candidate).equals(reported))
+                .findFirst()
+                .orElse(scope);
+    }
+
+    private void failed(InvalidArgument failure, String version) {
+        boolean isTooLarge = OntologyBudget.isRefusal(failure);
+        boolean delegates = isTooLarge && infersLikeTheRegistry();
+        boolean wasTooLarge = latest.isDelegated()
+                || latest.failure().filter(OntologyBudget::isRefusal).isPresent();
+        if (!isTooLarge || !wasTooLarge) {
+            log.warn(
+                    "cannot infer with ontology version {}{}: {}",
+                    version,
+                    delegates ? ", so the registry runs the queries" : "",
+                    failure.getMessage());
+        }
+        retryNanos = failure.field().equals(ReasoningLimits.TIME)
+                ? OptionalLong.of(runtime.nanos().getAsLong() + REASONING_RETRY.toNanos())
+                : OptionalLong.empty();
+        latest = delegates ? Compiled.delegated(version) : latest.failedWith(failure);
+        documentsVersion = Optional.of(version);
+    }
+
+    /** Cancels a running reasoner. */
+    @Override
+    public void close() {
+        compiler.shutdownNow();
+    }
+}

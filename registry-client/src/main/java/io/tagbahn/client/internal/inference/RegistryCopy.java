@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference;
+
+import io.tagbahn.client.SemanticAnswer;
+import io.tagbahn.client.SemanticCopy;
+import io.tagbahn.client.internal.transport.WatchUpdate;
+import io.tagbahn.client.internal.transport.WatchedTarget;
+import io.tagbahn.client.internal.watches.ClientContext;
+import io.tagbahn.client.internal.watches.LatestResponse;
+import io.tagbahn.client.internal.watches.Poll;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.MatchQuery;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
+
+/**
+ * The data from which a {@link SemanticCopy} answers: the ontologies, the client's namespace and its fallbacks. Confined to
+ * the copy's thread, except where noted.
+ *
+ * <p>The fallback list is fetched, and a fallback is copied, only once a query has found nothing before it. If the token
+ * may not read a catalog, or the ontologies do not fit the heap, the registry runs the query, and its result is watched instead.
+ */
+public final class RegistryCopy {
+
+    /** How often the registry's ontology version and the fallback list are polled. */
+    private static final Duration POLL_EVERY = Duration.ofSeconds(2);
+
+    /** A query that the registry runs. */
+    private record Delegation(MatchQuery sent, LatestResponse<SemanticAnswer> response) {}
+
+    private final ClientContext runtime;
+    private final OntologySource source;
+    private final ExecutorService thread;
+    private final Consumer<MatchQuery> listener;
+    private final NamespaceCopy own;
+    private final Poll<OntologySource.Compiled> ontologies;
+    private final Poll<Optional<List<Namespace>>> fallbackList;
+    private final Map<Namespace, NamespaceCopy> fallbacks = new HashMap<>();
+    private final Map<MatchQuery, Delegation> delegations = new HashMap<>();
+
+    /**
+     * @param listener called with each query whose result may have changed
+     * @param allChanged called if the result of any query may have changed
+     */
+    public RegistryCopy(
+            ClientContext runtime,
+            OntologySource source,
+            ExecutorService thread,
+            Consumer<MatchQuery> listener,
+            Runnable allChanged) {
+        this.runtime = runtime;
+        this.source = source;
+        this.thread = thread;
+        this.listener = listener;
+        this.own = new NamespaceCopy(runtime, thread, listener);
+        this.ontologies = new Poll<>(runtime.polling(), POLL_EVERY, source::current, thread, allChanged);
+        this.fallbackList = new Poll<>(runtime.polling(), POLL_EVERY, () -> Fallbacks.fetch(runtime), thread, () -> {
+            dropFormerFallbacks();
+            allChanged.run();
+        });
+    }
+
+    /** Starts loading. The result completes when the tags have arrived, and the ontologies are compiled or have failed. */
+    public CompletableFuture<Void> start() {
+        own.start();
+        ontologies.start();
+        return CompletableFuture.allOf(own.loaded(), ontologies.first());
+    }
+
+    /** Returns the number of tags in the client's namespace. Thread-safe. */
+    public int size() {
+        return own.size();
+    }
+
+    /**
+     * Returns the result of a query, or empty if data is still on its way. The listeners hear of every change to it until
+     * the query is {@linkplain #release released}.
+     *
+     * @throws RegistryException if the query is invalid, or if the data cannot be kept current
+     */
+    Optional<SemanticAnswer> answer(MatchQuery query) {
+        return ontologies.value().flatMap(compiled -> {
+            if (compiled.isDelegated()) {
+                own.release(query);
+                return fromRegistry(query, query);
+            }
+            Closure closure = compiled.require();
+            closure.concepts().resolve(query.pattern());
+            return inNamespaces(query, closure).map(answer -> Fallbacks.last(answer, query, closure));
+        });
+    }
+
+    private Optional<SemanticAnswer> inNamespaces(MatchQuery query, Closure closure) {
+        if (own.isNotAllowed() && source.infersLikeTheRegistry()) {
+            return fromRegistry(query, query);
+        }
+        Optional<SemanticAnswer> answer = own.answer(query, closure);
+        if (answer.isEmpty()) {
+            return answer;
+        }
+        if (!Fallbacks.continues(answer.get()) || !runtime.config().fallback()) {
+            releaseFallbacks(query, List.of());
+            return answer;
+        }
+        fallbackList.start();
+        return fallbackList
+                .value()
+                .flatMap(list -> list.isPresent()
+                        ? inFallbacks(query, closure, answer.get(), list.get())
+                        : delegated(query, closure, answer.get()));
+    }
+
+    private Optional<SemanticAnswer> inFallbacks(
+            MatchQuery query, Closure closure, SemanticAnswer empty, List<Namespace> list) {
+        SemanticAnswer answer = empty;
+        int tried = 0;
+        while (tried < list.size() && Fallbacks.continues(answer)) {
+            NamespaceCopy copy = fallbacks.computeIfAbsent(
+                    list.get(tried++), name -> new NamespaceCopy(runtime.inNamespace(name), thread, listener).start());
+            if (copy.isNotAllowed()) {
+                return delegated(query, closure, answer);
+            }
+            Optional<SemanticAnswer> next = copy.answer(query, closure);
+            if (next.isEmpty()) {
+                return next;
+            }
+            answer = Fallbacks.after(answer, next.get());
+        }
+        releaseFallbacks(query, list.subList(0, tried));
+        return Optional.of(answer);
+    }
+
+    private Optional<SemanticAnswer> delegated(MatchQuery query, Closure closure, SemanticAnswer empty) {
+        return source.infersLikeTheRegistry()
+                ? fromRegistry(query, query)
+                : fromRegistry(query, Fallbacks.forRegistry(query, closure))
+                        .map(found -> Fallbacks.rematched(empty, found, query, closure));
+    }
+
+    private Optional<SemanticAnswer> fromRegistry(MatchQuery query, MatchQuery sent) {
+        Delegation delegation = delegations.get(query);
+        if (delegation == null || !delegation.sent().equals(sent)) {
+            endDelegation(query);
+            WatchedTarget target = new WatchedTarget.Semantic(sent, Optional.empty());
+            delegation = new Delegation(
+                    sent,
+                    new LatestResponse<>(runtime, target, WatchUpdate::semantic, thread, () -> listener.accept(query)));
+            delegations.put(query, delegation);
+        }
+        Optional<RegistryException> failure = delegation.response().failure();
+        if (failure.isPresent()) {
+            throw failure.get();
+        }
+        return delegation.response().result();
+    }
+
+    private void endDelegation(MatchQuery query) {
+        Delegation delegation = delegations.remove(query);
+        if (delegation != null) {
+            delegation.response().close();
+        }
+    }
+
+    private void releaseFallbacks(MatchQuery query, List<Namespace> needed) {
+        endDelegation(query);
+        fallbacks.forEach((name, copy) -> {
+            if (!needed.contains(name)) {
+                copy.release(query);
+            }
+        });
+    }
+
+    private void dropFormerFallbacks() {
+        List<Namespace> current = fallbackList.last().flatMap(list -> list).orElse(List.of());
+        fallbacks.forEach((name, copy) -> {
+            if (!current.contains(name)) {
+                copy.close();
+            }
+        });
+        fallbacks.keySet().retainAll(current);
+    }
+
+    /** Stops following a query. */
+    public void release(MatchQuery query) {
+        own.release(query);
+        releaseFallbacks(query, List.of());
+    }
+
+    public void close() {
+        ontologies.close();
+        fallbackList.close();
+        own.close();
+        fallbacks.values().forEach(NamespaceCopy::close);
+        delegations.values().forEach(delegation -> delegation.response().close());
+    }
+}

@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.leases;
+
+import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.internal.transport.RegistryCalls;
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.Criticality;
+import io.tagbahn.model.HeartbeatResult;
+import io.tagbahn.model.LeaseGrant;
+import io.tagbahn.model.LeaseRef;
+import io.tagbahn.text.Causes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Renews all leases of a client together, at the shortest heartbeat interval granted to any of them.
+ *
+ * <p>Each delay is a random 80 to 100% of the interval, so that clients that started together drift apart. After a
+ * failure it is 0 to 50%. When the client learns that the registry has restarted, the next heartbeat goes out at once, so
+ * that lost leases are registered again early. Confined to the timer thread.
+ *
+ * <p>The same calls carry the probes of standbys. A probe has generation 0, so it renews nothing, and it is unknown
+ * only if the id is free.
+ */
+public final class Heartbeat {
+
+    /** Leases per call. Further leases go in parallel calls. */
+    public static final int LEASES_PER_CALL_MAX = 1_000;
+
+    private static final long PROBE_GENERATION = 0;
+    private static final Duration INTERVAL_MIN = Duration.ofMillis(10);
+    private static final Logger log = LoggerFactory.getLogger(Heartbeat.class);
+
+    private final RegistryCalls calls;
+    private final RegistryClientConfig config;
+    private final Scheduler timer;
+    private final LongSupplier nanos;
+    private final RandomGenerator random;
+    private final LeaseKeeper keeper;
+
+    private final Runnable restartListener = this::restarted;
+
+    private Optional<Scheduler.Scheduled> next = Optional.empty();
+    private long nextAtNanos;
+    private int callsInFlight;
+    private boolean failed;
+    private boolean failing;
+    private boolean stopped;
+    private boolean dueNow;
+    private boolean afterRestart;
+
+    Heartbeat(
+            RegistryCalls calls,
+            RegistryClientConfig config,
+            Scheduler timer,
+            LongSupplier nanos,
+            RandomGenerator random,
+            LeaseKeeper keeper) {
+        this.calls = calls;
+        this.config = config;
+        this.timer = timer;
+        this.nanos = nanos;
+        this.random = random;
+        this.keeper = keeper;
+    }
+
+    /** Ensures a heartbeat within the interval of a newly granted lease, even if the next one was due later. */
+    void soon(LeaseGrant grant) {
+        calls.restarts().addListener(restartListener);
+        if (callsInFlight == 0) { // otherwise it is scheduled when the current heartbeat ends
+            schedule(part(interval(grant), 0.5, 1.0));
+        }
+    }
+
+    /** Sends the next heartbeat as soon as the current one has ended. */
+    void beatNow() {
+        dueNow = true;
+        if (callsInFlight == 0) {
+            schedule(INTERVAL_MIN);
+        }
+    }
+
+    private void restarted() {
+        try {
+            timer.execute(() -> {
+                afterRestart = true;
+                beatNow();
+            });
+        } catch (RejectedExecutionException e) {
+            log.debug("client closed before it noticed a restart", e);
+        }
+    }
+
+    void stop() {
+        calls.restarts().removeListener(restartListener);
+        stopped = true;
+        next.ifPresent(Scheduler.Scheduled::cancel);
+        next = Optional.empty();
+    }
+
+    private void beat() {
+        next = Optional.empty();
+        long now = nanos.getAsLong();
+        List<LeaseRef> refs = new ArrayList<>();
+        Duration interval = config.call().writeTimeout();
+        for (LeaseState lease : keeper.leases()) {
+            if (lease.known) {
+                LeaseGrant grant = lease.grant.orElseThrow();
+                refs.add(new LeaseRef(
+                        grant.instanceId(), lease.accepted.orElseThrow().generation()));
+                lease.recordCall(now, afterRestart ? grant.heartbeat() : Duration.ZERO);
+                interval = min(interval, interval(grant));
+                if (now - lease.renewedAtNanos > grant.lease().toNanos()) {
+                    keeper.lost(lease);
+                }
+            } else if (lease.isProbing()) {
+                refs.add(new LeaseRef(lease.handle.id(), PROBE_GENERATION));
+                interval = min(interval, interval(lease.grant.orElseThrow()));
+            }
+        }
+        dueNow = false;
+        afterRestart = false;
+        failed = false;
+        for (int from = 0; from < refs.size(); from += LEASES_PER_CALL_MAX) {
+            callsInFlight++;
+            call(List.copyOf(refs.subList(from, Math.min(refs.size(), from + LEASES_PER_CALL_MAX))), interval, now);
+        }
+    }
+
+    private void call(List<LeaseRef> refs, Duration interval, long sentAtNanos) {
+        Duration timeout = min(config.call().writeTimeout(), interval.dividedBy(2));
+        CompletionStage<HeartbeatResult> beaten =
+                calls.call(timeout, Criticality.CRITICAL, (node, context) -> node.heartbeat(refs, context));
+        beaten.whenComplete((result, error) -> {
+            try {
+                timer.execute(() -> {
+                    if (error == null) {
+                        applyResponse(refs, result, sentAtNanos);
+                    } else {
+                        failed(Causes.describe(error));
+                    }
+                    ended();
+                });
+            } catch (RejectedExecutionException e) {
+                log.debug("client closed while a heartbeat was in flight", e);
+            }
+        });
+    }
+
+    private void applyResponse(List<LeaseRef> refs, HeartbeatResult result, long sentAtNanos) {
+        Set<LeaseRef> unknown = new HashSet<>(result.unknown());
+        Set<LeaseRef> superseded = new HashSet<>(result.superseded());
+        for (LeaseRef ref : refs) {
+            if (ref.generation() == PROBE_GENERATION) {
+                if (unknown.contains(ref)) {
+                    keeper.free(ref.instanceId());
+                }
+            } else if (superseded.contains(ref)) {
+                keeper.superseded(ref);
+            } else if (unknown.contains(ref)) {
+                keeper.unknown(ref);
+            } else {
+                keeper.renewed(ref, sentAtNanos);
+            }
+        }
+    }
+
+    private void failed(String reason) {
+        failed = true;
+        if (!failing) {
+            failing = true;
+            log.warn("heartbeats are failing: {}", reason);
+        }
+    }
+
+    /** Schedules the next heartbeat once the last call of this one has completed. */
+    private void ended() {
+        callsInFlight--;
+        if (callsInFlight > 0) {
+            return;
+        }
+        if (!failed && failing) {
+            failing = false;
+            log.info("heartbeats have recovered");
+        }
+        Optional<Duration> interval = Optional.empty();
+        for (LeaseState lease : keeper.leases()) {
+            if (lease.known || lease.isProbing()) {
+                Duration own = interval(lease.grant.orElseThrow());
+                interval = Optional.of(interval.isPresent() ? min(interval.get(), own) : own);
+            }
+        }
+        if (dueNow) {
+            schedule(INTERVAL_MIN);
+        }
+        interval.ifPresent(length -> schedule(failed ? part(length, 0.0, 0.5) : part(length, 0.8, 1.0)));
+    }
+
+    private void schedule(Duration delay) {
+        long atNanos = nanos.getAsLong() + delay.toNanos();
+        if (stopped || (next.isPresent() && nextAtNanos - atNanos <= 0)) {
+            return;
+        }
+        next.ifPresent(Scheduler.Scheduled::cancel);
+        nextAtNanos = atNanos;
+        next = Optional.of(timer.after(delay, this::beat));
+    }
+
+    private Duration part(Duration interval, double from, double to) {
+        return Duration.ofNanos((long) (interval.toNanos() * (from + (to - from) * random.nextDouble())));
+    }
+
+    private static Duration interval(LeaseGrant grant) {
+        return grant.heartbeat().compareTo(INTERVAL_MIN) < 0 ? INTERVAL_MIN : grant.heartbeat();
+    }
+
+    private static Duration min(Duration one, Duration other) {
+        return one.compareTo(other) <= 0 ? one : other;
+    }
+}

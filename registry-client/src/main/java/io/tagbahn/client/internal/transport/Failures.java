@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.transport;
+
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.OutcomeUnknown;
+import io.tagbahn.model.Overloaded;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.RegistryFault;
+import io.tagbahn.model.Signal;
+import io.tagbahn.model.Unauthorized;
+import io.tagbahn.text.Causes;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Unwraps the failures of futures into {@link RegistryException}s. */
+public final class Failures {
+
+    /** Calls complete by their deadline. If one is this much later, something is broken and the caller is released. */
+    public static final Duration GRACE = Duration.ofSeconds(1);
+
+    private Failures() {}
+
+    /** Converts a failure to a {@link RegistryException}. Unexpected exceptions are reported as client faults. */
+    public static RegistryException of(Throwable error) {
+        Throwable cause = Futures.cause(error);
+        if (cause instanceof RejectedExecutionException) {
+            return new Overloaded(
+                    "the client's inference queue is full; retry later", Signal.RETRY_AFTER, Optional.empty());
+        }
+        if (cause instanceof LocalLimit limit) {
+            return new Overloaded("not sent: " + limit.getMessage(), Signal.RETRY_AFTER, Optional.empty());
+        }
+        return cause instanceof RegistryException known
+                ? known
+                : new RegistryFault("the call failed inside the client: " + Causes.describe(cause), cause);
+    }
+
+    /** Returns whether the registry rejected the request itself. A malformed token may be replaced by the next call. */
+    public static boolean isInvalidRequest(RegistryException error) {
+        return error instanceof InvalidArgument invalid && !invalid.field().equals("token");
+    }
+
+    /**
+     * Waits for a result.
+     *
+     * @throws RegistryException the call's failure, or {@link OutcomeUnknown} on timeout or interruption (the interrupt
+     *     flag stays set)
+     */
+    public static <T> T await(CompletableFuture<T> result, Duration deadline) {
+        try {
+            return result.get(deadline.plus(GRACE).toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException e) {
+            throw of(e);
+        } catch (TimeoutException e) {
+            throw new OutcomeUnknown("no response within " + deadline.toMillis() + " ms", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new OutcomeUnknown("interrupted while waiting for a response", e);
+        }
+    }
+
+    /** Returns whether the token is valid, but lacks the permission for a call. */
+    public static boolean isNotAllowed(RegistryException error) {
+        return error instanceof Unauthorized denied && denied.reason() == Unauthorized.Reason.NOT_ALLOWED;
+    }
+}

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.transport;
+
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.CallerList;
+import io.tagbahn.model.CallersQuery;
+import io.tagbahn.model.ChangeVerdict;
+import io.tagbahn.model.InstanceChange;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceSelector;
+import io.tagbahn.model.InstancesPage;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.ServicesPage;
+import io.tagbahn.model.ServicesQuery;
+import io.tagbahn.semantics.Lookup;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The listings of one registry node. Follows the contract of {@link RegistryNode}. */
+public interface InventoryNode {
+
+    CompletionStage<ServicesPage> services(ServicesQuery query, CallContext context);
+
+    CompletionStage<InstancesPage> instances(InstanceSelector selector, Optional<String> cursor, CallContext context);
+
+    CompletionStage<InstancesPage> find(List<InstanceId> ids, CallContext context);
+
+    CompletionStage<List<InstanceId>> withdrawn(List<InstanceId> ids, CallContext context);
+
+    CompletionStage<CallerList> callers(CallersQuery query, CallContext context);
+
+    CompletionStage<List<String>> explain(Lookup lookup, Optional<ServiceName> service, CallContext context);
+
+    CompletionStage<ChangeVerdict> change(InstanceChange change, CallContext context);
+}

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.transport;
+
+import io.tagbahn.client.TlsConfig;
+import io.tagbahn.model.HostPort;
+import io.tagbahn.net.BadPem;
+import io.tagbahn.net.Pem;
+import io.tagbahn.net.TlsProvider;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManager;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates TLS engines for connections to nodes, and reloads the certificate files when they change. */
+public final class NodeTls {
+
+    private static final Logger log = LoggerFactory.getLogger(NodeTls.class);
+    private static final long RELOAD_CHECK_NANOS = Duration.ofSeconds(2).toNanos();
+    private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
+    private static final String REMEDY = "specify the PEM file of the CA that signed the nodes' certificate";
+
+    private final TlsConfig config;
+    private final LongSupplier nanos;
+    private SSLContext context;
+    private String stamps;
+    private long nextNanos;
+    /** The setting whose file is being read, for error messages. */
+    private String reading = "tls";
+
+    /** @throws UncheckedIOException if a file is unreadable or invalid */
+    public NodeTls(TlsConfig config, LongSupplier nanos) {
+        this.config = config;
+        this.nanos = nanos;
+        this.stamps = stamps();
+        try {
+            this.context = read();
+        } catch (BadPem e) {
+            String message = String.valueOf(e.getMessage());
+            throw new UncheckedIOException(reading + ": " + message, new IOException(message, e));
+        }
+        this.nextNanos = nanos.getAsLong() + RELOAD_CHECK_NANOS;
+    }
+
+    private SSLContext read() throws BadPem {
+        try {
+            SSLContext fresh = SSLContext.getInstance("TLS");
+            fresh.init(own().orElse(null), trusted().orElse(null), new SecureRandom());
+            return fresh;
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalStateException("cannot create a TLS context in this JVM", e);
+        }
+    }
+
+    private Optional<TrustManager[]> trusted() throws BadPem, GeneralSecurityException, IOException {
+        if (config.authorities().isEmpty()) {
+            return Optional.empty(); // the JVM's default trust store
+        }
+        reading = "tls.authorities";
+        return Optional.of(
+                Pem.trustManagers(Pem.certificates(config.authorities().get(), REMEDY)));
+    }
+
+    private Optional<KeyManager[]> own() throws BadPem, GeneralSecurityException, IOException {
+        if (config.certificate().isEmpty()) {
+            return Optional.empty();
+        }
+        Path file = config.certificate().get();
+        reading = "tls.certificate";
+        List<X509Certificate> chain = Pem.chain(file, REMEDY);
+        reading = "tls.key";
+        return Optional.of(Pem.keyManagers(
+                Pem.privateKey(config.key().orElseThrow(), chain.get(0).getPublicKey(), file, REMEDY), chain));
+    }
+
+    private String stamps() {
+        List<Path> files = new ArrayList<>();
+        config.authorities().ifPresent(files::add);
+        config.certificate().ifPresent(files::add);
+        config.key().ifPresent(files::add);
+        StringBuilder stamps = new StringBuilder();
+        for (Path file : files) {
+            try {
+                stamps.append(Files.getLastModifiedTime(file)).append(Files.size(file));
+            } catch (IOException e) {
+                stamps.append("none");
+            }
+            stamps.append('\n');
+        }
+        return stamps.toString();
+    }
+
+    private synchronized SSLContext context() {
+        long nowNanos = nanos.getAsLong();
+        if (nowNanos - nextNanos >= 0) {
+            nextNanos = nowNanos + RELOAD_CHECK_NANOS;
+            String now = stamps();
+            if (!now.equals(stamps)) {
+                stamps = now;
+                try {
+                    context = read();
+                } catch (BadPem e) {
+                    log.warn(
+                            "cannot reload the TLS files; keeping the previous certificates: {}",
+                            String.valueOf(e.getMessage()));
+                }
+            }
+        }
+        return context;
+    }
+
+    /** Returns the TLS provider for one node. */
+    public TlsProvider to(HostPort node) {
+        return new TlsProvider() {
+            @Override
+            public SSLEngine newEngine() {
+                SSLEngine engine = context().createSSLEngine(node.host().toString(), node.port());
+                engine.setUseClientMode(true);
+                SSLParameters parameters = engine.getSSLParameters();
+                parameters.setProtocols(PROTOCOLS);
+                // Verify the host name; otherwise any certificate signed by the CA would be accepted.
+                parameters.setEndpointIdentificationAlgorithm("HTTPS");
+                engine.setSSLParameters(parameters);
+                return engine;
+            }
+
+            @Override
+            public String admit(SSLSession session) {
+                return node.toString(); // the engine has already verified the certificate
+            }
+        };
+    }
+}

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.transport;
+
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.concurrent.Scheduler;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+/**
+ * Lets equal lookups share a call while many are in flight. Thread-safe.
+ *
+ * <p>A lookup joins only a call that has not been sent yet. The response to an earlier call could lack a write that the
+ * application has just made.
+ */
+final class SharedLookups {
+
+    /** With fewer calls in flight, sharing would add latency and save little. */
+    static final int UNSHARED_MAX = 64;
+
+    /** A shared call is sent when the previous equal call has ended, but no later than this. */
+    private static final Duration WAIT_MAX = Duration.ofMillis(10);
+
+    /** The result depends on the token too. */
+    private record Key(LookupQuery<?> query, Optional<String> token) {}
+
+    private final Scheduler timer;
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private final Map<Key, CompletionStage<?>> sent = new ConcurrentHashMap<>();
+    private final Map<Key, CompletableFuture<?>> unsent = new ConcurrentHashMap<>();
+
+    SharedLookups(Scheduler timer) {
+        this.timer = timer;
+    }
+
+    /** Makes the call, or returns the result of an equal one. */
+    @SuppressWarnings("unchecked") // a call has the result type of its query
+    <A> CompletableFuture<A> lookup(LookupQuery<A> query, Optional<String> token, Supplier<CompletableFuture<A>> call) {
+        if (inFlight.get() < UNSHARED_MAX) {
+            return counted(call);
+        }
+        Key key = new Key(query, token);
+        CompletionStage<?> previous = sent.get(key);
+        if (previous == null) {
+            return send(key, call).toCompletableFuture();
+        }
+        CompletableFuture<A> shared = new CompletableFuture<>();
+        CompletableFuture<A> joined = (CompletableFuture<A>) unsent.putIfAbsent(key, shared);
+        if (joined != null) {
+            return joined.copy();
+        }
+        Runnable start = () -> {
+            if (unsent.remove(key, shared)) {
+                send(key, call).whenComplete((result, error) -> Futures.complete(shared, result, error));
+            }
+        };
+        previous.whenComplete((result, error) -> start.run());
+        try {
+            timer.after(WAIT_MAX, start);
+        } catch (RejectedExecutionException e) {
+            start.run(); // the client is closed, which the call reports
+        }
+        return shared.copy();
+    }
+
+    private <A> CompletionStage<A> send(Key key, Supplier<CompletableFuture<A>> call) {
+        CompletionStage<A> stage = counted(call);
+        sent.put(key, stage);
+        stage.whenComplete((result, error) -> sent.remove(key, stage));
+        return stage;
+    }
+
+    private <A> CompletableFuture<A> counted(Supplier<CompletableFuture<A>> call) {
+        inFlight.incrementAndGet();
+        return call.get().whenComplete((result, error) -> inFlight.decrementAndGet());
+    }
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.transport;
+
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.CallerList;
+import io.tagbahn.model.CallersQuery;
+import io.tagbahn.model.ChangeVerdict;
+import io.tagbahn.model.InstanceChange;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceSelector;
+import io.tagbahn.model.InstancesPage;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.ServicesPage;
+import io.tagbahn.model.ServicesQuery;
+import io.tagbahn.semantics.Lookup;
+import io.tagbahn.thrift.Discovery;
+import io.tagbahn.thrift.ListInstancesQuery;
+import io.tagbahn.thrift.WithdrawnQuery;
+import io.tagbahn.wire.WireCallers;
+import io.tagbahn.wire.WireContext;
+import io.tagbahn.wire.WireInstanceChange;
+import io.tagbahn.wire.WireInventory;
+import io.tagbahn.wire.WireLookup;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** {@link InventoryNode} over Thrift. */
+record ThriftInventory(ThriftNode node) implements InventoryNode {
+
+    @Override
+    public CompletionStage<ServicesPage> services(ServicesQuery query, CallContext context) {
+        return node.call(
+                "listServices",
+                new Discovery.listServices_args(WireInventory.toWire(query).setContext(WireContext.toWire(context))),
+                Discovery.listServices_result::new,
+                context,
+                result -> WireInventory.fromWire(ThriftNode.present(result.getSuccess())));
+    }
+
+    @Override
+    public CompletionStage<InstancesPage> instances(
+            InstanceSelector selector, Optional<String> cursor, CallContext context) {
+        ListInstancesQuery query = new ListInstancesQuery().setSelection(WireInventory.toWire(selector));
+        cursor.ifPresent(query::setCursor);
+        return list(query, context);
+    }
+
+    @Override
+    public CompletionStage<InstancesPage> find(List<InstanceId> ids, CallContext context) {
+        return list(
+                new ListInstancesQuery()
+                        .setInstanceIds(ids.stream().map(InstanceId::value).toList()),
+                context);
+    }
+
+    private CompletionStage<InstancesPage> list(ListInstancesQuery query, CallContext context) {
+        return node.call(
+                "listInstances",
+                new Discovery.listInstances_args(query.setContext(WireContext.toWire(context))),
+                Discovery.listInstances_result::new,
+                context,
+                result -> WireInventory.fromWire(ThriftNode.present(result.getSuccess())));
+    }
+
+    @Override
+    public CompletionStage<List<InstanceId>> withdrawn(List<InstanceId> ids, CallContext context) {
+        WithdrawnQuery query = new WithdrawnQuery(
+                        ids.stream().map(InstanceId::value).toList())
+                .setContext(WireContext.toWire(context));
+        return node.call(
+                "findWithdrawn",
+                new Discovery.findWithdrawn_args(query),
+                Discovery.findWithdrawn_result::new,
+                context,
+                result -> ThriftNode.present(result.getSuccess()).stream()
+                        .map(InstanceId::new)
+                        .toList());
+    }
+
+    @Override
+    public CompletionStage<CallerList> callers(CallersQuery query, CallContext context) {
+        return node.call(
+                "listCallers",
+                new Discovery.listCallers_args(WireCallers.toWire(query).setContext(WireContext.toWire(context))),
+                Discovery.listCallers_result::new,
+                context,
+                result -> WireCallers.fromWire(ThriftNode.present(result.getSuccess())));
+    }
+
+    @Override
+    public CompletionStage<List<String>> explain(Lookup lookup, Optional<ServiceName> service, CallContext context) {
+        return node.call(
+                "explain",
+                new Discovery.explain_args(WireLookup.toWire(lookup, service).setContext(WireContext.toWire(context))),
+                Discovery.explain_result::new,
+                context,
+                result -> List.copyOf(ThriftNode.present(result.getSuccess())));
+    }
+
+    @Override
+    public CompletionStage<ChangeVerdict> change(InstanceChange change, CallContext context) {
+        return node.call(
+                "changeInstances",
+                new Discovery.changeInstances_args(
+                        WireInstanceChange.toWire(change).setContext(WireContext.toWire(context))),
+                Discovery.changeInstances_result::new,
+                context,
+                result -> WireInstanceChange.fromWire(ThriftNode.present(result.getSuccess())));
+    }
+}

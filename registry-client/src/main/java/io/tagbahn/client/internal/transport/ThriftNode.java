@@ -1,0 +1,293 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.transport;
+
+import io.tagbahn.client.ServicePeers;
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.Freshness;
+import io.tagbahn.model.HeartbeatResult;
+import io.tagbahn.model.HostPort;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.LeaseGrant;
+import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.Member;
+import io.tagbahn.model.NamesPage;
+import io.tagbahn.model.NodeStatus;
+import io.tagbahn.model.NotFound;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.Overloaded;
+import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.RegistryFault;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.TagPeers;
+import io.tagbahn.thrift.DeregisterQuery;
+import io.tagbahn.thrift.Discovery;
+import io.tagbahn.thrift.DiscoveryQuery;
+import io.tagbahn.thrift.DiscoveryResult;
+import io.tagbahn.thrift.HeartbeatQuery;
+import io.tagbahn.thrift.ServiceNamesQuery;
+import io.tagbahn.thrift.StatusQuery;
+import io.tagbahn.thrift.TagDiscoveryQuery;
+import io.tagbahn.thrift.WeightQuery;
+import io.tagbahn.wire.WireCluster;
+import io.tagbahn.wire.WireContext;
+import io.tagbahn.wire.WireDiscovery;
+import io.tagbahn.wire.WireErrors;
+import io.tagbahn.wire.WireInstance;
+import io.tagbahn.wire.WireLease;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.apache.thrift.TBase;
+import org.apache.thrift.TFieldIdEnum;
+
+/** {@link RegistryNode} over Thrift. */
+public final class ThriftNode implements RegistryNode {
+
+    private static final Pattern UNKNOWN_NAMESPACE = Pattern.compile("namespace '[a-z0-9-]+' does not exist");
+
+    private final HostPort address;
+    private final ThriftConnection rpc;
+    private final ThriftPolls longPolls;
+    private final SemanticNode semantics;
+    private final AccessNode access;
+
+    /**
+     * @param rpc connection for ordinary calls
+     * @param longPolls connections for long polls, whose number and large responses would otherwise delay other calls,
+     *     especially heartbeats
+     */
+    public ThriftNode(HostPort address, ThriftConnection rpc, ThriftPolls longPolls) {
+        this.address = address;
+        this.rpc = rpc;
+        this.longPolls = longPolls;
+        this.semantics = new ThriftSemantics(this);
+        this.access = new ThriftAccess(this);
+    }
+
+    @Override
+    public HostPort address() {
+        return address;
+    }
+
+    @Override
+    public CompletionStage<LeaseGrant> advertise(RegisterRequest request, CallContext context) {
+        return call(
+                "advertise",
+                new Discovery.advertise_args(WireLease.toWire(request, context)),
+                Discovery.advertise_result::new,
+                context,
+                result -> checked(request, WireLease.fromWire(present(result.getSuccess()))));
+    }
+
+    /** A node of an earlier release ignores the request for persistence. */
+    private LeaseGrant checked(RegisterRequest request, LeaseGrant grant) {
+        if (request.persistent() && !grant.persistent()) {
+            throw new NotReady(
+                    "persistent registrations need all nodes to be upgraded; " + address()
+                            + " runs an earlier release and granted a lease, which will expire",
+                    Optional.empty());
+        }
+        return grant;
+    }
+
+    @Override
+    public CompletionStage<HeartbeatResult> heartbeat(List<LeaseRef> leases, CallContext context) {
+        HeartbeatQuery query = new HeartbeatQuery(WireLease.toWire(leases)).setContext(WireContext.toWire(context));
+        return call(
+                "heartbeat",
+                new Discovery.heartbeat_args(query),
+                Discovery.heartbeat_result::new,
+                context,
+                result -> WireLease.fromWire(present(result.getSuccess())));
+    }
+
+    @Override
+    public CompletionStage<Void> deregister(LeaseRef lease, CallContext context) {
+        DeregisterQuery query = new DeregisterQuery(WireLease.toWire(lease)).setContext(WireContext.toWire(context));
+        return done("deregister", new Discovery.deregister_args(query), Discovery.deregister_result::new, context);
+    }
+
+    @Override
+    public CompletionStage<Void> setStatus(
+            InstanceId instance, InstanceStatus status, Optional<String> reason, CallContext context) {
+        StatusQuery query =
+                new StatusQuery(instance.value(), WireInstance.toWire(status)).setContext(WireContext.toWire(context));
+        reason.ifPresent(query::setReason);
+        return done("setStatus", new Discovery.setStatus_args(query), Discovery.setStatus_result::new, context);
+    }
+
+    @Override
+    public CompletionStage<Void> setWeight(
+            InstanceId instance, OptionalInt weight, Optional<String> reason, CallContext context) {
+        WeightQuery query = new WeightQuery(instance.value()).setContext(WireContext.toWire(context));
+        weight.ifPresent(query::setWeight);
+        reason.ifPresent(query::setReason);
+        return done("setWeight", new Discovery.setWeight_args(query), Discovery.setWeight_result::new, context);
+    }
+
+    @Override
+    public CompletionStage<ServicePeers> discover(ServiceName name, CallContext context) {
+        DiscoveryQuery query = new DiscoveryQuery(name.value()).setContext(WireContext.toWire(context));
+        return call(
+                "discover",
+                new Discovery.discover_args(query),
+                Discovery.discover_result::new,
+                context,
+                result -> fromWire(present(result.getSuccess())));
+    }
+
+    public static ServicePeers fromWire(DiscoveryResult wire) {
+        return new ServicePeers(
+                WireInstance.fromPeers(wire.getPeers()),
+                WireDiscovery.fromWire(wire.isDegraded(), wire.getDegradedReason()),
+                Freshness.NOW);
+    }
+
+    @Override
+    public CompletionStage<TagPeers> tagDiscover(List<String> tags, CallContext context) {
+        TagDiscoveryQuery query = new TagDiscoveryQuery(tags).setContext(WireContext.toWire(context));
+        return call(
+                "tagDiscover",
+                new Discovery.tagDiscover_args(query),
+                Discovery.tagDiscover_result::new,
+                context,
+                result -> WireDiscovery.fromWire(present(result.getSuccess())));
+    }
+
+    @Override
+    public CompletionStage<NamesPage> serviceNames(
+            Optional<String> prefix, OptionalInt limit, Optional<String> cursor, CallContext context) {
+        ServiceNamesQuery query = new ServiceNamesQuery().setContext(WireContext.toWire(context));
+        prefix.ifPresent(query::setPrefix);
+        limit.ifPresent(query::setLimit);
+        cursor.ifPresent(query::setCursor);
+        return call(
+                "serviceNames",
+                new Discovery.serviceNames_args(query),
+                Discovery.serviceNames_result::new,
+                context,
+                result -> WireDiscovery.fromWire(present(result.getSuccess())));
+    }
+
+    @Override
+    public CompletionStage<List<Member>> members(CallContext context) {
+        return call(
+                "members",
+                new Discovery.members_args(WireContext.toWire(context)),
+                Discovery.members_result::new,
+                context,
+                result -> present(result.getSuccess()).stream()
+                        .map(WireCluster::fromWire)
+                        .toList());
+    }
+
+    @Override
+    public BackupNode backup() {
+        return new ThriftBackup(this);
+    }
+
+    @Override
+    public InventoryNode inventory() {
+        return new ThriftInventory(this);
+    }
+
+    @Override
+    public CompletionStage<List<String>> owners(String tag, CallContext context) {
+        return call(
+                "owners",
+                new Discovery.owners_args(tag, WireContext.toWire(context)),
+                Discovery.owners_result::new,
+                context,
+                result -> List.copyOf(present(result.getSuccess())));
+    }
+
+    @Override
+    public CompletionStage<NodeStatus> status(CallContext context) {
+        return call(
+                "status",
+                new Discovery.status_args(WireContext.toWire(context)),
+                Discovery.status_result::new,
+                context,
+                result -> WireCluster.fromWire(present(result.getSuccess())));
+    }
+
+    @Override
+    public SemanticNode semantics() {
+        return semantics;
+    }
+
+    @Override
+    public AccessNode access() {
+        return access;
+    }
+
+    @Override
+    public void close() {
+        longPolls.close();
+        rpc.close();
+    }
+
+    <F extends TFieldIdEnum, R extends TBase<R, F>, A extends TBase<?, ?>> CompletionStage<Void> done(
+            String method, A arguments, Supplier<R> newResult, CallContext context) {
+        return rpc.call(method, arguments, newResult, context).thenAccept(ThriftNode::throwError);
+    }
+
+    <F extends TFieldIdEnum, R extends TBase<R, F>, A extends TBase<?, ?>, T> CompletionStage<T> call(
+            String method, A arguments, Supplier<R> newResult, CallContext context, Function<R, T> value) {
+        return valueOf(rpc.call(method, arguments, newResult, context), value);
+    }
+
+    /** Makes a long poll. Cancelling the stage gives the poll up. */
+    <F extends TFieldIdEnum, R extends TBase<R, F>, A extends TBase<?, ?>, T> CompletionStage<T> longPoll(
+            String method, A arguments, Supplier<R> newResult, CallContext context, Function<R, T> value) {
+        CompletionStage<R> poll = longPolls.call(method, arguments, newResult, context);
+        return Futures.cancelling(poll, valueOf(poll, value));
+    }
+
+    private static <F extends TFieldIdEnum, R extends TBase<R, F>, T> CompletionStage<T> valueOf(
+            CompletionStage<R> call, Function<R, T> value) {
+        return call.thenApply(result -> {
+            throwError(result);
+            return value.apply(result);
+        });
+    }
+
+    private static <F extends TFieldIdEnum, R extends TBase<R, F>> void throwError(R result) {
+        Optional<RegistryException> error = WireErrors.error(result);
+        if (error.isPresent()) {
+            throw unknownNamespace(error.get()).orElse(error.get());
+        }
+    }
+
+    /**
+     * A method that does not declare {@code NotFound} reports an unknown namespace as an invalid argument. The few that
+     * declare neither report it as {@code Overloaded}.
+     */
+    private static Optional<RegistryException> unknownNamespace(RegistryException error) {
+        String message =
+                error instanceof InvalidArgument invalid ? invalid.reason() : String.valueOf(error.getMessage());
+        boolean isUnknown = error instanceof InvalidArgument invalid
+                ? invalid.field().equals("context.ns")
+                : error instanceof Overloaded
+                        && UNKNOWN_NAMESPACE.matcher(message).lookingAt();
+        return isUnknown ? Optional.of(new NotFound(message)) : Optional.empty();
+    }
+
+    /**
+     * Requires a value. A result with neither a value nor a known error means that a newer node sent a new error type.
+     */
+    static <T> T present(@org.jspecify.annotations.Nullable T value) {
+        if (value == null) {
+            throw new RegistryFault("the registry returned neither a value nor a known error");
+        }
+        return value;
+    }
+}

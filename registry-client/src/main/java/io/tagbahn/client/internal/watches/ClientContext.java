@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.watches;
+
+import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.internal.cache.DiscoveryCache;
+import io.tagbahn.client.internal.cache.Retainer;
+import io.tagbahn.client.internal.transport.LookupQuery;
+import io.tagbahn.client.internal.transport.PollingContext;
+import io.tagbahn.client.internal.transport.RegistryCalls;
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.Namespace;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+
+/** What watches and inference use of a client, or of one of its views. */
+public interface ClientContext {
+
+    RegistryClientConfig config();
+
+    RegistryCalls calls();
+
+    Scheduler timer();
+
+    LongSupplier nanos();
+
+    /** Returns the context for polling loops, which run until the client is closed. */
+    PollingContext polling();
+
+    /** Returns the single inference thread, which rejects tasks when its queue is full. */
+    Executor inference();
+
+    ClientContext inNamespace(Namespace namespace);
+
+    ClientContext withoutFallback();
+
+    /** Returns a view whose reads do not appear in the registry's record of callers. */
+    ClientContext unrecorded();
+
+    /** Returns what the client's lookups have cached for a query. */
+    <A> Optional<DiscoveryCache.CachedResult<A>> cached(LookupQuery<A> query);
+
+    <A> Retainer<A> retainer(LookupQuery<A> query);
+
+    /** Returns an empty cache, for results that the registry's own inference would not give. */
+    DiscoveryCache newCache();
+
+    /** Runs an action, which must be idempotent and remove itself, when this client or one of its parents closes. */
+    void addCloseAction(Runnable action);
+
+    void removeCloseAction(Runnable action);
+
+    boolean isClosed();
+}

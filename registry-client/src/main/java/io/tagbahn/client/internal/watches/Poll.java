@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.watches;
+
+import io.tagbahn.client.internal.transport.CoalescingTask;
+import io.tagbahn.client.internal.transport.Failures;
+import io.tagbahn.client.internal.transport.PollingContext;
+import io.tagbahn.model.RegistryException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Fetches a value that cannot be watched at a fixed interval, and reports its changes and failures. Thread-safe. */
+public final class Poll<T> {
+
+    private final PollingContext polling;
+    private final Duration interval;
+    private final Supplier<CompletableFuture<T>> fetch;
+    private final CoalescingTask listener;
+    private final AtomicBoolean started = new AtomicBoolean();
+    private final CompletableFuture<Void> first = new CompletableFuture<>();
+    private volatile Optional<T> last = Optional.empty();
+    private volatile Optional<RegistryException> failure = Optional.empty();
+    private volatile boolean closed;
+
+    /** @param thread runs the listener */
+    public Poll(
+            PollingContext polling,
+            Duration interval,
+            Supplier<CompletableFuture<T>> fetch,
+            ExecutorService thread,
+            Runnable listener) {
+        this.polling = polling;
+        this.interval = interval;
+        this.fetch = fetch;
+        this.listener = new CoalescingTask(thread, polling.timer(), listener);
+    }
+
+    /** Starts polling. Idempotent. */
+    public void start() {
+        if (started.compareAndSet(false, true)) {
+            poll();
+        }
+    }
+
+    /** Completes when the first value has arrived. */
+    public CompletableFuture<Void> first() {
+        return first;
+    }
+
+    /**
+     * Returns the current value, or empty before the first one.
+     *
+     * @throws RegistryException if the last poll failed
+     */
+    public Optional<T> value() {
+        Optional<RegistryException> failed = failure;
+        if (failed.isPresent()) {
+            throw failed.get();
+        }
+        return last;
+    }
+
+    /** Returns the last value, even if a later poll failed. */
+    public Optional<T> last() {
+        return last;
+    }
+
+    private void poll() {
+        if (!closed && !polling.isClosed().getAsBoolean()) {
+            CompletionStage<T> call = fetch.get();
+            call.whenComplete(this::responded);
+        }
+    }
+
+    private void responded(@Nullable T value, @Nullable Throwable error) {
+        boolean changed = error != null || failure.isPresent() || !last.equals(Optional.ofNullable(value));
+        if (value != null) {
+            last = Optional.of(value);
+            first.complete(null);
+        }
+        failure = Optional.ofNullable(error).map(Failures::of);
+        if (changed) {
+            listener.request();
+        }
+        polling.after(interval, this::poll);
+    }
+
+    public void close() {
+        closed = true;
+        listener.end();
+    }
+}
