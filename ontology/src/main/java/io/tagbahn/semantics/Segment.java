@@ -239,11 +239,7 @@ final class Segment {
                 ReachableClasses.NOTHING);
     }
 
-    /**
-     * A canonical spelling needs no parser: it is a bare IRI or {@code <s>
-     *
-     * <p> o}, and IRIs contain no angle brackets.
-     */
+    /** A canonical spelling needs no parser: it is a bare IRI or three N-Triples terms, and IRIs contain no angle brackets. */
     private void indexTag(int id) {
         String tag = tags[id];
         if (tag.charAt(0) != '<') {

@@ -134,9 +134,7 @@ public final class RegistryClient implements AutoCloseable {
      * Registers an instance and keeps it registered; see {@link #register(Instance, List, RegistrationListener)}.
      *
      * @param address the {@code HOST:PORT} at which callers reach the instance
-     * @param tags IRIs, statements ({@code <s>
-     *
-     * <p> <o>}) or names
+     * @param tags IRIs, statements in N-Triples terms, or names
      * @throws InvalidArgument if the address or a tag is invalid; the error gives the tag's index
      */
     public Registration register(String serviceName, String address, String... tags) {
@@ -353,10 +351,7 @@ public final class RegistryClient implements AutoCloseable {
         return Watches.of(runtime).watch(query, near, listener);
     }
 
-    /**
-     * Watches a query over several terms. The listener receives the current result and every change until the watch is
-     * closed.
-     */
+    /** Watches a query over several terms. The listener receives the current result and every change until the watch is closed. */
     public Watch watch(InstanceQuery query, WatchListener<QueryResult> listener) {
         return Watches.of(runtime).watch(query, listener);
     }
