@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The namespaces, token rules, imported copies, check results and voters that a release stored open without loss. */
 @ParameterizedClass
-@ValueSource(strings = {"f1ad5ac", "46d2cf7b", "d340ca40"})
+@ValueSource(strings = {"f1ad5ac", "46d2cf7b", "d340ca40", "f9fd6a50"})
 final class ReleasedNamespacesTest {
 
     private final Path fixture;
@@ -45,12 +45,7 @@ final class ReleasedNamespacesTest {
 
     @Test
     void snapshotRestoresWithoutLoss(@TempDir Path folder) throws IOException {
-        Path inbox = Files.createDirectories(folder.resolve("access/inbox"));
-        try (Stream<Path> recorded = Files.list(fixture.resolve("data/access/inbox"))) {
-            Path token = recorded.findAny().orElseThrow();
-            Files.copy(token, inbox.resolve(token.getFileName()));
-        }
-        try (Node node = ReleasedNodes.start(folder)) {
+        try (Node node = ReleasedNodes.startEmpty(fixture, folder)) {
             await().untilAsserted(() -> succeed(node, "inbox", "token list"));
             assertThat(succeed(
                                     node,

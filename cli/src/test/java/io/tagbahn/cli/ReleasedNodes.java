@@ -44,7 +44,14 @@ final class ReleasedNodes {
         return "%016x%08x".formatted(Files.size(file), checksum.getValue());
     }
 
-    static Node start(Path data) {
+    /** Starts a new cluster of one node, which knows only the recorded token {@code inbox}. */
+    static Node startEmpty(Path fixture, Path data) throws IOException {
+        Path access = Files.createDirectories(data.resolve("access"));
+        copy(fixture.resolve("data/access/inbox"), access.resolve("inbox"));
+        return start(data);
+    }
+
+    private static Node start(Path data) {
         return Node.start(NodeConfig.parse(Map.of(
                 "node.data-dir", data.toString(),
                 "node.listen", "127.0.0.1:0",

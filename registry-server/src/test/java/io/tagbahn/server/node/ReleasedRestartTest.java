@@ -30,7 +30,7 @@ final class ReleasedRestartTest {
     private static final Path FIXTURES = Path.of("../cli/src/test/resources/io/tagbahn/cli/released");
 
     @ParameterizedTest
-    @ValueSource(strings = "d340ca40")
+    @ValueSource(strings = {"d340ca40", "f9fd6a50"})
     void singleNodeKeepsItsLeasesAndCallers(String release, @TempDir Path folder) throws IOException {
         Path fixture = FIXTURES.resolve(release);
         JsonNode recorded =
@@ -51,10 +51,11 @@ final class ReleasedRestartTest {
         }
     }
 
+    /** Since f9fd6a50, two recorded callers have lost their service. Only its waiver keeps one of them from being unmet. */
     private static List<List<JsonNode>> rows(JsonNode listing) {
         return listing.get("callers")
                 .valueStream()
-                .map(row -> Stream.of("caller", "query", "services")
+                .map(row -> Stream.of("caller", "query", "services", "unmet")
                         .map(row::required)
                         .toList())
                 .toList();
