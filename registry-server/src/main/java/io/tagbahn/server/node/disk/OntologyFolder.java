@@ -57,7 +57,7 @@ public final class OntologyFolder implements OntologyFiles {
     private final Path folder;
     private final DiskWriter writer;
     private final StoredFile history;
-    private final AuthorsFile authors;
+    private final SidecarFile authors;
     private final Map<String, StoredFile> filesByIri = new ConcurrentHashMap<>();
     private final AtomicLong copyBytes = new AtomicLong();
     /** The documents that could not be written yet, by IRI. */
@@ -67,7 +67,7 @@ public final class OntologyFolder implements OntologyFiles {
         this.directory = directory;
         this.writer = directory.writer();
         this.folder = directory.file(NAME);
-        this.authors = new AuthorsFile(directory, "authors-of-ontologies");
+        this.authors = new SidecarFile(directory, "authors-of-ontologies");
         this.history = directory.stored(HISTORY, DiskWriter.Content.ONTOLOGIES);
     }
 
@@ -276,7 +276,7 @@ public final class OntologyFolder implements OntologyFiles {
         file.replace(out.toByteArray());
         limitCopies(file, bytesBefore);
         try {
-            authors.put(head.iri(), new AuthorsFile.Change(head.version(), head.isRemoved() ? "" : head.author()));
+            authors.put(head.iri(), new SidecarFile.Change(head.version(), head.isRemoved() ? "" : head.author()));
         } catch (IOException e) {
             // The change is on disk, so it must not be reported as failed.
             log.warn("cannot save the author of ontology {}: {}", head.iri(), Causes.reason(e));

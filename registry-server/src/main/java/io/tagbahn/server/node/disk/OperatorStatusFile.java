@@ -41,7 +41,7 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
 
     private final StoredFile file;
     private final StoredFile clearedFile;
-    private final AuthorsFile authors;
+    private final SidecarFile authors;
     private final OperatorWeightFile weights;
     private final BatchedWriter writer;
 
@@ -56,7 +56,7 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
     public OperatorStatusFile(DataDirectory directory) {
         this.file = directory.stored(NAME, DiskWriter.Content.OVERRIDES);
         this.clearedFile = directory.stored(NAME + "-cleared", DiskWriter.Content.OVERRIDES);
-        this.authors = new AuthorsFile(directory, "authors-of-overrides");
+        this.authors = new SidecarFile(directory, "authors-of-overrides");
         this.weights = new OperatorWeightFile(directory);
         this.writer =
                 new BatchedWriter(directory.writer(), DiskWriter.Content.OVERRIDES, file.path(), () -> replace(latest));
@@ -128,8 +128,8 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
             clearedFile.replace(format(cleared));
             savedCleared = cleared;
         }
-        Map<String, AuthorsFile.Change> changes = new HashMap<>();
-        active.forEach(each -> changes.put(each.id().value(), new AuthorsFile.Change(each.version(), each.author())));
+        Map<String, SidecarFile.Change> changes = new HashMap<>();
+        active.forEach(each -> changes.put(each.id().value(), new SidecarFile.Change(each.version(), each.author())));
         authors.replace(changes);
         Set<OperatorStatus> before = savedActive;
         Set<OperatorStatus> after = new HashSet<>(active);

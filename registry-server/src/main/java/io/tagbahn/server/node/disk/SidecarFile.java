@@ -19,9 +19,9 @@ import org.slf4j.LoggerFactory;
  * <p>The other file's format has no room for authors that an earlier release would accept. This file is not in the manifest,
  * so a node starts without it, and a line counts only for the version that it names.
  */
-final class AuthorsFile {
+final class SidecarFile {
 
-    private static final Logger log = LoggerFactory.getLogger(AuthorsFile.class);
+    private static final Logger log = LoggerFactory.getLogger(SidecarFile.class);
 
     record Change(long version, String author) {}
 
@@ -32,7 +32,7 @@ final class AuthorsFile {
     private Map<String, Change> saved = new HashMap<>();
 
     /** Reads the file. */
-    AuthorsFile(DataDirectory directory, String name) {
+    SidecarFile(DataDirectory directory, String name) {
         this.directory = directory;
         this.name = name;
         try {
