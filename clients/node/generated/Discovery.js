@@ -2250,6 +2250,216 @@ const Discovery_listInstances_result = class {
   }
 
 };
+const Discovery_listOverrides_args = class {
+  constructor(args) {
+    this.query = null;
+    if (args) {
+      if (args.query !== undefined && args.query !== null) {
+        this.query = new ttypes.ListOverridesQuery(args.query);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field query is unset!');
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.query = new ttypes.ListOverridesQuery();
+          this.query[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 0:
+          input.skip(ftype);
+          break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('Discovery_listOverrides_args');
+    if (this.query !== null && this.query !== undefined) {
+      output.writeFieldBegin('query', Thrift.Type.STRUCT, 1);
+      this.query[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const Discovery_listOverrides_result = class {
+  constructor(args) {
+    this.success = null;
+    this.invalidServiceName = null;
+    this.invalidArgument = null;
+    this.notReady = null;
+    this.overloaded = null;
+    this.unauthorized = null;
+    if (args instanceof ttypes.InvalidServiceName) {
+        this.invalidServiceName = args;
+        return;
+    }
+    if (args instanceof ttypes.InvalidArgument) {
+        this.invalidArgument = args;
+        return;
+    }
+    if (args instanceof ttypes.NotReady) {
+        this.notReady = args;
+        return;
+    }
+    if (args instanceof ttypes.Overloaded) {
+        this.overloaded = args;
+        return;
+    }
+    if (args instanceof ttypes.Unauthorized) {
+        this.unauthorized = args;
+        return;
+    }
+    if (args) {
+      if (args.success !== undefined && args.success !== null) {
+        this.success = new ttypes.ListOverridesResult(args.success);
+      }
+      if (args.invalidServiceName !== undefined && args.invalidServiceName !== null) {
+        this.invalidServiceName = args.invalidServiceName;
+      }
+      if (args.invalidArgument !== undefined && args.invalidArgument !== null) {
+        this.invalidArgument = args.invalidArgument;
+      }
+      if (args.notReady !== undefined && args.notReady !== null) {
+        this.notReady = args.notReady;
+      }
+      if (args.overloaded !== undefined && args.overloaded !== null) {
+        this.overloaded = args.overloaded;
+      }
+      if (args.unauthorized !== undefined && args.unauthorized !== null) {
+        this.unauthorized = args.unauthorized;
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 0:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.success = new ttypes.ListOverridesResult();
+          this.success[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 1:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.invalidServiceName = new ttypes.InvalidServiceName();
+          this.invalidServiceName[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.invalidArgument = new ttypes.InvalidArgument();
+          this.invalidArgument[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.notReady = new ttypes.NotReady();
+          this.notReady[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 4:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.overloaded = new ttypes.Overloaded();
+          this.overloaded[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 5:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.unauthorized = new ttypes.Unauthorized();
+          this.unauthorized[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('Discovery_listOverrides_result');
+    if (this.success !== null && this.success !== undefined) {
+      output.writeFieldBegin('success', Thrift.Type.STRUCT, 0);
+      this.success[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.invalidServiceName !== null && this.invalidServiceName !== undefined) {
+      output.writeFieldBegin('invalidServiceName', Thrift.Type.STRUCT, 1);
+      this.invalidServiceName[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.invalidArgument !== null && this.invalidArgument !== undefined) {
+      output.writeFieldBegin('invalidArgument', Thrift.Type.STRUCT, 2);
+      this.invalidArgument[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.notReady !== null && this.notReady !== undefined) {
+      output.writeFieldBegin('notReady', Thrift.Type.STRUCT, 3);
+      this.notReady[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.overloaded !== null && this.overloaded !== undefined) {
+      output.writeFieldBegin('overloaded', Thrift.Type.STRUCT, 4);
+      this.overloaded[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.unauthorized !== null && this.unauthorized !== undefined) {
+      output.writeFieldBegin('unauthorized', Thrift.Type.STRUCT, 5);
+      this.unauthorized[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
 const Discovery_findWithdrawn_args = class {
   constructor(args) {
     this.query = null;
@@ -2360,12 +2570,12 @@ const Discovery_findWithdrawn_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3404 = input.readListBegin();
-          const _size403 = _rtmp3404.size || 0;
-          for (let _i405 = 0; _i405 < _size403; ++_i405) {
-            let elem406 = null;
-            elem406 = input.readString();
-            this.success.push(elem406);
+          const _rtmp3416 = input.readListBegin();
+          const _size415 = _rtmp3416.size || 0;
+          for (let _i417 = 0; _i417 < _size415; ++_i417) {
+            let elem418 = null;
+            elem418 = input.readString();
+            this.success.push(elem418);
           }
           input.readListEnd();
         } else {
@@ -2418,10 +2628,10 @@ const Discovery_findWithdrawn_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter407 in this.success) {
-        if (this.success.hasOwnProperty(iter407)) {
-          iter407 = this.success[iter407];
-          output.writeString(iter407);
+      for (let iter419 in this.success) {
+        if (this.success.hasOwnProperty(iter419)) {
+          iter419 = this.success[iter419];
+          output.writeString(iter419);
         }
       }
       output.writeListEnd();
@@ -3130,12 +3340,12 @@ const Discovery_explain_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3409 = input.readListBegin();
-          const _size408 = _rtmp3409.size || 0;
-          for (let _i410 = 0; _i410 < _size408; ++_i410) {
-            let elem411 = null;
-            elem411 = input.readString();
-            this.success.push(elem411);
+          const _rtmp3421 = input.readListBegin();
+          const _size420 = _rtmp3421.size || 0;
+          for (let _i422 = 0; _i422 < _size420; ++_i422) {
+            let elem423 = null;
+            elem423 = input.readString();
+            this.success.push(elem423);
           }
           input.readListEnd();
         } else {
@@ -3188,10 +3398,10 @@ const Discovery_explain_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter412 in this.success) {
-        if (this.success.hasOwnProperty(iter412)) {
-          iter412 = this.success[iter412];
-          output.writeString(iter412);
+      for (let iter424 in this.success) {
+        if (this.success.hasOwnProperty(iter424)) {
+          iter424 = this.success[iter424];
+          output.writeString(iter424);
         }
       }
       output.writeListEnd();
@@ -4079,13 +4289,13 @@ const Discovery_listOntologies_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3414 = input.readListBegin();
-          const _size413 = _rtmp3414.size || 0;
-          for (let _i415 = 0; _i415 < _size413; ++_i415) {
-            let elem416 = null;
-            elem416 = new ttypes.OntologyInfo();
-            elem416[Symbol.for("read")](input);
-            this.success.push(elem416);
+          const _rtmp3426 = input.readListBegin();
+          const _size425 = _rtmp3426.size || 0;
+          for (let _i427 = 0; _i427 < _size425; ++_i427) {
+            let elem428 = null;
+            elem428 = new ttypes.OntologyInfo();
+            elem428[Symbol.for("read")](input);
+            this.success.push(elem428);
           }
           input.readListEnd();
         } else {
@@ -4130,10 +4340,10 @@ const Discovery_listOntologies_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter417 in this.success) {
-        if (this.success.hasOwnProperty(iter417)) {
-          iter417 = this.success[iter417];
-          iter417[Symbol.for("write")](output);
+      for (let iter429 in this.success) {
+        if (this.success.hasOwnProperty(iter429)) {
+          iter429 = this.success[iter429];
+          iter429[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -4831,13 +5041,13 @@ const Discovery_members_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3419 = input.readListBegin();
-          const _size418 = _rtmp3419.size || 0;
-          for (let _i420 = 0; _i420 < _size418; ++_i420) {
-            let elem421 = null;
-            elem421 = new ttypes.MemberInfo();
-            elem421[Symbol.for("read")](input);
-            this.success.push(elem421);
+          const _rtmp3431 = input.readListBegin();
+          const _size430 = _rtmp3431.size || 0;
+          for (let _i432 = 0; _i432 < _size430; ++_i432) {
+            let elem433 = null;
+            elem433 = new ttypes.MemberInfo();
+            elem433[Symbol.for("read")](input);
+            this.success.push(elem433);
           }
           input.readListEnd();
         } else {
@@ -4882,10 +5092,10 @@ const Discovery_members_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter422 in this.success) {
-        if (this.success.hasOwnProperty(iter422)) {
-          iter422 = this.success[iter422];
-          iter422[Symbol.for("write")](output);
+      for (let iter434 in this.success) {
+        if (this.success.hasOwnProperty(iter434)) {
+          iter434 = this.success[iter434];
+          iter434[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -5035,12 +5245,12 @@ const Discovery_owners_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3424 = input.readListBegin();
-          const _size423 = _rtmp3424.size || 0;
-          for (let _i425 = 0; _i425 < _size423; ++_i425) {
-            let elem426 = null;
-            elem426 = input.readString();
-            this.success.push(elem426);
+          const _rtmp3436 = input.readListBegin();
+          const _size435 = _rtmp3436.size || 0;
+          for (let _i437 = 0; _i437 < _size435; ++_i437) {
+            let elem438 = null;
+            elem438 = input.readString();
+            this.success.push(elem438);
           }
           input.readListEnd();
         } else {
@@ -5093,10 +5303,10 @@ const Discovery_owners_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter427 in this.success) {
-        if (this.success.hasOwnProperty(iter427)) {
-          iter427 = this.success[iter427];
-          output.writeString(iter427);
+      for (let iter439 in this.success) {
+        if (this.success.hasOwnProperty(iter439)) {
+          iter439 = this.success[iter439];
+          output.writeString(iter439);
         }
       }
       output.writeListEnd();
@@ -6086,12 +6296,12 @@ const Discovery_importConceptHistory_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3429 = input.readListBegin();
-          const _size428 = _rtmp3429.size || 0;
-          for (let _i430 = 0; _i430 < _size428; ++_i430) {
-            let elem431 = null;
-            elem431 = input.readString();
-            this.success.push(elem431);
+          const _rtmp3441 = input.readListBegin();
+          const _size440 = _rtmp3441.size || 0;
+          for (let _i442 = 0; _i442 < _size440; ++_i442) {
+            let elem443 = null;
+            elem443 = input.readString();
+            this.success.push(elem443);
           }
           input.readListEnd();
         } else {
@@ -6144,10 +6354,10 @@ const Discovery_importConceptHistory_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter432 in this.success) {
-        if (this.success.hasOwnProperty(iter432)) {
-          iter432 = this.success[iter432];
-          output.writeString(iter432);
+      for (let iter444 in this.success) {
+        if (this.success.hasOwnProperty(iter444)) {
+          iter444 = this.success[iter444];
+          output.writeString(iter444);
         }
       }
       output.writeListEnd();
@@ -6289,13 +6499,13 @@ const Discovery_listNamespaces_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3434 = input.readListBegin();
-          const _size433 = _rtmp3434.size || 0;
-          for (let _i435 = 0; _i435 < _size433; ++_i435) {
-            let elem436 = null;
-            elem436 = new ttypes.NamespaceStatus();
-            elem436[Symbol.for("read")](input);
-            this.success.push(elem436);
+          const _rtmp3446 = input.readListBegin();
+          const _size445 = _rtmp3446.size || 0;
+          for (let _i447 = 0; _i447 < _size445; ++_i447) {
+            let elem448 = null;
+            elem448 = new ttypes.NamespaceStatus();
+            elem448[Symbol.for("read")](input);
+            this.success.push(elem448);
           }
           input.readListEnd();
         } else {
@@ -6348,10 +6558,10 @@ const Discovery_listNamespaces_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter437 in this.success) {
-        if (this.success.hasOwnProperty(iter437)) {
-          iter437 = this.success[iter437];
-          iter437[Symbol.for("write")](output);
+      for (let iter449 in this.success) {
+        if (this.success.hasOwnProperty(iter449)) {
+          iter449 = this.success[iter449];
+          iter449[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -6598,13 +6808,13 @@ const Discovery_putNamespaces_args = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.definitions = [];
-          const _rtmp3439 = input.readListBegin();
-          const _size438 = _rtmp3439.size || 0;
-          for (let _i440 = 0; _i440 < _size438; ++_i440) {
-            let elem441 = null;
-            elem441 = new ttypes.NamespaceDefinition();
-            elem441[Symbol.for("read")](input);
-            this.definitions.push(elem441);
+          const _rtmp3451 = input.readListBegin();
+          const _size450 = _rtmp3451.size || 0;
+          for (let _i452 = 0; _i452 < _size450; ++_i452) {
+            let elem453 = null;
+            elem453 = new ttypes.NamespaceDefinition();
+            elem453[Symbol.for("read")](input);
+            this.definitions.push(elem453);
           }
           input.readListEnd();
         } else {
@@ -6633,10 +6843,10 @@ const Discovery_putNamespaces_args = class {
     if (this.definitions !== null && this.definitions !== undefined) {
       output.writeFieldBegin('definitions', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.definitions.length);
-      for (let iter442 in this.definitions) {
-        if (this.definitions.hasOwnProperty(iter442)) {
-          iter442 = this.definitions[iter442];
-          iter442[Symbol.for("write")](output);
+      for (let iter454 in this.definitions) {
+        if (this.definitions.hasOwnProperty(iter454)) {
+          iter454 = this.definitions[iter454];
+          iter454[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7252,13 +7462,13 @@ const Discovery_listTokens_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3444 = input.readListBegin();
-          const _size443 = _rtmp3444.size || 0;
-          for (let _i445 = 0; _i445 < _size443; ++_i445) {
-            let elem446 = null;
-            elem446 = new ttypes.TokenInfo();
-            elem446[Symbol.for("read")](input);
-            this.success.push(elem446);
+          const _rtmp3456 = input.readListBegin();
+          const _size455 = _rtmp3456.size || 0;
+          for (let _i457 = 0; _i457 < _size455; ++_i457) {
+            let elem458 = null;
+            elem458 = new ttypes.TokenInfo();
+            elem458[Symbol.for("read")](input);
+            this.success.push(elem458);
           }
           input.readListEnd();
         } else {
@@ -7303,10 +7513,10 @@ const Discovery_listTokens_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter447 in this.success) {
-        if (this.success.hasOwnProperty(iter447)) {
-          iter447 = this.success[iter447];
-          iter447[Symbol.for("write")](output);
+      for (let iter459 in this.success) {
+        if (this.success.hasOwnProperty(iter459)) {
+          iter459 = this.success[iter459];
+          iter459[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7451,12 +7661,12 @@ const Discovery_revokeToken_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3449 = input.readListBegin();
-          const _size448 = _rtmp3449.size || 0;
-          for (let _i450 = 0; _i450 < _size448; ++_i450) {
-            let elem451 = null;
-            elem451 = input.readString();
-            this.success.push(elem451);
+          const _rtmp3461 = input.readListBegin();
+          const _size460 = _rtmp3461.size || 0;
+          for (let _i462 = 0; _i462 < _size460; ++_i462) {
+            let elem463 = null;
+            elem463 = input.readString();
+            this.success.push(elem463);
           }
           input.readListEnd();
         } else {
@@ -7517,10 +7727,10 @@ const Discovery_revokeToken_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter452 in this.success) {
-        if (this.success.hasOwnProperty(iter452)) {
-          iter452 = this.success[iter452];
-          output.writeString(iter452);
+      for (let iter464 in this.success) {
+        if (this.success.hasOwnProperty(iter464)) {
+          iter464 = this.success[iter464];
+          output.writeString(iter464);
         }
       }
       output.writeListEnd();
@@ -8279,6 +8489,72 @@ const DiscoveryClient = class DiscoveryClient {
       return callback(null, result.success);
     }
     return callback('listInstances failed: unknown result');
+  }
+
+  listOverrides (query) {
+    this._seqid = this.new_seqid();
+    const self = this;
+    return new Promise((resolve, reject) => {
+      self._reqs[self.seqid()] = (error, result) => {
+        return error ? reject(error) : resolve(result);
+      };
+      self.send_listOverrides(query);
+    });
+  }
+
+  send_listOverrides (query) {
+    const output = new this.pClass(this.output);
+    const params = {
+      query: query
+    };
+    const args = new Discovery_listOverrides_args(params);
+    try {
+      output.writeMessageBegin('listOverrides', Thrift.MessageType.CALL, this.seqid());
+      args[Symbol.for("write")](output);
+      output.writeMessageEnd();
+      return this.output.flush();
+    }
+    catch (e) {
+      delete this._reqs[this.seqid()];
+      if (typeof output.reset === 'function') {
+        output.reset();
+      }
+      throw e;
+    }
+  }
+
+  recv_listOverrides (input, mtype, rseqid) {
+    const callback = this._reqs[rseqid] || function() {};
+    delete this._reqs[rseqid];
+    if (mtype == Thrift.MessageType.EXCEPTION) {
+      const x = new Thrift.TApplicationException();
+      x[Symbol.for("read")](input);
+      input.readMessageEnd();
+      return callback(x);
+    }
+    const result = new Discovery_listOverrides_result();
+    result[Symbol.for("read")](input);
+    input.readMessageEnd();
+
+    if (null !== result.invalidServiceName) {
+      return callback(result.invalidServiceName);
+    }
+    if (null !== result.invalidArgument) {
+      return callback(result.invalidArgument);
+    }
+    if (null !== result.notReady) {
+      return callback(result.notReady);
+    }
+    if (null !== result.overloaded) {
+      return callback(result.overloaded);
+    }
+    if (null !== result.unauthorized) {
+      return callback(result.unauthorized);
+    }
+    if (null !== result.success) {
+      return callback(null, result.success);
+    }
+    return callback('listOverrides failed: unknown result');
   }
 
   findWithdrawn (query) {
@@ -10494,6 +10770,48 @@ const DiscoveryProcessor = class DiscoveryProcessor {
         } else {
           result_obj = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
           output.writeMessageBegin("listInstances", Thrift.MessageType.EXCEPTION, seqid);
+        }
+        result_obj[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      });
+    }
+  }
+  process_listOverrides (seqid, input, output) {
+    const args = new Discovery_listOverrides_args();
+    args[Symbol.for("read")](input);
+    input.readMessageEnd();
+    if (this._handler.listOverrides.length === 1) {
+      new Promise((resolve) => resolve(this._handler.listOverrides.bind(this._handler)(
+        args.query
+      ))).then(result => {
+        const result_obj = new Discovery_listOverrides_result({success: result});
+        output.writeMessageBegin("listOverrides", Thrift.MessageType.REPLY, seqid);
+        result_obj[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      }).catch(err => {
+        let result;
+        if (err instanceof ttypes.InvalidServiceName || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+          result = new Discovery_listOverrides_result(err);
+          output.writeMessageBegin("listOverrides", Thrift.MessageType.REPLY, seqid);
+        } else {
+          result = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
+          output.writeMessageBegin("listOverrides", Thrift.MessageType.EXCEPTION, seqid);
+        }
+        result[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      });
+    } else {
+      this._handler.listOverrides(args.query, (err, result) => {
+        let result_obj;
+        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.InvalidServiceName || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+          result_obj = new Discovery_listOverrides_result((err !== null || typeof err === 'undefined') ? err : {success: result});
+          output.writeMessageBegin("listOverrides", Thrift.MessageType.REPLY, seqid);
+        } else {
+          result_obj = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
+          output.writeMessageBegin("listOverrides", Thrift.MessageType.EXCEPTION, seqid);
         }
         result_obj[Symbol.for("write")](output);
         output.writeMessageEnd();

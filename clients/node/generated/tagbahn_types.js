@@ -5763,6 +5763,304 @@ const ListInstancesResult = module.exports.ListInstancesResult = class {
   }
 
 };
+const ListOverridesQuery = module.exports.ListOverridesQuery = class {
+  constructor(args) {
+    this.serviceName = null;
+    this.cursor = null;
+    this.context = null;
+    if (args) {
+      if (args.serviceName !== undefined && args.serviceName !== null) {
+        this.serviceName = args.serviceName;
+      }
+      if (args.cursor !== undefined && args.cursor !== null) {
+        this.cursor = args.cursor;
+      }
+      if (args.context !== undefined && args.context !== null) {
+        this.context = new ttypes.CallContext(args.context);
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.STRING) {
+          this.serviceName = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRING) {
+          this.cursor = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 10:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.context = new ttypes.CallContext();
+          this.context[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('ListOverridesQuery');
+    if (this.serviceName !== null && this.serviceName !== undefined) {
+      output.writeFieldBegin('serviceName', Thrift.Type.STRING, 1);
+      output.writeString(this.serviceName);
+      output.writeFieldEnd();
+    }
+    if (this.cursor !== null && this.cursor !== undefined) {
+      output.writeFieldBegin('cursor', Thrift.Type.STRING, 2);
+      output.writeString(this.cursor);
+      output.writeFieldEnd();
+    }
+    if (this.context !== null && this.context !== undefined) {
+      output.writeFieldBegin('context', Thrift.Type.STRUCT, 10);
+      this.context[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const InstanceOverride = module.exports.InstanceOverride = class {
+  constructor(args) {
+    this.instanceId = null;
+    this.serviceName = null;
+    this.status = null;
+    this.weight = null;
+    this.reason = null;
+    this.registered = null;
+    if (args) {
+      if (args.instanceId !== undefined && args.instanceId !== null) {
+        this.instanceId = args.instanceId;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field instanceId is unset!');
+      }
+      if (args.serviceName !== undefined && args.serviceName !== null) {
+        this.serviceName = args.serviceName;
+      }
+      if (args.status !== undefined && args.status !== null) {
+        this.status = args.status;
+      }
+      if (args.weight !== undefined && args.weight !== null) {
+        this.weight = args.weight;
+      }
+      if (args.reason !== undefined && args.reason !== null) {
+        this.reason = args.reason;
+      }
+      if (args.registered !== undefined && args.registered !== null) {
+        this.registered = args.registered;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field registered is unset!');
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.STRING) {
+          this.instanceId = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRING) {
+          this.serviceName = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.I32) {
+          this.status = input.readI32();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 4:
+        if (ftype == Thrift.Type.I32) {
+          this.weight = input.readI32();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 5:
+        if (ftype == Thrift.Type.STRING) {
+          this.reason = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 6:
+        if (ftype == Thrift.Type.BOOL) {
+          this.registered = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('InstanceOverride');
+    if (this.instanceId !== null && this.instanceId !== undefined) {
+      output.writeFieldBegin('instanceId', Thrift.Type.STRING, 1);
+      output.writeString(this.instanceId);
+      output.writeFieldEnd();
+    }
+    if (this.serviceName !== null && this.serviceName !== undefined) {
+      output.writeFieldBegin('serviceName', Thrift.Type.STRING, 2);
+      output.writeString(this.serviceName);
+      output.writeFieldEnd();
+    }
+    if (this.status !== null && this.status !== undefined) {
+      output.writeFieldBegin('status', Thrift.Type.I32, 3);
+      output.writeI32(this.status);
+      output.writeFieldEnd();
+    }
+    if (this.weight !== null && this.weight !== undefined) {
+      output.writeFieldBegin('weight', Thrift.Type.I32, 4);
+      output.writeI32(this.weight);
+      output.writeFieldEnd();
+    }
+    if (this.reason !== null && this.reason !== undefined) {
+      output.writeFieldBegin('reason', Thrift.Type.STRING, 5);
+      output.writeString(this.reason);
+      output.writeFieldEnd();
+    }
+    if (this.registered !== null && this.registered !== undefined) {
+      output.writeFieldBegin('registered', Thrift.Type.BOOL, 6);
+      output.writeBool(this.registered);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const ListOverridesResult = module.exports.ListOverridesResult = class {
+  constructor(args) {
+    this.overrides = null;
+    this.nextCursor = null;
+    if (args) {
+      if (args.overrides !== undefined && args.overrides !== null) {
+        this.overrides = Thrift.copyList(args.overrides, [ttypes.InstanceOverride]);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field overrides is unset!');
+      }
+      if (args.nextCursor !== undefined && args.nextCursor !== null) {
+        this.nextCursor = args.nextCursor;
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.LIST) {
+          this.overrides = [];
+          const _rtmp3159 = input.readListBegin();
+          const _size158 = _rtmp3159.size || 0;
+          for (let _i160 = 0; _i160 < _size158; ++_i160) {
+            let elem161 = null;
+            elem161 = new ttypes.InstanceOverride();
+            elem161[Symbol.for("read")](input);
+            this.overrides.push(elem161);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRING) {
+          this.nextCursor = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('ListOverridesResult');
+    if (this.overrides !== null && this.overrides !== undefined) {
+      output.writeFieldBegin('overrides', Thrift.Type.LIST, 1);
+      output.writeListBegin(Thrift.Type.STRUCT, this.overrides.length);
+      for (let iter162 in this.overrides) {
+        if (this.overrides.hasOwnProperty(iter162)) {
+          iter162 = this.overrides[iter162];
+          iter162[Symbol.for("write")](output);
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.nextCursor !== null && this.nextCursor !== undefined) {
+      output.writeFieldBegin('nextCursor', Thrift.Type.STRING, 2);
+      output.writeString(this.nextCursor);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
 const CallersQuery = module.exports.CallersQuery = class {
   constructor(args) {
     this.serviceName = null;
@@ -5838,12 +6136,12 @@ const CallersQuery = module.exports.CallersQuery = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.withoutInstances = [];
-          const _rtmp3159 = input.readListBegin();
-          const _size158 = _rtmp3159.size || 0;
-          for (let _i160 = 0; _i160 < _size158; ++_i160) {
-            let elem161 = null;
-            elem161 = input.readString();
-            this.withoutInstances.push(elem161);
+          const _rtmp3164 = input.readListBegin();
+          const _size163 = _rtmp3164.size || 0;
+          for (let _i165 = 0; _i165 < _size163; ++_i165) {
+            let elem166 = null;
+            elem166 = input.readString();
+            this.withoutInstances.push(elem166);
           }
           input.readListEnd();
         } else {
@@ -5899,10 +6197,10 @@ const CallersQuery = module.exports.CallersQuery = class {
     if (this.withoutInstances !== null && this.withoutInstances !== undefined) {
       output.writeFieldBegin('withoutInstances', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.withoutInstances.length);
-      for (let iter162 in this.withoutInstances) {
-        if (this.withoutInstances.hasOwnProperty(iter162)) {
-          iter162 = this.withoutInstances[iter162];
-          output.writeString(iter162);
+      for (let iter167 in this.withoutInstances) {
+        if (this.withoutInstances.hasOwnProperty(iter167)) {
+          iter167 = this.withoutInstances[iter167];
+          output.writeString(iter167);
         }
       }
       output.writeListEnd();
@@ -6041,12 +6339,12 @@ const CallerInfo = module.exports.CallerInfo = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3164 = input.readListBegin();
-          const _size163 = _rtmp3164.size || 0;
-          for (let _i165 = 0; _i165 < _size163; ++_i165) {
-            let elem166 = null;
-            elem166 = input.readString();
-            this.services.push(elem166);
+          const _rtmp3169 = input.readListBegin();
+          const _size168 = _rtmp3169.size || 0;
+          for (let _i170 = 0; _i170 < _size168; ++_i170) {
+            let elem171 = null;
+            elem171 = input.readString();
+            this.services.push(elem171);
           }
           input.readListEnd();
         } else {
@@ -6056,12 +6354,12 @@ const CallerInfo = module.exports.CallerInfo = class {
         case 6:
         if (ftype == Thrift.Type.LIST) {
           this.unavailableServices = [];
-          const _rtmp3168 = input.readListBegin();
-          const _size167 = _rtmp3168.size || 0;
-          for (let _i169 = 0; _i169 < _size167; ++_i169) {
-            let elem170 = null;
-            elem170 = input.readString();
-            this.unavailableServices.push(elem170);
+          const _rtmp3173 = input.readListBegin();
+          const _size172 = _rtmp3173.size || 0;
+          for (let _i174 = 0; _i174 < _size172; ++_i174) {
+            let elem175 = null;
+            elem175 = input.readString();
+            this.unavailableServices.push(elem175);
           }
           input.readListEnd();
         } else {
@@ -6144,10 +6442,10 @@ const CallerInfo = module.exports.CallerInfo = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter171 in this.services) {
-        if (this.services.hasOwnProperty(iter171)) {
-          iter171 = this.services[iter171];
-          output.writeString(iter171);
+      for (let iter176 in this.services) {
+        if (this.services.hasOwnProperty(iter176)) {
+          iter176 = this.services[iter176];
+          output.writeString(iter176);
         }
       }
       output.writeListEnd();
@@ -6156,10 +6454,10 @@ const CallerInfo = module.exports.CallerInfo = class {
     if (this.unavailableServices !== null && this.unavailableServices !== undefined) {
       output.writeFieldBegin('unavailableServices', Thrift.Type.LIST, 6);
       output.writeListBegin(Thrift.Type.STRING, this.unavailableServices.length);
-      for (let iter172 in this.unavailableServices) {
-        if (this.unavailableServices.hasOwnProperty(iter172)) {
-          iter172 = this.unavailableServices[iter172];
-          output.writeString(iter172);
+      for (let iter177 in this.unavailableServices) {
+        if (this.unavailableServices.hasOwnProperty(iter177)) {
+          iter177 = this.unavailableServices[iter177];
+          output.writeString(iter177);
         }
       }
       output.writeListEnd();
@@ -6244,13 +6542,13 @@ const CallersResult = module.exports.CallersResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.callers = [];
-          const _rtmp3174 = input.readListBegin();
-          const _size173 = _rtmp3174.size || 0;
-          for (let _i175 = 0; _i175 < _size173; ++_i175) {
-            let elem176 = null;
-            elem176 = new ttypes.CallerInfo();
-            elem176[Symbol.for("read")](input);
-            this.callers.push(elem176);
+          const _rtmp3179 = input.readListBegin();
+          const _size178 = _rtmp3179.size || 0;
+          for (let _i180 = 0; _i180 < _size178; ++_i180) {
+            let elem181 = null;
+            elem181 = new ttypes.CallerInfo();
+            elem181[Symbol.for("read")](input);
+            this.callers.push(elem181);
           }
           input.readListEnd();
         } else {
@@ -6274,12 +6572,12 @@ const CallersResult = module.exports.CallersResult = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.incomplete = [];
-          const _rtmp3178 = input.readListBegin();
-          const _size177 = _rtmp3178.size || 0;
-          for (let _i179 = 0; _i179 < _size177; ++_i179) {
-            let elem180 = null;
-            elem180 = input.readString();
-            this.incomplete.push(elem180);
+          const _rtmp3183 = input.readListBegin();
+          const _size182 = _rtmp3183.size || 0;
+          for (let _i184 = 0; _i184 < _size182; ++_i184) {
+            let elem185 = null;
+            elem185 = input.readString();
+            this.incomplete.push(elem185);
           }
           input.readListEnd();
         } else {
@@ -6300,10 +6598,10 @@ const CallersResult = module.exports.CallersResult = class {
     if (this.callers !== null && this.callers !== undefined) {
       output.writeFieldBegin('callers', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.callers.length);
-      for (let iter181 in this.callers) {
-        if (this.callers.hasOwnProperty(iter181)) {
-          iter181 = this.callers[iter181];
-          iter181[Symbol.for("write")](output);
+      for (let iter186 in this.callers) {
+        if (this.callers.hasOwnProperty(iter186)) {
+          iter186 = this.callers[iter186];
+          iter186[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -6322,10 +6620,10 @@ const CallersResult = module.exports.CallersResult = class {
     if (this.incomplete !== null && this.incomplete !== undefined) {
       output.writeFieldBegin('incomplete', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.incomplete.length);
-      for (let iter182 in this.incomplete) {
-        if (this.incomplete.hasOwnProperty(iter182)) {
-          iter182 = this.incomplete[iter182];
-          output.writeString(iter182);
+      for (let iter187 in this.incomplete) {
+        if (this.incomplete.hasOwnProperty(iter187)) {
+          iter187 = this.incomplete[iter187];
+          output.writeString(iter187);
         }
       }
       output.writeListEnd();
@@ -6402,12 +6700,12 @@ const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.instanceIds = [];
-          const _rtmp3184 = input.readListBegin();
-          const _size183 = _rtmp3184.size || 0;
-          for (let _i185 = 0; _i185 < _size183; ++_i185) {
-            let elem186 = null;
-            elem186 = input.readString();
-            this.instanceIds.push(elem186);
+          const _rtmp3189 = input.readListBegin();
+          const _size188 = _rtmp3189.size || 0;
+          for (let _i190 = 0; _i190 < _size188; ++_i190) {
+            let elem191 = null;
+            elem191 = input.readString();
+            this.instanceIds.push(elem191);
           }
           input.readListEnd();
         } else {
@@ -6474,12 +6772,12 @@ const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
         case 11:
         if (ftype == Thrift.Type.LIST) {
           this.ignoreCallers = [];
-          const _rtmp3188 = input.readListBegin();
-          const _size187 = _rtmp3188.size || 0;
-          for (let _i189 = 0; _i189 < _size187; ++_i189) {
-            let elem190 = null;
-            elem190 = input.readString();
-            this.ignoreCallers.push(elem190);
+          const _rtmp3193 = input.readListBegin();
+          const _size192 = _rtmp3193.size || 0;
+          for (let _i194 = 0; _i194 < _size192; ++_i194) {
+            let elem195 = null;
+            elem195 = input.readString();
+            this.ignoreCallers.push(elem195);
           }
           input.readListEnd();
         } else {
@@ -6507,10 +6805,10 @@ const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
     if (this.instanceIds !== null && this.instanceIds !== undefined) {
       output.writeFieldBegin('instanceIds', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.instanceIds.length);
-      for (let iter191 in this.instanceIds) {
-        if (this.instanceIds.hasOwnProperty(iter191)) {
-          iter191 = this.instanceIds[iter191];
-          output.writeString(iter191);
+      for (let iter196 in this.instanceIds) {
+        if (this.instanceIds.hasOwnProperty(iter196)) {
+          iter196 = this.instanceIds[iter196];
+          output.writeString(iter196);
         }
       }
       output.writeListEnd();
@@ -6559,10 +6857,10 @@ const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
     if (this.ignoreCallers !== null && this.ignoreCallers !== undefined) {
       output.writeFieldBegin('ignoreCallers', Thrift.Type.LIST, 11);
       output.writeListBegin(Thrift.Type.STRING, this.ignoreCallers.length);
-      for (let iter192 in this.ignoreCallers) {
-        if (this.ignoreCallers.hasOwnProperty(iter192)) {
-          iter192 = this.ignoreCallers[iter192];
-          output.writeString(iter192);
+      for (let iter197 in this.ignoreCallers) {
+        if (this.ignoreCallers.hasOwnProperty(iter197)) {
+          iter197 = this.ignoreCallers[iter197];
+          output.writeString(iter197);
         }
       }
       output.writeListEnd();
@@ -6689,13 +6987,13 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.strandedCallers = [];
-          const _rtmp3194 = input.readListBegin();
-          const _size193 = _rtmp3194.size || 0;
-          for (let _i195 = 0; _i195 < _size193; ++_i195) {
-            let elem196 = null;
-            elem196 = new ttypes.CallerInfo();
-            elem196[Symbol.for("read")](input);
-            this.strandedCallers.push(elem196);
+          const _rtmp3199 = input.readListBegin();
+          const _size198 = _rtmp3199.size || 0;
+          for (let _i200 = 0; _i200 < _size198; ++_i200) {
+            let elem201 = null;
+            elem201 = new ttypes.CallerInfo();
+            elem201[Symbol.for("read")](input);
+            this.strandedCallers.push(elem201);
           }
           input.readListEnd();
         } else {
@@ -6705,13 +7003,13 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.doubts = [];
-          const _rtmp3198 = input.readListBegin();
-          const _size197 = _rtmp3198.size || 0;
-          for (let _i199 = 0; _i199 < _size197; ++_i199) {
-            let elem200 = null;
-            elem200 = new ttypes.ChangeDoubt();
-            elem200[Symbol.for("read")](input);
-            this.doubts.push(elem200);
+          const _rtmp3203 = input.readListBegin();
+          const _size202 = _rtmp3203.size || 0;
+          for (let _i204 = 0; _i204 < _size202; ++_i204) {
+            let elem205 = null;
+            elem205 = new ttypes.ChangeDoubt();
+            elem205[Symbol.for("read")](input);
+            this.doubts.push(elem205);
           }
           input.readListEnd();
         } else {
@@ -6728,12 +7026,12 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.changedIds = [];
-          const _rtmp3202 = input.readListBegin();
-          const _size201 = _rtmp3202.size || 0;
-          for (let _i203 = 0; _i203 < _size201; ++_i203) {
-            let elem204 = null;
-            elem204 = input.readString();
-            this.changedIds.push(elem204);
+          const _rtmp3207 = input.readListBegin();
+          const _size206 = _rtmp3207.size || 0;
+          for (let _i208 = 0; _i208 < _size206; ++_i208) {
+            let elem209 = null;
+            elem209 = input.readString();
+            this.changedIds.push(elem209);
           }
           input.readListEnd();
         } else {
@@ -6754,10 +7052,10 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
     if (this.strandedCallers !== null && this.strandedCallers !== undefined) {
       output.writeFieldBegin('strandedCallers', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.strandedCallers.length);
-      for (let iter205 in this.strandedCallers) {
-        if (this.strandedCallers.hasOwnProperty(iter205)) {
-          iter205 = this.strandedCallers[iter205];
-          iter205[Symbol.for("write")](output);
+      for (let iter210 in this.strandedCallers) {
+        if (this.strandedCallers.hasOwnProperty(iter210)) {
+          iter210 = this.strandedCallers[iter210];
+          iter210[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -6766,10 +7064,10 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
     if (this.doubts !== null && this.doubts !== undefined) {
       output.writeFieldBegin('doubts', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.doubts.length);
-      for (let iter206 in this.doubts) {
-        if (this.doubts.hasOwnProperty(iter206)) {
-          iter206 = this.doubts[iter206];
-          iter206[Symbol.for("write")](output);
+      for (let iter211 in this.doubts) {
+        if (this.doubts.hasOwnProperty(iter211)) {
+          iter211 = this.doubts[iter211];
+          iter211[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -6783,10 +7081,10 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
     if (this.changedIds !== null && this.changedIds !== undefined) {
       output.writeFieldBegin('changedIds', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.changedIds.length);
-      for (let iter207 in this.changedIds) {
-        if (this.changedIds.hasOwnProperty(iter207)) {
-          iter207 = this.changedIds[iter207];
-          output.writeString(iter207);
+      for (let iter212 in this.changedIds) {
+        if (this.changedIds.hasOwnProperty(iter212)) {
+          iter212 = this.changedIds[iter212];
+          output.writeString(iter212);
         }
       }
       output.writeListEnd();
@@ -6827,12 +7125,12 @@ const WithdrawnQuery = module.exports.WithdrawnQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.instanceIds = [];
-          const _rtmp3209 = input.readListBegin();
-          const _size208 = _rtmp3209.size || 0;
-          for (let _i210 = 0; _i210 < _size208; ++_i210) {
-            let elem211 = null;
-            elem211 = input.readString();
-            this.instanceIds.push(elem211);
+          const _rtmp3214 = input.readListBegin();
+          const _size213 = _rtmp3214.size || 0;
+          for (let _i215 = 0; _i215 < _size213; ++_i215) {
+            let elem216 = null;
+            elem216 = input.readString();
+            this.instanceIds.push(elem216);
           }
           input.readListEnd();
         } else {
@@ -6861,10 +7159,10 @@ const WithdrawnQuery = module.exports.WithdrawnQuery = class {
     if (this.instanceIds !== null && this.instanceIds !== undefined) {
       output.writeFieldBegin('instanceIds', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.instanceIds.length);
-      for (let iter212 in this.instanceIds) {
-        if (this.instanceIds.hasOwnProperty(iter212)) {
-          iter212 = this.instanceIds[iter212];
-          output.writeString(iter212);
+      for (let iter217 in this.instanceIds) {
+        if (this.instanceIds.hasOwnProperty(iter217)) {
+          iter217 = this.instanceIds[iter217];
+          output.writeString(iter217);
         }
       }
       output.writeListEnd();
@@ -7028,12 +7326,12 @@ const CatalogPage = module.exports.CatalogPage = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.added = [];
-          const _rtmp3214 = input.readListBegin();
-          const _size213 = _rtmp3214.size || 0;
-          for (let _i215 = 0; _i215 < _size213; ++_i215) {
-            let elem216 = null;
-            elem216 = input.readString();
-            this.added.push(elem216);
+          const _rtmp3219 = input.readListBegin();
+          const _size218 = _rtmp3219.size || 0;
+          for (let _i220 = 0; _i220 < _size218; ++_i220) {
+            let elem221 = null;
+            elem221 = input.readString();
+            this.added.push(elem221);
           }
           input.readListEnd();
         } else {
@@ -7043,12 +7341,12 @@ const CatalogPage = module.exports.CatalogPage = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.removed = [];
-          const _rtmp3218 = input.readListBegin();
-          const _size217 = _rtmp3218.size || 0;
-          for (let _i219 = 0; _i219 < _size217; ++_i219) {
-            let elem220 = null;
-            elem220 = input.readString();
-            this.removed.push(elem220);
+          const _rtmp3223 = input.readListBegin();
+          const _size222 = _rtmp3223.size || 0;
+          for (let _i224 = 0; _i224 < _size222; ++_i224) {
+            let elem225 = null;
+            elem225 = input.readString();
+            this.removed.push(elem225);
           }
           input.readListEnd();
         } else {
@@ -7090,10 +7388,10 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.added !== null && this.added !== undefined) {
       output.writeFieldBegin('added', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.added.length);
-      for (let iter221 in this.added) {
-        if (this.added.hasOwnProperty(iter221)) {
-          iter221 = this.added[iter221];
-          output.writeString(iter221);
+      for (let iter226 in this.added) {
+        if (this.added.hasOwnProperty(iter226)) {
+          iter226 = this.added[iter226];
+          output.writeString(iter226);
         }
       }
       output.writeListEnd();
@@ -7102,10 +7400,10 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.removed !== null && this.removed !== undefined) {
       output.writeFieldBegin('removed', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.removed.length);
-      for (let iter222 in this.removed) {
-        if (this.removed.hasOwnProperty(iter222)) {
-          iter222 = this.removed[iter222];
-          output.writeString(iter222);
+      for (let iter227 in this.removed) {
+        if (this.removed.hasOwnProperty(iter227)) {
+          iter227 = this.removed[iter227];
+          output.writeString(iter227);
         }
       }
       output.writeListEnd();
@@ -7163,12 +7461,12 @@ const WatchTarget = module.exports.WatchTarget = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.serviceTags = [];
-          const _rtmp3224 = input.readListBegin();
-          const _size223 = _rtmp3224.size || 0;
-          for (let _i225 = 0; _i225 < _size223; ++_i225) {
-            let elem226 = null;
-            elem226 = input.readString();
-            this.serviceTags.push(elem226);
+          const _rtmp3229 = input.readListBegin();
+          const _size228 = _rtmp3229.size || 0;
+          for (let _i230 = 0; _i230 < _size228; ++_i230) {
+            let elem231 = null;
+            elem231 = input.readString();
+            this.serviceTags.push(elem231);
           }
           input.readListEnd();
         } else {
@@ -7205,10 +7503,10 @@ const WatchTarget = module.exports.WatchTarget = class {
     if (this.serviceTags !== null && this.serviceTags !== undefined) {
       output.writeFieldBegin('serviceTags', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.serviceTags.length);
-      for (let iter227 in this.serviceTags) {
-        if (this.serviceTags.hasOwnProperty(iter227)) {
-          iter227 = this.serviceTags[iter227];
-          output.writeString(iter227);
+      for (let iter232 in this.serviceTags) {
+        if (this.serviceTags.hasOwnProperty(iter232)) {
+          iter232 = this.serviceTags[iter232];
+          output.writeString(iter232);
         }
       }
       output.writeListEnd();
@@ -7473,13 +7771,13 @@ const WatchDelta = module.exports.WatchDelta = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.ranges = [];
-          const _rtmp3229 = input.readListBegin();
-          const _size228 = _rtmp3229.size || 0;
-          for (let _i230 = 0; _i230 < _size228; ++_i230) {
-            let elem231 = null;
-            elem231 = new ttypes.RowRange();
-            elem231[Symbol.for("read")](input);
-            this.ranges.push(elem231);
+          const _rtmp3234 = input.readListBegin();
+          const _size233 = _rtmp3234.size || 0;
+          for (let _i235 = 0; _i235 < _size233; ++_i235) {
+            let elem236 = null;
+            elem236 = new ttypes.RowRange();
+            elem236[Symbol.for("read")](input);
+            this.ranges.push(elem236);
           }
           input.readListEnd();
         } else {
@@ -7489,12 +7787,12 @@ const WatchDelta = module.exports.WatchDelta = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.removed = [];
-          const _rtmp3233 = input.readListBegin();
-          const _size232 = _rtmp3233.size || 0;
-          for (let _i234 = 0; _i234 < _size232; ++_i234) {
-            let elem235 = null;
-            elem235 = input.readString();
-            this.removed.push(elem235);
+          const _rtmp3238 = input.readListBegin();
+          const _size237 = _rtmp3238.size || 0;
+          for (let _i239 = 0; _i239 < _size237; ++_i239) {
+            let elem240 = null;
+            elem240 = input.readString();
+            this.removed.push(elem240);
           }
           input.readListEnd();
         } else {
@@ -7525,10 +7823,10 @@ const WatchDelta = module.exports.WatchDelta = class {
     if (this.ranges !== null && this.ranges !== undefined) {
       output.writeFieldBegin('ranges', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRUCT, this.ranges.length);
-      for (let iter236 in this.ranges) {
-        if (this.ranges.hasOwnProperty(iter236)) {
-          iter236 = this.ranges[iter236];
-          iter236[Symbol.for("write")](output);
+      for (let iter241 in this.ranges) {
+        if (this.ranges.hasOwnProperty(iter241)) {
+          iter241 = this.ranges[iter241];
+          iter241[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7537,10 +7835,10 @@ const WatchDelta = module.exports.WatchDelta = class {
     if (this.removed !== null && this.removed !== undefined) {
       output.writeFieldBegin('removed', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.removed.length);
-      for (let iter237 in this.removed) {
-        if (this.removed.hasOwnProperty(iter237)) {
-          iter237 = this.removed[iter237];
-          output.writeString(iter237);
+      for (let iter242 in this.removed) {
+        if (this.removed.hasOwnProperty(iter242)) {
+          iter242 = this.removed[iter242];
+          output.writeString(iter242);
         }
       }
       output.writeListEnd();
@@ -8049,12 +8347,12 @@ const OntologyEffect = module.exports.OntologyEffect = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.examples = [];
-          const _rtmp3239 = input.readListBegin();
-          const _size238 = _rtmp3239.size || 0;
-          for (let _i240 = 0; _i240 < _size238; ++_i240) {
-            let elem241 = null;
-            elem241 = input.readString();
-            this.examples.push(elem241);
+          const _rtmp3244 = input.readListBegin();
+          const _size243 = _rtmp3244.size || 0;
+          for (let _i245 = 0; _i245 < _size243; ++_i245) {
+            let elem246 = null;
+            elem246 = input.readString();
+            this.examples.push(elem246);
           }
           input.readListEnd();
         } else {
@@ -8085,10 +8383,10 @@ const OntologyEffect = module.exports.OntologyEffect = class {
     if (this.examples !== null && this.examples !== undefined) {
       output.writeFieldBegin('examples', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.examples.length);
-      for (let iter242 in this.examples) {
-        if (this.examples.hasOwnProperty(iter242)) {
-          iter242 = this.examples[iter242];
-          output.writeString(iter242);
+      for (let iter247 in this.examples) {
+        if (this.examples.hasOwnProperty(iter247)) {
+          iter247 = this.examples[iter247];
+          output.writeString(iter247);
         }
       }
       output.writeListEnd();
@@ -8222,12 +8520,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 6:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3244 = input.readListBegin();
-          const _size243 = _rtmp3244.size || 0;
-          for (let _i245 = 0; _i245 < _size243; ++_i245) {
-            let elem246 = null;
-            elem246 = input.readString();
-            this.services.push(elem246);
+          const _rtmp3249 = input.readListBegin();
+          const _size248 = _rtmp3249.size || 0;
+          for (let _i250 = 0; _i250 < _size248; ++_i250) {
+            let elem251 = null;
+            elem251 = input.readString();
+            this.services.push(elem251);
           }
           input.readListEnd();
         } else {
@@ -8237,12 +8535,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 7:
         if (ftype == Thrift.Type.LIST) {
           this.tokens = [];
-          const _rtmp3248 = input.readListBegin();
-          const _size247 = _rtmp3248.size || 0;
-          for (let _i249 = 0; _i249 < _size247; ++_i249) {
-            let elem250 = null;
-            elem250 = input.readString();
-            this.tokens.push(elem250);
+          const _rtmp3253 = input.readListBegin();
+          const _size252 = _rtmp3253.size || 0;
+          for (let _i254 = 0; _i254 < _size252; ++_i254) {
+            let elem255 = null;
+            elem255 = input.readString();
+            this.tokens.push(elem255);
           }
           input.readListEnd();
         } else {
@@ -8252,12 +8550,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 8:
         if (ftype == Thrift.Type.LIST) {
           this.watches = [];
-          const _rtmp3252 = input.readListBegin();
-          const _size251 = _rtmp3252.size || 0;
-          for (let _i253 = 0; _i253 < _size251; ++_i253) {
-            let elem254 = null;
-            elem254 = input.readString();
-            this.watches.push(elem254);
+          const _rtmp3257 = input.readListBegin();
+          const _size256 = _rtmp3257.size || 0;
+          for (let _i258 = 0; _i258 < _size256; ++_i258) {
+            let elem259 = null;
+            elem259 = input.readString();
+            this.watches.push(elem259);
           }
           input.readListEnd();
         } else {
@@ -8267,12 +8565,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.callers = [];
-          const _rtmp3256 = input.readListBegin();
-          const _size255 = _rtmp3256.size || 0;
-          for (let _i257 = 0; _i257 < _size255; ++_i257) {
-            let elem258 = null;
-            elem258 = input.readString();
-            this.callers.push(elem258);
+          const _rtmp3261 = input.readListBegin();
+          const _size260 = _rtmp3261.size || 0;
+          for (let _i262 = 0; _i262 < _size260; ++_i262) {
+            let elem263 = null;
+            elem263 = input.readString();
+            this.callers.push(elem263);
           }
           input.readListEnd();
         } else {
@@ -8346,10 +8644,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 6);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter259 in this.services) {
-        if (this.services.hasOwnProperty(iter259)) {
-          iter259 = this.services[iter259];
-          output.writeString(iter259);
+      for (let iter264 in this.services) {
+        if (this.services.hasOwnProperty(iter264)) {
+          iter264 = this.services[iter264];
+          output.writeString(iter264);
         }
       }
       output.writeListEnd();
@@ -8358,10 +8656,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.tokens !== null && this.tokens !== undefined) {
       output.writeFieldBegin('tokens', Thrift.Type.LIST, 7);
       output.writeListBegin(Thrift.Type.STRING, this.tokens.length);
-      for (let iter260 in this.tokens) {
-        if (this.tokens.hasOwnProperty(iter260)) {
-          iter260 = this.tokens[iter260];
-          output.writeString(iter260);
+      for (let iter265 in this.tokens) {
+        if (this.tokens.hasOwnProperty(iter265)) {
+          iter265 = this.tokens[iter265];
+          output.writeString(iter265);
         }
       }
       output.writeListEnd();
@@ -8370,10 +8668,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.watches !== null && this.watches !== undefined) {
       output.writeFieldBegin('watches', Thrift.Type.LIST, 8);
       output.writeListBegin(Thrift.Type.STRING, this.watches.length);
-      for (let iter261 in this.watches) {
-        if (this.watches.hasOwnProperty(iter261)) {
-          iter261 = this.watches[iter261];
-          output.writeString(iter261);
+      for (let iter266 in this.watches) {
+        if (this.watches.hasOwnProperty(iter266)) {
+          iter266 = this.watches[iter266];
+          output.writeString(iter266);
         }
       }
       output.writeListEnd();
@@ -8382,10 +8680,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.callers !== null && this.callers !== undefined) {
       output.writeFieldBegin('callers', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRING, this.callers.length);
-      for (let iter262 in this.callers) {
-        if (this.callers.hasOwnProperty(iter262)) {
-          iter262 = this.callers[iter262];
-          output.writeString(iter262);
+      for (let iter267 in this.callers) {
+        if (this.callers.hasOwnProperty(iter267)) {
+          iter267 = this.callers[iter267];
+          output.writeString(iter267);
         }
       }
       output.writeListEnd();
@@ -8473,13 +8771,13 @@ const OntologyImpact = module.exports.OntologyImpact = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.changes = [];
-          const _rtmp3264 = input.readListBegin();
-          const _size263 = _rtmp3264.size || 0;
-          for (let _i265 = 0; _i265 < _size263; ++_i265) {
-            let elem266 = null;
-            elem266 = new ttypes.ImpactChange();
-            elem266[Symbol.for("read")](input);
-            this.changes.push(elem266);
+          const _rtmp3269 = input.readListBegin();
+          const _size268 = _rtmp3269.size || 0;
+          for (let _i270 = 0; _i270 < _size268; ++_i270) {
+            let elem271 = null;
+            elem271 = new ttypes.ImpactChange();
+            elem271[Symbol.for("read")](input);
+            this.changes.push(elem271);
           }
           input.readListEnd();
         } else {
@@ -8503,12 +8801,12 @@ const OntologyImpact = module.exports.OntologyImpact = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.incomplete = [];
-          const _rtmp3268 = input.readListBegin();
-          const _size267 = _rtmp3268.size || 0;
-          for (let _i269 = 0; _i269 < _size267; ++_i269) {
-            let elem270 = null;
-            elem270 = input.readString();
-            this.incomplete.push(elem270);
+          const _rtmp3273 = input.readListBegin();
+          const _size272 = _rtmp3273.size || 0;
+          for (let _i274 = 0; _i274 < _size272; ++_i274) {
+            let elem275 = null;
+            elem275 = input.readString();
+            this.incomplete.push(elem275);
           }
           input.readListEnd();
         } else {
@@ -8534,10 +8832,10 @@ const OntologyImpact = module.exports.OntologyImpact = class {
     if (this.changes !== null && this.changes !== undefined) {
       output.writeFieldBegin('changes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.changes.length);
-      for (let iter271 in this.changes) {
-        if (this.changes.hasOwnProperty(iter271)) {
-          iter271 = this.changes[iter271];
-          iter271[Symbol.for("write")](output);
+      for (let iter276 in this.changes) {
+        if (this.changes.hasOwnProperty(iter276)) {
+          iter276 = this.changes[iter276];
+          iter276[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -8556,10 +8854,10 @@ const OntologyImpact = module.exports.OntologyImpact = class {
     if (this.incomplete !== null && this.incomplete !== undefined) {
       output.writeFieldBegin('incomplete', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.incomplete.length);
-      for (let iter272 in this.incomplete) {
-        if (this.incomplete.hasOwnProperty(iter272)) {
-          iter272 = this.incomplete[iter272];
-          output.writeString(iter272);
+      for (let iter277 in this.incomplete) {
+        if (this.incomplete.hasOwnProperty(iter277)) {
+          iter277 = this.incomplete[iter277];
+          output.writeString(iter277);
         }
       }
       output.writeListEnd();
@@ -8622,12 +8920,12 @@ const OntologyReceipt = module.exports.OntologyReceipt = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.warnings = [];
-          const _rtmp3274 = input.readListBegin();
-          const _size273 = _rtmp3274.size || 0;
-          for (let _i275 = 0; _i275 < _size273; ++_i275) {
-            let elem276 = null;
-            elem276 = input.readString();
-            this.warnings.push(elem276);
+          const _rtmp3279 = input.readListBegin();
+          const _size278 = _rtmp3279.size || 0;
+          for (let _i280 = 0; _i280 < _size278; ++_i280) {
+            let elem281 = null;
+            elem281 = input.readString();
+            this.warnings.push(elem281);
           }
           input.readListEnd();
         } else {
@@ -8676,10 +8974,10 @@ const OntologyReceipt = module.exports.OntologyReceipt = class {
     if (this.warnings !== null && this.warnings !== undefined) {
       output.writeFieldBegin('warnings', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.warnings.length);
-      for (let iter277 in this.warnings) {
-        if (this.warnings.hasOwnProperty(iter277)) {
-          iter277 = this.warnings[iter277];
-          output.writeString(iter277);
+      for (let iter282 in this.warnings) {
+        if (this.warnings.hasOwnProperty(iter282)) {
+          iter282 = this.warnings[iter282];
+          output.writeString(iter282);
         }
       }
       output.writeListEnd();
@@ -8835,12 +9133,12 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
         case 11:
         if (ftype == Thrift.Type.LIST) {
           this.ignoreCallers = [];
-          const _rtmp3279 = input.readListBegin();
-          const _size278 = _rtmp3279.size || 0;
-          for (let _i280 = 0; _i280 < _size278; ++_i280) {
-            let elem281 = null;
-            elem281 = input.readString();
-            this.ignoreCallers.push(elem281);
+          const _rtmp3284 = input.readListBegin();
+          const _size283 = _rtmp3284.size || 0;
+          for (let _i285 = 0; _i285 < _size283; ++_i285) {
+            let elem286 = null;
+            elem286 = input.readString();
+            this.ignoreCallers.push(elem286);
           }
           input.readListEnd();
         } else {
@@ -8913,10 +9211,10 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
     if (this.ignoreCallers !== null && this.ignoreCallers !== undefined) {
       output.writeFieldBegin('ignoreCallers', Thrift.Type.LIST, 11);
       output.writeListBegin(Thrift.Type.STRING, this.ignoreCallers.length);
-      for (let iter282 in this.ignoreCallers) {
-        if (this.ignoreCallers.hasOwnProperty(iter282)) {
-          iter282 = this.ignoreCallers[iter282];
-          output.writeString(iter282);
+      for (let iter287 in this.ignoreCallers) {
+        if (this.ignoreCallers.hasOwnProperty(iter287)) {
+          iter287 = this.ignoreCallers[iter287];
+          output.writeString(iter287);
         }
       }
       output.writeListEnd();
@@ -9217,12 +9515,12 @@ const FormerName = module.exports.FormerName = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3284 = input.readListBegin();
-          const _size283 = _rtmp3284.size || 0;
-          for (let _i285 = 0; _i285 < _size283; ++_i285) {
-            let elem286 = null;
-            elem286 = input.readString();
-            this.services.push(elem286);
+          const _rtmp3289 = input.readListBegin();
+          const _size288 = _rtmp3289.size || 0;
+          for (let _i290 = 0; _i290 < _size288; ++_i290) {
+            let elem291 = null;
+            elem291 = input.readString();
+            this.services.push(elem291);
           }
           input.readListEnd();
         } else {
@@ -9248,10 +9546,10 @@ const FormerName = module.exports.FormerName = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter287 in this.services) {
-        if (this.services.hasOwnProperty(iter287)) {
-          iter287 = this.services[iter287];
-          output.writeString(iter287);
+      for (let iter292 in this.services) {
+        if (this.services.hasOwnProperty(iter292)) {
+          iter292 = this.services[iter292];
+          output.writeString(iter292);
         }
       }
       output.writeListEnd();
@@ -9344,12 +9642,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.synonyms = [];
-          const _rtmp3289 = input.readListBegin();
-          const _size288 = _rtmp3289.size || 0;
-          for (let _i290 = 0; _i290 < _size288; ++_i290) {
-            let elem291 = null;
-            elem291 = input.readString();
-            this.synonyms.push(elem291);
+          const _rtmp3294 = input.readListBegin();
+          const _size293 = _rtmp3294.size || 0;
+          for (let _i295 = 0; _i295 < _size293; ++_i295) {
+            let elem296 = null;
+            elem296 = input.readString();
+            this.synonyms.push(elem296);
           }
           input.readListEnd();
         } else {
@@ -9359,12 +9657,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.parents = [];
-          const _rtmp3293 = input.readListBegin();
-          const _size292 = _rtmp3293.size || 0;
-          for (let _i294 = 0; _i294 < _size292; ++_i294) {
-            let elem295 = null;
-            elem295 = input.readString();
-            this.parents.push(elem295);
+          const _rtmp3298 = input.readListBegin();
+          const _size297 = _rtmp3298.size || 0;
+          for (let _i299 = 0; _i299 < _size297; ++_i299) {
+            let elem300 = null;
+            elem300 = input.readString();
+            this.parents.push(elem300);
           }
           input.readListEnd();
         } else {
@@ -9374,12 +9672,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.children = [];
-          const _rtmp3297 = input.readListBegin();
-          const _size296 = _rtmp3297.size || 0;
-          for (let _i298 = 0; _i298 < _size296; ++_i298) {
-            let elem299 = null;
-            elem299 = input.readString();
-            this.children.push(elem299);
+          const _rtmp3302 = input.readListBegin();
+          const _size301 = _rtmp3302.size || 0;
+          for (let _i303 = 0; _i303 < _size301; ++_i303) {
+            let elem304 = null;
+            elem304 = input.readString();
+            this.children.push(elem304);
           }
           input.readListEnd();
         } else {
@@ -9410,13 +9708,13 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.was = [];
-          const _rtmp3301 = input.readListBegin();
-          const _size300 = _rtmp3301.size || 0;
-          for (let _i302 = 0; _i302 < _size300; ++_i302) {
-            let elem303 = null;
-            elem303 = new ttypes.FormerName();
-            elem303[Symbol.for("read")](input);
-            this.was.push(elem303);
+          const _rtmp3306 = input.readListBegin();
+          const _size305 = _rtmp3306.size || 0;
+          for (let _i307 = 0; _i307 < _size305; ++_i307) {
+            let elem308 = null;
+            elem308 = new ttypes.FormerName();
+            elem308[Symbol.for("read")](input);
+            this.was.push(elem308);
           }
           input.readListEnd();
         } else {
@@ -9447,10 +9745,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.synonyms !== null && this.synonyms !== undefined) {
       output.writeFieldBegin('synonyms', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.synonyms.length);
-      for (let iter304 in this.synonyms) {
-        if (this.synonyms.hasOwnProperty(iter304)) {
-          iter304 = this.synonyms[iter304];
-          output.writeString(iter304);
+      for (let iter309 in this.synonyms) {
+        if (this.synonyms.hasOwnProperty(iter309)) {
+          iter309 = this.synonyms[iter309];
+          output.writeString(iter309);
         }
       }
       output.writeListEnd();
@@ -9459,10 +9757,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.parents !== null && this.parents !== undefined) {
       output.writeFieldBegin('parents', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.parents.length);
-      for (let iter305 in this.parents) {
-        if (this.parents.hasOwnProperty(iter305)) {
-          iter305 = this.parents[iter305];
-          output.writeString(iter305);
+      for (let iter310 in this.parents) {
+        if (this.parents.hasOwnProperty(iter310)) {
+          iter310 = this.parents[iter310];
+          output.writeString(iter310);
         }
       }
       output.writeListEnd();
@@ -9471,10 +9769,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.children !== null && this.children !== undefined) {
       output.writeFieldBegin('children', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.children.length);
-      for (let iter306 in this.children) {
-        if (this.children.hasOwnProperty(iter306)) {
-          iter306 = this.children[iter306];
-          output.writeString(iter306);
+      for (let iter311 in this.children) {
+        if (this.children.hasOwnProperty(iter311)) {
+          iter311 = this.children[iter311];
+          output.writeString(iter311);
         }
       }
       output.writeListEnd();
@@ -9498,10 +9796,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.was !== null && this.was !== undefined) {
       output.writeFieldBegin('was', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRUCT, this.was.length);
-      for (let iter307 in this.was) {
-        if (this.was.hasOwnProperty(iter307)) {
-          iter307 = this.was[iter307];
-          iter307[Symbol.for("write")](output);
+      for (let iter312 in this.was) {
+        if (this.was.hasOwnProperty(iter312)) {
+          iter312 = this.was[iter312];
+          iter312[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -9552,13 +9850,13 @@ const ConceptList = module.exports.ConceptList = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.concepts = [];
-          const _rtmp3309 = input.readListBegin();
-          const _size308 = _rtmp3309.size || 0;
-          for (let _i310 = 0; _i310 < _size308; ++_i310) {
-            let elem311 = null;
-            elem311 = new ttypes.ConceptSummary();
-            elem311[Symbol.for("read")](input);
-            this.concepts.push(elem311);
+          const _rtmp3314 = input.readListBegin();
+          const _size313 = _rtmp3314.size || 0;
+          for (let _i315 = 0; _i315 < _size313; ++_i315) {
+            let elem316 = null;
+            elem316 = new ttypes.ConceptSummary();
+            elem316[Symbol.for("read")](input);
+            this.concepts.push(elem316);
           }
           input.readListEnd();
         } else {
@@ -9600,10 +9898,10 @@ const ConceptList = module.exports.ConceptList = class {
     if (this.concepts !== null && this.concepts !== undefined) {
       output.writeFieldBegin('concepts', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.concepts.length);
-      for (let iter312 in this.concepts) {
-        if (this.concepts.hasOwnProperty(iter312)) {
-          iter312 = this.concepts[iter312];
-          iter312[Symbol.for("write")](output);
+      for (let iter317 in this.concepts) {
+        if (this.concepts.hasOwnProperty(iter317)) {
+          iter317 = this.concepts[iter317];
+          iter317[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -9769,12 +10067,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.names = [];
-          const _rtmp3314 = input.readListBegin();
-          const _size313 = _rtmp3314.size || 0;
-          for (let _i315 = 0; _i315 < _size313; ++_i315) {
-            let elem316 = null;
-            elem316 = input.readString();
-            this.names.push(elem316);
+          const _rtmp3319 = input.readListBegin();
+          const _size318 = _rtmp3319.size || 0;
+          for (let _i320 = 0; _i320 < _size318; ++_i320) {
+            let elem321 = null;
+            elem321 = input.readString();
+            this.names.push(elem321);
           }
           input.readListEnd();
         } else {
@@ -9784,12 +10082,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.namePrefixes = [];
-          const _rtmp3318 = input.readListBegin();
-          const _size317 = _rtmp3318.size || 0;
-          for (let _i319 = 0; _i319 < _size317; ++_i319) {
-            let elem320 = null;
-            elem320 = input.readString();
-            this.namePrefixes.push(elem320);
+          const _rtmp3323 = input.readListBegin();
+          const _size322 = _rtmp3323.size || 0;
+          for (let _i324 = 0; _i324 < _size322; ++_i324) {
+            let elem325 = null;
+            elem325 = input.readString();
+            this.namePrefixes.push(elem325);
           }
           input.readListEnd();
         } else {
@@ -9799,12 +10097,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.tagPrefixes = [];
-          const _rtmp3322 = input.readListBegin();
-          const _size321 = _rtmp3322.size || 0;
-          for (let _i323 = 0; _i323 < _size321; ++_i323) {
-            let elem324 = null;
-            elem324 = input.readString();
-            this.tagPrefixes.push(elem324);
+          const _rtmp3327 = input.readListBegin();
+          const _size326 = _rtmp3327.size || 0;
+          for (let _i328 = 0; _i328 < _size326; ++_i328) {
+            let elem329 = null;
+            elem329 = input.readString();
+            this.tagPrefixes.push(elem329);
           }
           input.readListEnd();
         } else {
@@ -9814,12 +10112,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.concepts = [];
-          const _rtmp3326 = input.readListBegin();
-          const _size325 = _rtmp3326.size || 0;
-          for (let _i327 = 0; _i327 < _size325; ++_i327) {
-            let elem328 = null;
-            elem328 = input.readString();
-            this.concepts.push(elem328);
+          const _rtmp3331 = input.readListBegin();
+          const _size330 = _rtmp3331.size || 0;
+          for (let _i332 = 0; _i332 < _size330; ++_i332) {
+            let elem333 = null;
+            elem333 = input.readString();
+            this.concepts.push(elem333);
           }
           input.readListEnd();
         } else {
@@ -9840,10 +10138,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.names !== null && this.names !== undefined) {
       output.writeFieldBegin('names', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.names.length);
-      for (let iter329 in this.names) {
-        if (this.names.hasOwnProperty(iter329)) {
-          iter329 = this.names[iter329];
-          output.writeString(iter329);
+      for (let iter334 in this.names) {
+        if (this.names.hasOwnProperty(iter334)) {
+          iter334 = this.names[iter334];
+          output.writeString(iter334);
         }
       }
       output.writeListEnd();
@@ -9852,10 +10150,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.namePrefixes !== null && this.namePrefixes !== undefined) {
       output.writeFieldBegin('namePrefixes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.namePrefixes.length);
-      for (let iter330 in this.namePrefixes) {
-        if (this.namePrefixes.hasOwnProperty(iter330)) {
-          iter330 = this.namePrefixes[iter330];
-          output.writeString(iter330);
+      for (let iter335 in this.namePrefixes) {
+        if (this.namePrefixes.hasOwnProperty(iter335)) {
+          iter335 = this.namePrefixes[iter335];
+          output.writeString(iter335);
         }
       }
       output.writeListEnd();
@@ -9864,10 +10162,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.tagPrefixes !== null && this.tagPrefixes !== undefined) {
       output.writeFieldBegin('tagPrefixes', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.tagPrefixes.length);
-      for (let iter331 in this.tagPrefixes) {
-        if (this.tagPrefixes.hasOwnProperty(iter331)) {
-          iter331 = this.tagPrefixes[iter331];
-          output.writeString(iter331);
+      for (let iter336 in this.tagPrefixes) {
+        if (this.tagPrefixes.hasOwnProperty(iter336)) {
+          iter336 = this.tagPrefixes[iter336];
+          output.writeString(iter336);
         }
       }
       output.writeListEnd();
@@ -9876,10 +10174,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.concepts !== null && this.concepts !== undefined) {
       output.writeFieldBegin('concepts', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.concepts.length);
-      for (let iter332 in this.concepts) {
-        if (this.concepts.hasOwnProperty(iter332)) {
-          iter332 = this.concepts[iter332];
-          output.writeString(iter332);
+      for (let iter337 in this.concepts) {
+        if (this.concepts.hasOwnProperty(iter337)) {
+          iter337 = this.concepts[iter337];
+          output.writeString(iter337);
         }
       }
       output.writeListEnd();
@@ -9928,12 +10226,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3334 = input.readListBegin();
-          const _size333 = _rtmp3334.size || 0;
-          for (let _i335 = 0; _i335 < _size333; ++_i335) {
-            let elem336 = null;
-            elem336 = input.readI32();
-            this.scopes.push(elem336);
+          const _rtmp3339 = input.readListBegin();
+          const _size338 = _rtmp3339.size || 0;
+          for (let _i340 = 0; _i340 < _size338; ++_i340) {
+            let elem341 = null;
+            elem341 = input.readI32();
+            this.scopes.push(elem341);
           }
           input.readListEnd();
         } else {
@@ -9951,12 +10249,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.namespaces = [];
-          const _rtmp3338 = input.readListBegin();
-          const _size337 = _rtmp3338.size || 0;
-          for (let _i339 = 0; _i339 < _size337; ++_i339) {
-            let elem340 = null;
-            elem340 = input.readString();
-            this.namespaces.push(elem340);
+          const _rtmp3343 = input.readListBegin();
+          const _size342 = _rtmp3343.size || 0;
+          for (let _i344 = 0; _i344 < _size342; ++_i344) {
+            let elem345 = null;
+            elem345 = input.readString();
+            this.namespaces.push(elem345);
           }
           input.readListEnd();
         } else {
@@ -9966,12 +10264,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.tags = [];
-          const _rtmp3342 = input.readListBegin();
-          const _size341 = _rtmp3342.size || 0;
-          for (let _i343 = 0; _i343 < _size341; ++_i343) {
-            let elem344 = null;
-            elem344 = input.readString();
-            this.tags.push(elem344);
+          const _rtmp3347 = input.readListBegin();
+          const _size346 = _rtmp3347.size || 0;
+          for (let _i348 = 0; _i348 < _size346; ++_i348) {
+            let elem349 = null;
+            elem349 = input.readString();
+            this.tags.push(elem349);
           }
           input.readListEnd();
         } else {
@@ -9992,10 +10290,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter345 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter345)) {
-          iter345 = this.scopes[iter345];
-          output.writeI32(iter345);
+      for (let iter350 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter350)) {
+          iter350 = this.scopes[iter350];
+          output.writeI32(iter350);
         }
       }
       output.writeListEnd();
@@ -10009,10 +10307,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.namespaces !== null && this.namespaces !== undefined) {
       output.writeFieldBegin('namespaces', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.namespaces.length);
-      for (let iter346 in this.namespaces) {
-        if (this.namespaces.hasOwnProperty(iter346)) {
-          iter346 = this.namespaces[iter346];
-          output.writeString(iter346);
+      for (let iter351 in this.namespaces) {
+        if (this.namespaces.hasOwnProperty(iter351)) {
+          iter351 = this.namespaces[iter351];
+          output.writeString(iter351);
         }
       }
       output.writeListEnd();
@@ -10021,10 +10319,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.tags !== null && this.tags !== undefined) {
       output.writeFieldBegin('tags', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.tags.length);
-      for (let iter347 in this.tags) {
-        if (this.tags.hasOwnProperty(iter347)) {
-          iter347 = this.tags[iter347];
-          output.writeString(iter347);
+      for (let iter352 in this.tags) {
+        if (this.tags.hasOwnProperty(iter352)) {
+          iter352 = this.tags[iter352];
+          output.writeString(iter352);
         }
       }
       output.writeListEnd();
@@ -10081,12 +10379,12 @@ const TokenQuery = module.exports.TokenQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3349 = input.readListBegin();
-          const _size348 = _rtmp3349.size || 0;
-          for (let _i350 = 0; _i350 < _size348; ++_i350) {
-            let elem351 = null;
-            elem351 = input.readI32();
-            this.scopes.push(elem351);
+          const _rtmp3354 = input.readListBegin();
+          const _size353 = _rtmp3354.size || 0;
+          for (let _i355 = 0; _i355 < _size353; ++_i355) {
+            let elem356 = null;
+            elem356 = input.readI32();
+            this.scopes.push(elem356);
           }
           input.readListEnd();
         } else {
@@ -10118,13 +10416,13 @@ const TokenQuery = module.exports.TokenQuery = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.rules = [];
-          const _rtmp3353 = input.readListBegin();
-          const _size352 = _rtmp3353.size || 0;
-          for (let _i354 = 0; _i354 < _size352; ++_i354) {
-            let elem355 = null;
-            elem355 = new ttypes.TokenRule();
-            elem355[Symbol.for("read")](input);
-            this.rules.push(elem355);
+          const _rtmp3358 = input.readListBegin();
+          const _size357 = _rtmp3358.size || 0;
+          for (let _i359 = 0; _i359 < _size357; ++_i359) {
+            let elem360 = null;
+            elem360 = new ttypes.TokenRule();
+            elem360[Symbol.for("read")](input);
+            this.rules.push(elem360);
           }
           input.readListEnd();
         } else {
@@ -10153,10 +10451,10 @@ const TokenQuery = module.exports.TokenQuery = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter356 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter356)) {
-          iter356 = this.scopes[iter356];
-          output.writeI32(iter356);
+      for (let iter361 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter361)) {
+          iter361 = this.scopes[iter361];
+          output.writeI32(iter361);
         }
       }
       output.writeListEnd();
@@ -10180,10 +10478,10 @@ const TokenQuery = module.exports.TokenQuery = class {
     if (this.rules !== null && this.rules !== undefined) {
       output.writeFieldBegin('rules', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRUCT, this.rules.length);
-      for (let iter357 in this.rules) {
-        if (this.rules.hasOwnProperty(iter357)) {
-          iter357 = this.rules[iter357];
-          iter357[Symbol.for("write")](output);
+      for (let iter362 in this.rules) {
+        if (this.rules.hasOwnProperty(iter362)) {
+          iter362 = this.rules[iter362];
+          iter362[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -10280,12 +10578,12 @@ const TokenInfo = module.exports.TokenInfo = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3359 = input.readListBegin();
-          const _size358 = _rtmp3359.size || 0;
-          for (let _i360 = 0; _i360 < _size358; ++_i360) {
-            let elem361 = null;
-            elem361 = input.readI32();
-            this.scopes.push(elem361);
+          const _rtmp3364 = input.readListBegin();
+          const _size363 = _rtmp3364.size || 0;
+          for (let _i365 = 0; _i365 < _size363; ++_i365) {
+            let elem366 = null;
+            elem366 = input.readI32();
+            this.scopes.push(elem366);
           }
           input.readListEnd();
         } else {
@@ -10338,13 +10636,13 @@ const TokenInfo = module.exports.TokenInfo = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.rules = [];
-          const _rtmp3363 = input.readListBegin();
-          const _size362 = _rtmp3363.size || 0;
-          for (let _i364 = 0; _i364 < _size362; ++_i364) {
-            let elem365 = null;
-            elem365 = new ttypes.TokenRule();
-            elem365[Symbol.for("read")](input);
-            this.rules.push(elem365);
+          const _rtmp3368 = input.readListBegin();
+          const _size367 = _rtmp3368.size || 0;
+          for (let _i369 = 0; _i369 < _size367; ++_i369) {
+            let elem370 = null;
+            elem370 = new ttypes.TokenRule();
+            elem370[Symbol.for("read")](input);
+            this.rules.push(elem370);
           }
           input.readListEnd();
         } else {
@@ -10384,10 +10682,10 @@ const TokenInfo = module.exports.TokenInfo = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter366 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter366)) {
-          iter366 = this.scopes[iter366];
-          output.writeI32(iter366);
+      for (let iter371 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter371)) {
+          iter371 = this.scopes[iter371];
+          output.writeI32(iter371);
         }
       }
       output.writeListEnd();
@@ -10426,10 +10724,10 @@ const TokenInfo = module.exports.TokenInfo = class {
     if (this.rules !== null && this.rules !== undefined) {
       output.writeFieldBegin('rules', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRUCT, this.rules.length);
-      for (let iter367 in this.rules) {
-        if (this.rules.hasOwnProperty(iter367)) {
-          iter367 = this.rules[iter367];
-          iter367[Symbol.for("write")](output);
+      for (let iter372 in this.rules) {
+        if (this.rules.hasOwnProperty(iter372)) {
+          iter372 = this.rules[iter372];
+          iter372[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -10503,12 +10801,12 @@ const NewToken = module.exports.NewToken = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.warnings = [];
-          const _rtmp3369 = input.readListBegin();
-          const _size368 = _rtmp3369.size || 0;
-          for (let _i370 = 0; _i370 < _size368; ++_i370) {
-            let elem371 = null;
-            elem371 = input.readString();
-            this.warnings.push(elem371);
+          const _rtmp3374 = input.readListBegin();
+          const _size373 = _rtmp3374.size || 0;
+          for (let _i375 = 0; _i375 < _size373; ++_i375) {
+            let elem376 = null;
+            elem376 = input.readString();
+            this.warnings.push(elem376);
           }
           input.readListEnd();
         } else {
@@ -10539,10 +10837,10 @@ const NewToken = module.exports.NewToken = class {
     if (this.warnings !== null && this.warnings !== undefined) {
       output.writeFieldBegin('warnings', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.warnings.length);
-      for (let iter372 in this.warnings) {
-        if (this.warnings.hasOwnProperty(iter372)) {
-          iter372 = this.warnings[iter372];
-          output.writeString(iter372);
+      for (let iter377 in this.warnings) {
+        if (this.warnings.hasOwnProperty(iter377)) {
+          iter377 = this.warnings[iter377];
+          output.writeString(iter377);
         }
       }
       output.writeListEnd();
@@ -10662,12 +10960,12 @@ const NamespaceDefinition = module.exports.NamespaceDefinition = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.fallback = [];
-          const _rtmp3374 = input.readListBegin();
-          const _size373 = _rtmp3374.size || 0;
-          for (let _i375 = 0; _i375 < _size373; ++_i375) {
-            let elem376 = null;
-            elem376 = input.readString();
-            this.fallback.push(elem376);
+          const _rtmp3379 = input.readListBegin();
+          const _size378 = _rtmp3379.size || 0;
+          for (let _i380 = 0; _i380 < _size378; ++_i380) {
+            let elem381 = null;
+            elem381 = input.readString();
+            this.fallback.push(elem381);
           }
           input.readListEnd();
         } else {
@@ -10700,10 +10998,10 @@ const NamespaceDefinition = module.exports.NamespaceDefinition = class {
     if (this.fallback !== null && this.fallback !== undefined) {
       output.writeFieldBegin('fallback', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.fallback.length);
-      for (let iter377 in this.fallback) {
-        if (this.fallback.hasOwnProperty(iter377)) {
-          iter377 = this.fallback[iter377];
-          output.writeString(iter377);
+      for (let iter382 in this.fallback) {
+        if (this.fallback.hasOwnProperty(iter382)) {
+          iter382 = this.fallback[iter382];
+          output.writeString(iter382);
         }
       }
       output.writeListEnd();
@@ -11065,13 +11363,13 @@ const PersistentListing = module.exports.PersistentListing = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.registrations = [];
-          const _rtmp3379 = input.readListBegin();
-          const _size378 = _rtmp3379.size || 0;
-          for (let _i380 = 0; _i380 < _size378; ++_i380) {
-            let elem381 = null;
-            elem381 = new ttypes.RegisterQuery();
-            elem381[Symbol.for("read")](input);
-            this.registrations.push(elem381);
+          const _rtmp3384 = input.readListBegin();
+          const _size383 = _rtmp3384.size || 0;
+          for (let _i385 = 0; _i385 < _size383; ++_i385) {
+            let elem386 = null;
+            elem386 = new ttypes.RegisterQuery();
+            elem386[Symbol.for("read")](input);
+            this.registrations.push(elem386);
           }
           input.readListEnd();
         } else {
@@ -11099,10 +11397,10 @@ const PersistentListing = module.exports.PersistentListing = class {
     if (this.registrations !== null && this.registrations !== undefined) {
       output.writeFieldBegin('registrations', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.registrations.length);
-      for (let iter382 in this.registrations) {
-        if (this.registrations.hasOwnProperty(iter382)) {
-          iter382 = this.registrations[iter382];
-          iter382[Symbol.for("write")](output);
+      for (let iter387 in this.registrations) {
+        if (this.registrations.hasOwnProperty(iter387)) {
+          iter387 = this.registrations[iter387];
+          iter387[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -11125,6 +11423,7 @@ const AdminState = module.exports.AdminState = class {
     this.overrides = null;
     this.nextCursor = null;
     this.weights = null;
+    this.serviceNames = null;
     if (args) {
       if (args.tokens !== undefined && args.tokens !== null) {
         this.tokens = Thrift.copyList(args.tokens, [null]);
@@ -11142,6 +11441,9 @@ const AdminState = module.exports.AdminState = class {
       if (args.weights !== undefined && args.weights !== null) {
         this.weights = Thrift.copyList(args.weights, [ttypes.WeightQuery]);
       }
+      if (args.serviceNames !== undefined && args.serviceNames !== null) {
+        this.serviceNames = { ...args.serviceNames };
+      }
     }
   }
 
@@ -11158,12 +11460,12 @@ const AdminState = module.exports.AdminState = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.tokens = [];
-          const _rtmp3384 = input.readListBegin();
-          const _size383 = _rtmp3384.size || 0;
-          for (let _i385 = 0; _i385 < _size383; ++_i385) {
-            let elem386 = null;
-            elem386 = input.readString();
-            this.tokens.push(elem386);
+          const _rtmp3389 = input.readListBegin();
+          const _size388 = _rtmp3389.size || 0;
+          for (let _i390 = 0; _i390 < _size388; ++_i390) {
+            let elem391 = null;
+            elem391 = input.readString();
+            this.tokens.push(elem391);
           }
           input.readListEnd();
         } else {
@@ -11173,13 +11475,13 @@ const AdminState = module.exports.AdminState = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.overrides = [];
-          const _rtmp3388 = input.readListBegin();
-          const _size387 = _rtmp3388.size || 0;
-          for (let _i389 = 0; _i389 < _size387; ++_i389) {
-            let elem390 = null;
-            elem390 = new ttypes.StatusQuery();
-            elem390[Symbol.for("read")](input);
-            this.overrides.push(elem390);
+          const _rtmp3393 = input.readListBegin();
+          const _size392 = _rtmp3393.size || 0;
+          for (let _i394 = 0; _i394 < _size392; ++_i394) {
+            let elem395 = null;
+            elem395 = new ttypes.StatusQuery();
+            elem395[Symbol.for("read")](input);
+            this.overrides.push(elem395);
           }
           input.readListEnd();
         } else {
@@ -11196,15 +11498,32 @@ const AdminState = module.exports.AdminState = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.weights = [];
-          const _rtmp3392 = input.readListBegin();
-          const _size391 = _rtmp3392.size || 0;
-          for (let _i393 = 0; _i393 < _size391; ++_i393) {
-            let elem394 = null;
-            elem394 = new ttypes.WeightQuery();
-            elem394[Symbol.for("read")](input);
-            this.weights.push(elem394);
+          const _rtmp3397 = input.readListBegin();
+          const _size396 = _rtmp3397.size || 0;
+          for (let _i398 = 0; _i398 < _size396; ++_i398) {
+            let elem399 = null;
+            elem399 = new ttypes.WeightQuery();
+            elem399[Symbol.for("read")](input);
+            this.weights.push(elem399);
           }
           input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 5:
+        if (ftype == Thrift.Type.MAP) {
+          this.serviceNames = {};
+          const _rtmp3401 = input.readMapBegin();
+          const _size400 = _rtmp3401.size || 0;
+          for (let _i402 = 0; _i402 < _size400; ++_i402) {
+            let key403 = null;
+            let val404 = null;
+            key403 = input.readString();
+            val404 = input.readString();
+            Object.defineProperty(this.serviceNames, key403, { value: val404, configurable: true, enumerable: true, writable: true });
+          }
+          input.readMapEnd();
         } else {
           input.skip(ftype);
         }
@@ -11223,10 +11542,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.tokens !== null && this.tokens !== undefined) {
       output.writeFieldBegin('tokens', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.tokens.length);
-      for (let iter395 in this.tokens) {
-        if (this.tokens.hasOwnProperty(iter395)) {
-          iter395 = this.tokens[iter395];
-          output.writeString(iter395);
+      for (let iter405 in this.tokens) {
+        if (this.tokens.hasOwnProperty(iter405)) {
+          iter405 = this.tokens[iter405];
+          output.writeString(iter405);
         }
       }
       output.writeListEnd();
@@ -11235,10 +11554,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.overrides !== null && this.overrides !== undefined) {
       output.writeFieldBegin('overrides', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.overrides.length);
-      for (let iter396 in this.overrides) {
-        if (this.overrides.hasOwnProperty(iter396)) {
-          iter396 = this.overrides[iter396];
-          iter396[Symbol.for("write")](output);
+      for (let iter406 in this.overrides) {
+        if (this.overrides.hasOwnProperty(iter406)) {
+          iter406 = this.overrides[iter406];
+          iter406[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -11252,13 +11571,26 @@ const AdminState = module.exports.AdminState = class {
     if (this.weights !== null && this.weights !== undefined) {
       output.writeFieldBegin('weights', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRUCT, this.weights.length);
-      for (let iter397 in this.weights) {
-        if (this.weights.hasOwnProperty(iter397)) {
-          iter397 = this.weights[iter397];
-          iter397[Symbol.for("write")](output);
+      for (let iter407 in this.weights) {
+        if (this.weights.hasOwnProperty(iter407)) {
+          iter407 = this.weights[iter407];
+          iter407[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.serviceNames !== null && this.serviceNames !== undefined) {
+      output.writeFieldBegin('serviceNames', Thrift.Type.MAP, 5);
+      output.writeMapBegin(Thrift.Type.STRING, Thrift.Type.STRING, Thrift.objectLength(this.serviceNames));
+      for (let kiter408 in this.serviceNames) {
+        if (Object.hasOwn(this.serviceNames, kiter408)) {
+          let viter409 = this.serviceNames[kiter408];
+          output.writeString(kiter408);
+          output.writeString(viter409);
+        }
+      }
+      output.writeMapEnd();
       output.writeFieldEnd();
     }
     output.writeFieldStop();
@@ -11595,12 +11927,12 @@ const NodeStatus = module.exports.NodeStatus = class {
         case 10:
         if (ftype == Thrift.Type.LIST) {
           this.voters = [];
-          const _rtmp3399 = input.readListBegin();
-          const _size398 = _rtmp3399.size || 0;
-          for (let _i400 = 0; _i400 < _size398; ++_i400) {
-            let elem401 = null;
-            elem401 = input.readString();
-            this.voters.push(elem401);
+          const _rtmp3411 = input.readListBegin();
+          const _size410 = _rtmp3411.size || 0;
+          for (let _i412 = 0; _i412 < _size410; ++_i412) {
+            let elem413 = null;
+            elem413 = input.readString();
+            this.voters.push(elem413);
           }
           input.readListEnd();
         } else {
@@ -11673,10 +12005,10 @@ const NodeStatus = module.exports.NodeStatus = class {
     if (this.voters !== null && this.voters !== undefined) {
       output.writeFieldBegin('voters', Thrift.Type.LIST, 10);
       output.writeListBegin(Thrift.Type.STRING, this.voters.length);
-      for (let iter402 in this.voters) {
-        if (this.voters.hasOwnProperty(iter402)) {
-          iter402 = this.voters[iter402];
-          output.writeString(iter402);
+      for (let iter414 in this.voters) {
+        if (this.voters.hasOwnProperty(iter414)) {
+          iter414 = this.voters[iter414];
+          output.writeString(iter414);
         }
       }
       output.writeListEnd();

@@ -137,6 +137,16 @@ class Iface(object):
         """
         pass
 
+    def listOverrides(self, query):
+        """
+        Lists status and weight overrides, also of instances that have gone. Needs a majority of the nodes.
+
+        Parameters:
+         - query
+
+        """
+        pass
+
     def findWithdrawn(self, query):
         """
         Returns those of the ids that were recently deregistered or whose status is not UP. An id that the registry does not know
@@ -901,6 +911,50 @@ class Client(Iface):
         if result.unauthorized is not None:
             raise result.unauthorized
         raise TApplicationException(TApplicationException.MISSING_RESULT, "listInstances failed: unknown result")
+
+    def listOverrides(self, query):
+        """
+        Lists status and weight overrides, also of instances that have gone. Needs a majority of the nodes.
+
+        Parameters:
+         - query
+
+        """
+        self.send_listOverrides(query)
+        return self.recv_listOverrides()
+
+    def send_listOverrides(self, query):
+        self._oprot.writeMessageBegin('listOverrides', TMessageType.CALL, self._seqid)
+        args = listOverrides_args()
+        args.query = query
+        args.write(self._oprot)
+        self._oprot.writeMessageEnd()
+        self._oprot.trans.flush()
+
+    def recv_listOverrides(self):
+        iprot = self._iprot
+        (fname, mtype, rseqid) = iprot.readMessageBegin()
+        if mtype == TMessageType.EXCEPTION:
+            x = TApplicationException()
+            x.read(iprot)
+            iprot.readMessageEnd()
+            raise x
+        result = listOverrides_result()
+        result.read(iprot)
+        iprot.readMessageEnd()
+        if result.success is not None:
+            return result.success
+        if result.invalidServiceName is not None:
+            raise result.invalidServiceName
+        if result.invalidArgument is not None:
+            raise result.invalidArgument
+        if result.notReady is not None:
+            raise result.notReady
+        if result.overloaded is not None:
+            raise result.overloaded
+        if result.unauthorized is not None:
+            raise result.unauthorized
+        raise TApplicationException(TApplicationException.MISSING_RESULT, "listOverrides failed: unknown result")
 
     def findWithdrawn(self, query):
         """
@@ -2073,6 +2127,7 @@ class Processor(Iface, TProcessor):
         self._processMap["serviceNames"] = Processor.process_serviceNames
         self._processMap["listServices"] = Processor.process_listServices
         self._processMap["listInstances"] = Processor.process_listInstances
+        self._processMap["listOverrides"] = Processor.process_listOverrides
         self._processMap["findWithdrawn"] = Processor.process_findWithdrawn
         self._processMap["listCallers"] = Processor.process_listCallers
         self._processMap["semanticDiscover"] = Processor.process_semanticDiscover
@@ -2534,6 +2589,44 @@ class Processor(Iface, TProcessor):
             msg_type = TMessageType.EXCEPTION
             result = TApplicationException(TApplicationException.INTERNAL_ERROR, 'Internal error')
         oprot.writeMessageBegin("listInstances", msg_type, seqid)
+        result.write(oprot)
+        oprot.writeMessageEnd()
+        oprot.trans.flush()
+
+    def process_listOverrides(self, seqid, iprot, oprot):
+        args = listOverrides_args()
+        args.read(iprot)
+        iprot.readMessageEnd()
+        result = listOverrides_result()
+        try:
+            result.success = self._handler.listOverrides(args.query)
+            msg_type = TMessageType.REPLY
+        except TTransport.TTransportException:
+            raise
+        except InvalidServiceName as invalidServiceName:
+            msg_type = TMessageType.REPLY
+            result.invalidServiceName = invalidServiceName
+        except InvalidArgument as invalidArgument:
+            msg_type = TMessageType.REPLY
+            result.invalidArgument = invalidArgument
+        except NotReady as notReady:
+            msg_type = TMessageType.REPLY
+            result.notReady = notReady
+        except Overloaded as overloaded:
+            msg_type = TMessageType.REPLY
+            result.overloaded = overloaded
+        except Unauthorized as unauthorized:
+            msg_type = TMessageType.REPLY
+            result.unauthorized = unauthorized
+        except TApplicationException as ex:
+            logging.exception('TApplication exception in handler')
+            msg_type = TMessageType.EXCEPTION
+            result = ex
+        except Exception:
+            logging.exception('Unexpected exception in handler')
+            msg_type = TMessageType.EXCEPTION
+            result = TApplicationException(TApplicationException.INTERNAL_ERROR, 'Internal error')
+        oprot.writeMessageBegin("listOverrides", msg_type, seqid)
         result.write(oprot)
         oprot.writeMessageEnd()
         oprot.trans.flush()
@@ -5563,6 +5656,197 @@ listInstances_result.thrift_spec = (
 )
 
 
+class listOverrides_args(object):
+    """
+    Attributes:
+     - query
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, query = None,):
+        self.query = query
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.STRUCT:
+                    self.query = ListOverridesQuery()
+                    self.query.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('listOverrides_args')
+        if self.query is not None:
+            oprot.writeFieldBegin('query', TType.STRUCT, 1)
+            self.query.write(oprot)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.query is None:
+            raise TProtocolException(message='Required field query is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+all_structs.append(listOverrides_args)
+listOverrides_args.thrift_spec = (
+    None,  # 0
+    (1, TType.STRUCT, 'query', [ListOverridesQuery, None], None, ),  # 1
+)
+
+
+class listOverrides_result(object):
+    """
+    Attributes:
+     - success
+     - invalidServiceName
+     - invalidArgument
+     - notReady
+     - overloaded
+     - unauthorized
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, success = None, invalidServiceName = None, invalidArgument = None, notReady = None, overloaded = None, unauthorized = None,):
+        self.success = success
+        self.invalidServiceName = invalidServiceName
+        self.invalidArgument = invalidArgument
+        self.notReady = notReady
+        self.overloaded = overloaded
+        self.unauthorized = unauthorized
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 0:
+                if ftype == TType.STRUCT:
+                    self.success = ListOverridesResult()
+                    self.success.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 1:
+                if ftype == TType.STRUCT:
+                    self.invalidServiceName = InvalidServiceName.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.STRUCT:
+                    self.invalidArgument = InvalidArgument.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.STRUCT:
+                    self.notReady = NotReady.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 4:
+                if ftype == TType.STRUCT:
+                    self.overloaded = Overloaded.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 5:
+                if ftype == TType.STRUCT:
+                    self.unauthorized = Unauthorized.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('listOverrides_result')
+        if self.success is not None:
+            oprot.writeFieldBegin('success', TType.STRUCT, 0)
+            self.success.write(oprot)
+            oprot.writeFieldEnd()
+        if self.invalidServiceName is not None:
+            oprot.writeFieldBegin('invalidServiceName', TType.STRUCT, 1)
+            self.invalidServiceName.write(oprot)
+            oprot.writeFieldEnd()
+        if self.invalidArgument is not None:
+            oprot.writeFieldBegin('invalidArgument', TType.STRUCT, 2)
+            self.invalidArgument.write(oprot)
+            oprot.writeFieldEnd()
+        if self.notReady is not None:
+            oprot.writeFieldBegin('notReady', TType.STRUCT, 3)
+            self.notReady.write(oprot)
+            oprot.writeFieldEnd()
+        if self.overloaded is not None:
+            oprot.writeFieldBegin('overloaded', TType.STRUCT, 4)
+            self.overloaded.write(oprot)
+            oprot.writeFieldEnd()
+        if self.unauthorized is not None:
+            oprot.writeFieldBegin('unauthorized', TType.STRUCT, 5)
+            self.unauthorized.write(oprot)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+all_structs.append(listOverrides_result)
+listOverrides_result.thrift_spec = (
+    (0, TType.STRUCT, 'success', [ListOverridesResult, None], None, ),  # 0
+    (1, TType.STRUCT, 'invalidServiceName', [InvalidServiceName, None], None, ),  # 1
+    (2, TType.STRUCT, 'invalidArgument', [InvalidArgument, None], None, ),  # 2
+    (3, TType.STRUCT, 'notReady', [NotReady, None], None, ),  # 3
+    (4, TType.STRUCT, 'overloaded', [Overloaded, None], None, ),  # 4
+    (5, TType.STRUCT, 'unauthorized', [Unauthorized, None], None, ),  # 5
+)
+
+
 class findWithdrawn_args(object):
     """
     Attributes:
@@ -5662,10 +5946,10 @@ class findWithdrawn_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype564, _size561) = iprot.readListBegin()
-                    for _i565 in range(_size561):
-                        _elem566 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem566)
+                    (_etype580, _size577) = iprot.readListBegin()
+                    for _i581 in range(_size577):
+                        _elem582 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem582)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -5703,8 +5987,8 @@ class findWithdrawn_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter567 in self.success:
-                oprot.writeString(iter567.encode('utf-8') if sys.version_info[0] == 2 else iter567)
+            for iter583 in self.success:
+                oprot.writeString(iter583.encode('utf-8') if sys.version_info[0] == 2 else iter583)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -6389,10 +6673,10 @@ class explain_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype571, _size568) = iprot.readListBegin()
-                    for _i572 in range(_size568):
-                        _elem573 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem573)
+                    (_etype587, _size584) = iprot.readListBegin()
+                    for _i588 in range(_size584):
+                        _elem589 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem589)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6430,8 +6714,8 @@ class explain_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter574 in self.success:
-                oprot.writeString(iter574.encode('utf-8') if sys.version_info[0] == 2 else iter574)
+            for iter590 in self.success:
+                oprot.writeString(iter590.encode('utf-8') if sys.version_info[0] == 2 else iter590)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -7292,11 +7576,11 @@ class listOntologies_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype578, _size575) = iprot.readListBegin()
-                    for _i579 in range(_size575):
-                        _elem580 = OntologyInfo()
-                        _elem580.read(iprot)
-                        self.success.append(_elem580)
+                    (_etype594, _size591) = iprot.readListBegin()
+                    for _i595 in range(_size591):
+                        _elem596 = OntologyInfo()
+                        _elem596.read(iprot)
+                        self.success.append(_elem596)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7329,8 +7613,8 @@ class listOntologies_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter581 in self.success:
-                iter581.write(oprot)
+            for iter597 in self.success:
+                iter597.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -8006,11 +8290,11 @@ class members_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype585, _size582) = iprot.readListBegin()
-                    for _i586 in range(_size582):
-                        _elem587 = MemberInfo()
-                        _elem587.read(iprot)
-                        self.success.append(_elem587)
+                    (_etype601, _size598) = iprot.readListBegin()
+                    for _i602 in range(_size598):
+                        _elem603 = MemberInfo()
+                        _elem603.read(iprot)
+                        self.success.append(_elem603)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8043,8 +8327,8 @@ class members_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter588 in self.success:
-                iter588.write(oprot)
+            for iter604 in self.success:
+                iter604.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -8197,10 +8481,10 @@ class owners_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype592, _size589) = iprot.readListBegin()
-                    for _i593 in range(_size589):
-                        _elem594 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem594)
+                    (_etype608, _size605) = iprot.readListBegin()
+                    for _i609 in range(_size605):
+                        _elem610 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem610)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8238,8 +8522,8 @@ class owners_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter595 in self.success:
-                oprot.writeString(iter595.encode('utf-8') if sys.version_info[0] == 2 else iter595)
+            for iter611 in self.success:
+                oprot.writeString(iter611.encode('utf-8') if sys.version_info[0] == 2 else iter611)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -9232,10 +9516,10 @@ class importConceptHistory_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype599, _size596) = iprot.readListBegin()
-                    for _i600 in range(_size596):
-                        _elem601 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem601)
+                    (_etype615, _size612) = iprot.readListBegin()
+                    for _i616 in range(_size612):
+                        _elem617 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem617)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9273,8 +9557,8 @@ class importConceptHistory_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter602 in self.success:
-                oprot.writeString(iter602.encode('utf-8') if sys.version_info[0] == 2 else iter602)
+            for iter618 in self.success:
+                oprot.writeString(iter618.encode('utf-8') if sys.version_info[0] == 2 else iter618)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -9419,11 +9703,11 @@ class listNamespaces_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype606, _size603) = iprot.readListBegin()
-                    for _i607 in range(_size603):
-                        _elem608 = NamespaceStatus()
-                        _elem608.read(iprot)
-                        self.success.append(_elem608)
+                    (_etype622, _size619) = iprot.readListBegin()
+                    for _i623 in range(_size619):
+                        _elem624 = NamespaceStatus()
+                        _elem624.read(iprot)
+                        self.success.append(_elem624)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9461,8 +9745,8 @@ class listNamespaces_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter609 in self.success:
-                iter609.write(oprot)
+            for iter625 in self.success:
+                iter625.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -9715,11 +9999,11 @@ class putNamespaces_args(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.definitions = []
-                    (_etype613, _size610) = iprot.readListBegin()
-                    for _i614 in range(_size610):
-                        _elem615 = NamespaceDefinition()
-                        _elem615.read(iprot)
-                        self.definitions.append(_elem615)
+                    (_etype629, _size626) = iprot.readListBegin()
+                    for _i630 in range(_size626):
+                        _elem631 = NamespaceDefinition()
+                        _elem631.read(iprot)
+                        self.definitions.append(_elem631)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9743,8 +10027,8 @@ class putNamespaces_args(object):
         if self.definitions is not None:
             oprot.writeFieldBegin('definitions', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.definitions))
-            for iter616 in self.definitions:
-                iter616.write(oprot)
+            for iter632 in self.definitions:
+                iter632.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -10332,11 +10616,11 @@ class listTokens_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype620, _size617) = iprot.readListBegin()
-                    for _i621 in range(_size617):
-                        _elem622 = TokenInfo()
-                        _elem622.read(iprot)
-                        self.success.append(_elem622)
+                    (_etype636, _size633) = iprot.readListBegin()
+                    for _i637 in range(_size633):
+                        _elem638 = TokenInfo()
+                        _elem638.read(iprot)
+                        self.success.append(_elem638)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10369,8 +10653,8 @@ class listTokens_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter623 in self.success:
-                iter623.write(oprot)
+            for iter639 in self.success:
+                iter639.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -10513,10 +10797,10 @@ class revokeToken_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype627, _size624) = iprot.readListBegin()
-                    for _i628 in range(_size624):
-                        _elem629 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem629)
+                    (_etype643, _size640) = iprot.readListBegin()
+                    for _i644 in range(_size640):
+                        _elem645 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem645)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10559,8 +10843,8 @@ class revokeToken_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter630 in self.success:
-                oprot.writeString(iter630.encode('utf-8') if sys.version_info[0] == 2 else iter630)
+            for iter646 in self.success:
+                oprot.writeString(iter646.encode('utf-8') if sys.version_info[0] == 2 else iter646)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notFound is not None:

@@ -5610,6 +5610,289 @@ class ListInstancesResult(object):
         return not (self == other)
 
 
+class ListOverridesQuery(object):
+    """
+    Attributes:
+     - serviceName
+     - cursor
+     - context
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, serviceName = None, cursor = None, context = None,):
+        self.serviceName = serviceName
+        self.cursor = cursor
+        self.context = context
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.STRING:
+                    self.serviceName = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.STRING:
+                    self.cursor = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 10:
+                if ftype == TType.STRUCT:
+                    self.context = CallContext()
+                    self.context.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('ListOverridesQuery')
+        if self.serviceName is not None:
+            oprot.writeFieldBegin('serviceName', TType.STRING, 1)
+            oprot.writeString(self.serviceName.encode('utf-8') if sys.version_info[0] == 2 else self.serviceName)
+            oprot.writeFieldEnd()
+        if self.cursor is not None:
+            oprot.writeFieldBegin('cursor', TType.STRING, 2)
+            oprot.writeString(self.cursor.encode('utf-8') if sys.version_info[0] == 2 else self.cursor)
+            oprot.writeFieldEnd()
+        if self.context is not None:
+            oprot.writeFieldBegin('context', TType.STRUCT, 10)
+            self.context.write(oprot)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+
+
+class InstanceOverride(object):
+    """
+    The overrides of one instance id. The status, the weight or both are set.
+
+    Attributes:
+     - instanceId
+     - serviceName: Absent if it is unknown.
+     - status
+     - weight
+     - reason
+     - registered: Whether an instance has the id now.
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, instanceId = None, serviceName = None, status = None, weight = None, reason = None, registered = None,):
+        self.instanceId = instanceId
+        self.serviceName = serviceName
+        self.status = status
+        self.weight = weight
+        self.reason = reason
+        self.registered = registered
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.STRING:
+                    self.instanceId = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.STRING:
+                    self.serviceName = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.I32:
+                    self.status = iprot.readI32()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 4:
+                if ftype == TType.I32:
+                    self.weight = iprot.readI32()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 5:
+                if ftype == TType.STRING:
+                    self.reason = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 6:
+                if ftype == TType.BOOL:
+                    self.registered = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('InstanceOverride')
+        if self.instanceId is not None:
+            oprot.writeFieldBegin('instanceId', TType.STRING, 1)
+            oprot.writeString(self.instanceId.encode('utf-8') if sys.version_info[0] == 2 else self.instanceId)
+            oprot.writeFieldEnd()
+        if self.serviceName is not None:
+            oprot.writeFieldBegin('serviceName', TType.STRING, 2)
+            oprot.writeString(self.serviceName.encode('utf-8') if sys.version_info[0] == 2 else self.serviceName)
+            oprot.writeFieldEnd()
+        if self.status is not None:
+            oprot.writeFieldBegin('status', TType.I32, 3)
+            oprot.writeI32(self.status)
+            oprot.writeFieldEnd()
+        if self.weight is not None:
+            oprot.writeFieldBegin('weight', TType.I32, 4)
+            oprot.writeI32(self.weight)
+            oprot.writeFieldEnd()
+        if self.reason is not None:
+            oprot.writeFieldBegin('reason', TType.STRING, 5)
+            oprot.writeString(self.reason.encode('utf-8') if sys.version_info[0] == 2 else self.reason)
+            oprot.writeFieldEnd()
+        if self.registered is not None:
+            oprot.writeFieldBegin('registered', TType.BOOL, 6)
+            oprot.writeBool(self.registered)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.instanceId is None:
+            raise TProtocolException(message='Required field instanceId is unset!')
+        if self.registered is None:
+            raise TProtocolException(message='Required field registered is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+
+
+class ListOverridesResult(object):
+    """
+    Attributes:
+     - overrides: At most 1000, ordered by id.
+     - nextCursor: Absent on the last page.
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, overrides = None, nextCursor = None,):
+        self.overrides = overrides
+        self.nextCursor = nextCursor
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.LIST:
+                    self.overrides = []
+                    (_etype221, _size218) = iprot.readListBegin()
+                    for _i222 in range(_size218):
+                        _elem223 = InstanceOverride()
+                        _elem223.read(iprot)
+                        self.overrides.append(_elem223)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.STRING:
+                    self.nextCursor = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('ListOverridesResult')
+        if self.overrides is not None:
+            oprot.writeFieldBegin('overrides', TType.LIST, 1)
+            oprot.writeListBegin(TType.STRUCT, len(self.overrides))
+            for iter224 in self.overrides:
+                iter224.write(oprot)
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.nextCursor is not None:
+            oprot.writeFieldBegin('nextCursor', TType.STRING, 2)
+            oprot.writeString(self.nextCursor.encode('utf-8') if sys.version_info[0] == 2 else self.nextCursor)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.overrides is None:
+            raise TProtocolException(message='Required field overrides is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+
+
 class CallersQuery(object):
     """
     Selects recorded lookups and watches. All conditions must hold.
@@ -5668,10 +5951,10 @@ class CallersQuery(object):
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.withoutInstances = []
-                    (_etype221, _size218) = iprot.readListBegin()
-                    for _i222 in range(_size218):
-                        _elem223 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.withoutInstances.append(_elem223)
+                    (_etype228, _size225) = iprot.readListBegin()
+                    for _i229 in range(_size225):
+                        _elem230 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.withoutInstances.append(_elem230)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -5716,8 +5999,8 @@ class CallersQuery(object):
         if self.withoutInstances is not None:
             oprot.writeFieldBegin('withoutInstances', TType.LIST, 5)
             oprot.writeListBegin(TType.STRING, len(self.withoutInstances))
-            for iter224 in self.withoutInstances:
-                oprot.writeString(iter224.encode('utf-8') if sys.version_info[0] == 2 else iter224)
+            for iter231 in self.withoutInstances:
+                oprot.writeString(iter231.encode('utf-8') if sys.version_info[0] == 2 else iter231)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limit is not None:
@@ -5814,20 +6097,20 @@ class CallerInfo(object):
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.services = []
-                    (_etype228, _size225) = iprot.readListBegin()
-                    for _i229 in range(_size225):
-                        _elem230 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.services.append(_elem230)
+                    (_etype235, _size232) = iprot.readListBegin()
+                    for _i236 in range(_size232):
+                        _elem237 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.services.append(_elem237)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 6:
                 if ftype == TType.LIST:
                     self.unavailableServices = []
-                    (_etype234, _size231) = iprot.readListBegin()
-                    for _i235 in range(_size231):
-                        _elem236 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.unavailableServices.append(_elem236)
+                    (_etype241, _size238) = iprot.readListBegin()
+                    for _i242 in range(_size238):
+                        _elem243 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.unavailableServices.append(_elem243)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -5891,15 +6174,15 @@ class CallerInfo(object):
         if self.services is not None:
             oprot.writeFieldBegin('services', TType.LIST, 5)
             oprot.writeListBegin(TType.STRING, len(self.services))
-            for iter237 in self.services:
-                oprot.writeString(iter237.encode('utf-8') if sys.version_info[0] == 2 else iter237)
+            for iter244 in self.services:
+                oprot.writeString(iter244.encode('utf-8') if sys.version_info[0] == 2 else iter244)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.unavailableServices is not None:
             oprot.writeFieldBegin('unavailableServices', TType.LIST, 6)
             oprot.writeListBegin(TType.STRING, len(self.unavailableServices))
-            for iter238 in self.unavailableServices:
-                oprot.writeString(iter238.encode('utf-8') if sys.version_info[0] == 2 else iter238)
+            for iter245 in self.unavailableServices:
+                oprot.writeString(iter245.encode('utf-8') if sys.version_info[0] == 2 else iter245)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.servicesOmitted is not None:
@@ -5996,11 +6279,11 @@ class CallersResult(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.callers = []
-                    (_etype242, _size239) = iprot.readListBegin()
-                    for _i243 in range(_size239):
-                        _elem244 = CallerInfo()
-                        _elem244.read(iprot)
-                        self.callers.append(_elem244)
+                    (_etype249, _size246) = iprot.readListBegin()
+                    for _i250 in range(_size246):
+                        _elem251 = CallerInfo()
+                        _elem251.read(iprot)
+                        self.callers.append(_elem251)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6017,10 +6300,10 @@ class CallersResult(object):
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.incomplete = []
-                    (_etype248, _size245) = iprot.readListBegin()
-                    for _i249 in range(_size245):
-                        _elem250 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.incomplete.append(_elem250)
+                    (_etype255, _size252) = iprot.readListBegin()
+                    for _i256 in range(_size252):
+                        _elem257 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.incomplete.append(_elem257)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6038,8 +6321,8 @@ class CallersResult(object):
         if self.callers is not None:
             oprot.writeFieldBegin('callers', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.callers))
-            for iter251 in self.callers:
-                iter251.write(oprot)
+            for iter258 in self.callers:
+                iter258.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.total is not None:
@@ -6053,8 +6336,8 @@ class CallersResult(object):
         if self.incomplete is not None:
             oprot.writeFieldBegin('incomplete', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.incomplete))
-            for iter252 in self.incomplete:
-                oprot.writeString(iter252.encode('utf-8') if sys.version_info[0] == 2 else iter252)
+            for iter259 in self.incomplete:
+                oprot.writeString(iter259.encode('utf-8') if sys.version_info[0] == 2 else iter259)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -6129,10 +6412,10 @@ class ChangeInstancesQuery(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.instanceIds = []
-                    (_etype256, _size253) = iprot.readListBegin()
-                    for _i257 in range(_size253):
-                        _elem258 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.instanceIds.append(_elem258)
+                    (_etype263, _size260) = iprot.readListBegin()
+                    for _i264 in range(_size260):
+                        _elem265 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.instanceIds.append(_elem265)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6180,10 +6463,10 @@ class ChangeInstancesQuery(object):
             elif fid == 11:
                 if ftype == TType.LIST:
                     self.ignoreCallers = []
-                    (_etype262, _size259) = iprot.readListBegin()
-                    for _i263 in range(_size259):
-                        _elem264 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.ignoreCallers.append(_elem264)
+                    (_etype269, _size266) = iprot.readListBegin()
+                    for _i270 in range(_size266):
+                        _elem271 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.ignoreCallers.append(_elem271)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6206,8 +6489,8 @@ class ChangeInstancesQuery(object):
         if self.instanceIds is not None:
             oprot.writeFieldBegin('instanceIds', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.instanceIds))
-            for iter265 in self.instanceIds:
-                oprot.writeString(iter265.encode('utf-8') if sys.version_info[0] == 2 else iter265)
+            for iter272 in self.instanceIds:
+                oprot.writeString(iter272.encode('utf-8') if sys.version_info[0] == 2 else iter272)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.status is not None:
@@ -6245,8 +6528,8 @@ class ChangeInstancesQuery(object):
         if self.ignoreCallers is not None:
             oprot.writeFieldBegin('ignoreCallers', TType.LIST, 11)
             oprot.writeListBegin(TType.STRING, len(self.ignoreCallers))
-            for iter266 in self.ignoreCallers:
-                oprot.writeString(iter266.encode('utf-8') if sys.version_info[0] == 2 else iter266)
+            for iter273 in self.ignoreCallers:
+                oprot.writeString(iter273.encode('utf-8') if sys.version_info[0] == 2 else iter273)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.allowIncomplete is not None:
@@ -6377,22 +6660,22 @@ class ChangeInstancesResult(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.strandedCallers = []
-                    (_etype270, _size267) = iprot.readListBegin()
-                    for _i271 in range(_size267):
-                        _elem272 = CallerInfo()
-                        _elem272.read(iprot)
-                        self.strandedCallers.append(_elem272)
+                    (_etype277, _size274) = iprot.readListBegin()
+                    for _i278 in range(_size274):
+                        _elem279 = CallerInfo()
+                        _elem279.read(iprot)
+                        self.strandedCallers.append(_elem279)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.doubts = []
-                    (_etype276, _size273) = iprot.readListBegin()
-                    for _i277 in range(_size273):
-                        _elem278 = ChangeDoubt()
-                        _elem278.read(iprot)
-                        self.doubts.append(_elem278)
+                    (_etype283, _size280) = iprot.readListBegin()
+                    for _i284 in range(_size280):
+                        _elem285 = ChangeDoubt()
+                        _elem285.read(iprot)
+                        self.doubts.append(_elem285)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6404,10 +6687,10 @@ class ChangeInstancesResult(object):
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.changedIds = []
-                    (_etype282, _size279) = iprot.readListBegin()
-                    for _i283 in range(_size279):
-                        _elem284 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.changedIds.append(_elem284)
+                    (_etype289, _size286) = iprot.readListBegin()
+                    for _i290 in range(_size286):
+                        _elem291 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.changedIds.append(_elem291)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6425,15 +6708,15 @@ class ChangeInstancesResult(object):
         if self.strandedCallers is not None:
             oprot.writeFieldBegin('strandedCallers', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.strandedCallers))
-            for iter285 in self.strandedCallers:
-                iter285.write(oprot)
+            for iter292 in self.strandedCallers:
+                iter292.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.doubts is not None:
             oprot.writeFieldBegin('doubts', TType.LIST, 2)
             oprot.writeListBegin(TType.STRUCT, len(self.doubts))
-            for iter286 in self.doubts:
-                iter286.write(oprot)
+            for iter293 in self.doubts:
+                iter293.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.omitted is not None:
@@ -6443,8 +6726,8 @@ class ChangeInstancesResult(object):
         if self.changedIds is not None:
             oprot.writeFieldBegin('changedIds', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.changedIds))
-            for iter287 in self.changedIds:
-                oprot.writeString(iter287.encode('utf-8') if sys.version_info[0] == 2 else iter287)
+            for iter294 in self.changedIds:
+                oprot.writeString(iter294.encode('utf-8') if sys.version_info[0] == 2 else iter294)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -6499,10 +6782,10 @@ class WithdrawnQuery(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.instanceIds = []
-                    (_etype291, _size288) = iprot.readListBegin()
-                    for _i292 in range(_size288):
-                        _elem293 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.instanceIds.append(_elem293)
+                    (_etype298, _size295) = iprot.readListBegin()
+                    for _i299 in range(_size295):
+                        _elem300 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.instanceIds.append(_elem300)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6526,8 +6809,8 @@ class WithdrawnQuery(object):
         if self.instanceIds is not None:
             oprot.writeFieldBegin('instanceIds', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.instanceIds))
-            for iter294 in self.instanceIds:
-                oprot.writeString(iter294.encode('utf-8') if sys.version_info[0] == 2 else iter294)
+            for iter301 in self.instanceIds:
+                oprot.writeString(iter301.encode('utf-8') if sys.version_info[0] == 2 else iter301)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -6681,20 +6964,20 @@ class CatalogPage(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.added = []
-                    (_etype298, _size295) = iprot.readListBegin()
-                    for _i299 in range(_size295):
-                        _elem300 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.added.append(_elem300)
+                    (_etype305, _size302) = iprot.readListBegin()
+                    for _i306 in range(_size302):
+                        _elem307 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.added.append(_elem307)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.removed = []
-                    (_etype304, _size301) = iprot.readListBegin()
-                    for _i305 in range(_size301):
-                        _elem306 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.removed.append(_elem306)
+                    (_etype311, _size308) = iprot.readListBegin()
+                    for _i312 in range(_size308):
+                        _elem313 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.removed.append(_elem313)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6727,15 +7010,15 @@ class CatalogPage(object):
         if self.added is not None:
             oprot.writeFieldBegin('added', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.added))
-            for iter307 in self.added:
-                oprot.writeString(iter307.encode('utf-8') if sys.version_info[0] == 2 else iter307)
+            for iter314 in self.added:
+                oprot.writeString(iter314.encode('utf-8') if sys.version_info[0] == 2 else iter314)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.removed is not None:
             oprot.writeFieldBegin('removed', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.removed))
-            for iter308 in self.removed:
-                oprot.writeString(iter308.encode('utf-8') if sys.version_info[0] == 2 else iter308)
+            for iter315 in self.removed:
+                oprot.writeString(iter315.encode('utf-8') if sys.version_info[0] == 2 else iter315)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.token is not None:
@@ -6806,10 +7089,10 @@ class WatchTarget(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.serviceTags = []
-                    (_etype312, _size309) = iprot.readListBegin()
-                    for _i313 in range(_size309):
-                        _elem314 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.serviceTags.append(_elem314)
+                    (_etype319, _size316) = iprot.readListBegin()
+                    for _i320 in range(_size316):
+                        _elem321 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.serviceTags.append(_elem321)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6839,8 +7122,8 @@ class WatchTarget(object):
         if self.serviceTags is not None:
             oprot.writeFieldBegin('serviceTags', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.serviceTags))
-            for iter315 in self.serviceTags:
-                oprot.writeString(iter315.encode('utf-8') if sys.version_info[0] == 2 else iter315)
+            for iter322 in self.serviceTags:
+                oprot.writeString(iter322.encode('utf-8') if sys.version_info[0] == 2 else iter322)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.semantic is not None:
@@ -7099,21 +7382,21 @@ class WatchDelta(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.ranges = []
-                    (_etype319, _size316) = iprot.readListBegin()
-                    for _i320 in range(_size316):
-                        _elem321 = RowRange()
-                        _elem321.read(iprot)
-                        self.ranges.append(_elem321)
+                    (_etype326, _size323) = iprot.readListBegin()
+                    for _i327 in range(_size323):
+                        _elem328 = RowRange()
+                        _elem328.read(iprot)
+                        self.ranges.append(_elem328)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.removed = []
-                    (_etype325, _size322) = iprot.readListBegin()
-                    for _i326 in range(_size322):
-                        _elem327 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.removed.append(_elem327)
+                    (_etype332, _size329) = iprot.readListBegin()
+                    for _i333 in range(_size329):
+                        _elem334 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.removed.append(_elem334)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7139,15 +7422,15 @@ class WatchDelta(object):
         if self.ranges is not None:
             oprot.writeFieldBegin('ranges', TType.LIST, 3)
             oprot.writeListBegin(TType.STRUCT, len(self.ranges))
-            for iter328 in self.ranges:
-                iter328.write(oprot)
+            for iter335 in self.ranges:
+                iter335.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.removed is not None:
             oprot.writeFieldBegin('removed', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.removed))
-            for iter329 in self.removed:
-                oprot.writeString(iter329.encode('utf-8') if sys.version_info[0] == 2 else iter329)
+            for iter336 in self.removed:
+                oprot.writeString(iter336.encode('utf-8') if sys.version_info[0] == 2 else iter336)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -7607,10 +7890,10 @@ class OntologyEffect(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.examples = []
-                    (_etype333, _size330) = iprot.readListBegin()
-                    for _i334 in range(_size330):
-                        _elem335 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.examples.append(_elem335)
+                    (_etype340, _size337) = iprot.readListBegin()
+                    for _i341 in range(_size337):
+                        _elem342 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.examples.append(_elem342)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7636,8 +7919,8 @@ class OntologyEffect(object):
         if self.examples is not None:
             oprot.writeFieldBegin('examples', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.examples))
-            for iter336 in self.examples:
-                oprot.writeString(iter336.encode('utf-8') if sys.version_info[0] == 2 else iter336)
+            for iter343 in self.examples:
+                oprot.writeString(iter343.encode('utf-8') if sys.version_info[0] == 2 else iter343)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -7739,40 +8022,40 @@ class ImpactChange(object):
             elif fid == 6:
                 if ftype == TType.LIST:
                     self.services = []
-                    (_etype340, _size337) = iprot.readListBegin()
-                    for _i341 in range(_size337):
-                        _elem342 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.services.append(_elem342)
+                    (_etype347, _size344) = iprot.readListBegin()
+                    for _i348 in range(_size344):
+                        _elem349 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.services.append(_elem349)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 7:
                 if ftype == TType.LIST:
                     self.tokens = []
-                    (_etype346, _size343) = iprot.readListBegin()
-                    for _i347 in range(_size343):
-                        _elem348 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tokens.append(_elem348)
+                    (_etype353, _size350) = iprot.readListBegin()
+                    for _i354 in range(_size350):
+                        _elem355 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tokens.append(_elem355)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 8:
                 if ftype == TType.LIST:
                     self.watches = []
-                    (_etype352, _size349) = iprot.readListBegin()
-                    for _i353 in range(_size349):
-                        _elem354 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.watches.append(_elem354)
+                    (_etype359, _size356) = iprot.readListBegin()
+                    for _i360 in range(_size356):
+                        _elem361 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.watches.append(_elem361)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.callers = []
-                    (_etype358, _size355) = iprot.readListBegin()
-                    for _i359 in range(_size355):
-                        _elem360 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.callers.append(_elem360)
+                    (_etype365, _size362) = iprot.readListBegin()
+                    for _i366 in range(_size362):
+                        _elem367 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.callers.append(_elem367)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7830,29 +8113,29 @@ class ImpactChange(object):
         if self.services is not None:
             oprot.writeFieldBegin('services', TType.LIST, 6)
             oprot.writeListBegin(TType.STRING, len(self.services))
-            for iter361 in self.services:
-                oprot.writeString(iter361.encode('utf-8') if sys.version_info[0] == 2 else iter361)
+            for iter368 in self.services:
+                oprot.writeString(iter368.encode('utf-8') if sys.version_info[0] == 2 else iter368)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.tokens is not None:
             oprot.writeFieldBegin('tokens', TType.LIST, 7)
             oprot.writeListBegin(TType.STRING, len(self.tokens))
-            for iter362 in self.tokens:
-                oprot.writeString(iter362.encode('utf-8') if sys.version_info[0] == 2 else iter362)
+            for iter369 in self.tokens:
+                oprot.writeString(iter369.encode('utf-8') if sys.version_info[0] == 2 else iter369)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.watches is not None:
             oprot.writeFieldBegin('watches', TType.LIST, 8)
             oprot.writeListBegin(TType.STRING, len(self.watches))
-            for iter363 in self.watches:
-                oprot.writeString(iter363.encode('utf-8') if sys.version_info[0] == 2 else iter363)
+            for iter370 in self.watches:
+                oprot.writeString(iter370.encode('utf-8') if sys.version_info[0] == 2 else iter370)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.callers is not None:
             oprot.writeFieldBegin('callers', TType.LIST, 9)
             oprot.writeListBegin(TType.STRING, len(self.callers))
-            for iter364 in self.callers:
-                oprot.writeString(iter364.encode('utf-8') if sys.version_info[0] == 2 else iter364)
+            for iter371 in self.callers:
+                oprot.writeString(iter371.encode('utf-8') if sys.version_info[0] == 2 else iter371)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.omitted is not None:
@@ -7942,11 +8225,11 @@ class OntologyImpact(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.changes = []
-                    (_etype368, _size365) = iprot.readListBegin()
-                    for _i369 in range(_size365):
-                        _elem370 = ImpactChange()
-                        _elem370.read(iprot)
-                        self.changes.append(_elem370)
+                    (_etype375, _size372) = iprot.readListBegin()
+                    for _i376 in range(_size372):
+                        _elem377 = ImpactChange()
+                        _elem377.read(iprot)
+                        self.changes.append(_elem377)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7963,10 +8246,10 @@ class OntologyImpact(object):
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.incomplete = []
-                    (_etype374, _size371) = iprot.readListBegin()
-                    for _i375 in range(_size371):
-                        _elem376 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.incomplete.append(_elem376)
+                    (_etype381, _size378) = iprot.readListBegin()
+                    for _i382 in range(_size378):
+                        _elem383 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.incomplete.append(_elem383)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7988,8 +8271,8 @@ class OntologyImpact(object):
         if self.changes is not None:
             oprot.writeFieldBegin('changes', TType.LIST, 2)
             oprot.writeListBegin(TType.STRUCT, len(self.changes))
-            for iter377 in self.changes:
-                iter377.write(oprot)
+            for iter384 in self.changes:
+                iter384.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.omitted is not None:
@@ -8003,8 +8286,8 @@ class OntologyImpact(object):
         if self.incomplete is not None:
             oprot.writeFieldBegin('incomplete', TType.LIST, 5)
             oprot.writeListBegin(TType.STRING, len(self.incomplete))
-            for iter378 in self.incomplete:
-                oprot.writeString(iter378.encode('utf-8') if sys.version_info[0] == 2 else iter378)
+            for iter385 in self.incomplete:
+                oprot.writeString(iter385.encode('utf-8') if sys.version_info[0] == 2 else iter385)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -8073,10 +8356,10 @@ class OntologyReceipt(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.warnings = []
-                    (_etype382, _size379) = iprot.readListBegin()
-                    for _i383 in range(_size379):
-                        _elem384 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.warnings.append(_elem384)
+                    (_etype389, _size386) = iprot.readListBegin()
+                    for _i390 in range(_size386):
+                        _elem391 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.warnings.append(_elem391)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8115,8 +8398,8 @@ class OntologyReceipt(object):
         if self.warnings is not None:
             oprot.writeFieldBegin('warnings', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.warnings))
-            for iter385 in self.warnings:
-                oprot.writeString(iter385.encode('utf-8') if sys.version_info[0] == 2 else iter385)
+            for iter392 in self.warnings:
+                oprot.writeString(iter392.encode('utf-8') if sys.version_info[0] == 2 else iter392)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.effect is not None:
@@ -8245,10 +8528,10 @@ class ChangeOntologyQuery(object):
             elif fid == 11:
                 if ftype == TType.LIST:
                     self.ignoreCallers = []
-                    (_etype389, _size386) = iprot.readListBegin()
-                    for _i390 in range(_size386):
-                        _elem391 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.ignoreCallers.append(_elem391)
+                    (_etype396, _size393) = iprot.readListBegin()
+                    for _i397 in range(_size393):
+                        _elem398 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.ignoreCallers.append(_elem398)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8307,8 +8590,8 @@ class ChangeOntologyQuery(object):
         if self.ignoreCallers is not None:
             oprot.writeFieldBegin('ignoreCallers', TType.LIST, 11)
             oprot.writeListBegin(TType.STRING, len(self.ignoreCallers))
-            for iter392 in self.ignoreCallers:
-                oprot.writeString(iter392.encode('utf-8') if sys.version_info[0] == 2 else iter392)
+            for iter399 in self.ignoreCallers:
+                oprot.writeString(iter399.encode('utf-8') if sys.version_info[0] == 2 else iter399)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.allowIncomplete is not None:
@@ -8591,10 +8874,10 @@ class FormerName(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.services = []
-                    (_etype396, _size393) = iprot.readListBegin()
-                    for _i397 in range(_size393):
-                        _elem398 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.services.append(_elem398)
+                    (_etype403, _size400) = iprot.readListBegin()
+                    for _i404 in range(_size400):
+                        _elem405 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.services.append(_elem405)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8616,8 +8899,8 @@ class FormerName(object):
         if self.services is not None:
             oprot.writeFieldBegin('services', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.services))
-            for iter399 in self.services:
-                oprot.writeString(iter399.encode('utf-8') if sys.version_info[0] == 2 else iter399)
+            for iter406 in self.services:
+                oprot.writeString(iter406.encode('utf-8') if sys.version_info[0] == 2 else iter406)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -8692,30 +8975,30 @@ class ConceptSummary(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.synonyms = []
-                    (_etype403, _size400) = iprot.readListBegin()
-                    for _i404 in range(_size400):
-                        _elem405 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.synonyms.append(_elem405)
+                    (_etype410, _size407) = iprot.readListBegin()
+                    for _i411 in range(_size407):
+                        _elem412 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.synonyms.append(_elem412)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.parents = []
-                    (_etype409, _size406) = iprot.readListBegin()
-                    for _i410 in range(_size406):
-                        _elem411 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.parents.append(_elem411)
+                    (_etype416, _size413) = iprot.readListBegin()
+                    for _i417 in range(_size413):
+                        _elem418 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.parents.append(_elem418)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.children = []
-                    (_etype415, _size412) = iprot.readListBegin()
-                    for _i416 in range(_size412):
-                        _elem417 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.children.append(_elem417)
+                    (_etype422, _size419) = iprot.readListBegin()
+                    for _i423 in range(_size419):
+                        _elem424 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.children.append(_elem424)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8737,11 +9020,11 @@ class ConceptSummary(object):
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.was = []
-                    (_etype421, _size418) = iprot.readListBegin()
-                    for _i422 in range(_size418):
-                        _elem423 = FormerName()
-                        _elem423.read(iprot)
-                        self.was.append(_elem423)
+                    (_etype428, _size425) = iprot.readListBegin()
+                    for _i429 in range(_size425):
+                        _elem430 = FormerName()
+                        _elem430.read(iprot)
+                        self.was.append(_elem430)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8767,22 +9050,22 @@ class ConceptSummary(object):
         if self.synonyms is not None:
             oprot.writeFieldBegin('synonyms', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.synonyms))
-            for iter424 in self.synonyms:
-                oprot.writeString(iter424.encode('utf-8') if sys.version_info[0] == 2 else iter424)
+            for iter431 in self.synonyms:
+                oprot.writeString(iter431.encode('utf-8') if sys.version_info[0] == 2 else iter431)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.parents is not None:
             oprot.writeFieldBegin('parents', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.parents))
-            for iter425 in self.parents:
-                oprot.writeString(iter425.encode('utf-8') if sys.version_info[0] == 2 else iter425)
+            for iter432 in self.parents:
+                oprot.writeString(iter432.encode('utf-8') if sys.version_info[0] == 2 else iter432)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.children is not None:
             oprot.writeFieldBegin('children', TType.LIST, 5)
             oprot.writeListBegin(TType.STRING, len(self.children))
-            for iter426 in self.children:
-                oprot.writeString(iter426.encode('utf-8') if sys.version_info[0] == 2 else iter426)
+            for iter433 in self.children:
+                oprot.writeString(iter433.encode('utf-8') if sys.version_info[0] == 2 else iter433)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.childCount is not None:
@@ -8800,8 +9083,8 @@ class ConceptSummary(object):
         if self.was is not None:
             oprot.writeFieldBegin('was', TType.LIST, 9)
             oprot.writeListBegin(TType.STRUCT, len(self.was))
-            for iter427 in self.was:
-                iter427.write(oprot)
+            for iter434 in self.was:
+                iter434.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -8864,11 +9147,11 @@ class ConceptList(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.concepts = []
-                    (_etype431, _size428) = iprot.readListBegin()
-                    for _i432 in range(_size428):
-                        _elem433 = ConceptSummary()
-                        _elem433.read(iprot)
-                        self.concepts.append(_elem433)
+                    (_etype438, _size435) = iprot.readListBegin()
+                    for _i439 in range(_size435):
+                        _elem440 = ConceptSummary()
+                        _elem440.read(iprot)
+                        self.concepts.append(_elem440)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8901,8 +9184,8 @@ class ConceptList(object):
         if self.concepts is not None:
             oprot.writeFieldBegin('concepts', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.concepts))
-            for iter434 in self.concepts:
-                iter434.write(oprot)
+            for iter441 in self.concepts:
+                iter441.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.total is not None:
@@ -9070,40 +9353,40 @@ class TokenLimits(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.names = []
-                    (_etype438, _size435) = iprot.readListBegin()
-                    for _i439 in range(_size435):
-                        _elem440 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.names.append(_elem440)
+                    (_etype445, _size442) = iprot.readListBegin()
+                    for _i446 in range(_size442):
+                        _elem447 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.names.append(_elem447)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.namePrefixes = []
-                    (_etype444, _size441) = iprot.readListBegin()
-                    for _i445 in range(_size441):
-                        _elem446 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.namePrefixes.append(_elem446)
+                    (_etype451, _size448) = iprot.readListBegin()
+                    for _i452 in range(_size448):
+                        _elem453 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.namePrefixes.append(_elem453)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.tagPrefixes = []
-                    (_etype450, _size447) = iprot.readListBegin()
-                    for _i451 in range(_size447):
-                        _elem452 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tagPrefixes.append(_elem452)
+                    (_etype457, _size454) = iprot.readListBegin()
+                    for _i458 in range(_size454):
+                        _elem459 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tagPrefixes.append(_elem459)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.concepts = []
-                    (_etype456, _size453) = iprot.readListBegin()
-                    for _i457 in range(_size453):
-                        _elem458 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.concepts.append(_elem458)
+                    (_etype463, _size460) = iprot.readListBegin()
+                    for _i464 in range(_size460):
+                        _elem465 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.concepts.append(_elem465)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9121,29 +9404,29 @@ class TokenLimits(object):
         if self.names is not None:
             oprot.writeFieldBegin('names', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.names))
-            for iter459 in self.names:
-                oprot.writeString(iter459.encode('utf-8') if sys.version_info[0] == 2 else iter459)
+            for iter466 in self.names:
+                oprot.writeString(iter466.encode('utf-8') if sys.version_info[0] == 2 else iter466)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.namePrefixes is not None:
             oprot.writeFieldBegin('namePrefixes', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.namePrefixes))
-            for iter460 in self.namePrefixes:
-                oprot.writeString(iter460.encode('utf-8') if sys.version_info[0] == 2 else iter460)
+            for iter467 in self.namePrefixes:
+                oprot.writeString(iter467.encode('utf-8') if sys.version_info[0] == 2 else iter467)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.tagPrefixes is not None:
             oprot.writeFieldBegin('tagPrefixes', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.tagPrefixes))
-            for iter461 in self.tagPrefixes:
-                oprot.writeString(iter461.encode('utf-8') if sys.version_info[0] == 2 else iter461)
+            for iter468 in self.tagPrefixes:
+                oprot.writeString(iter468.encode('utf-8') if sys.version_info[0] == 2 else iter468)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.concepts is not None:
             oprot.writeFieldBegin('concepts', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.concepts))
-            for iter462 in self.concepts:
-                oprot.writeString(iter462.encode('utf-8') if sys.version_info[0] == 2 else iter462)
+            for iter469 in self.concepts:
+                oprot.writeString(iter469.encode('utf-8') if sys.version_info[0] == 2 else iter469)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -9196,10 +9479,10 @@ class TokenRule(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.scopes = []
-                    (_etype466, _size463) = iprot.readListBegin()
-                    for _i467 in range(_size463):
-                        _elem468 = iprot.readI32()
-                        self.scopes.append(_elem468)
+                    (_etype473, _size470) = iprot.readListBegin()
+                    for _i474 in range(_size470):
+                        _elem475 = iprot.readI32()
+                        self.scopes.append(_elem475)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9212,20 +9495,20 @@ class TokenRule(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.namespaces = []
-                    (_etype472, _size469) = iprot.readListBegin()
-                    for _i473 in range(_size469):
-                        _elem474 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.namespaces.append(_elem474)
+                    (_etype479, _size476) = iprot.readListBegin()
+                    for _i480 in range(_size476):
+                        _elem481 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.namespaces.append(_elem481)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.tags = []
-                    (_etype478, _size475) = iprot.readListBegin()
-                    for _i479 in range(_size475):
-                        _elem480 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tags.append(_elem480)
+                    (_etype485, _size482) = iprot.readListBegin()
+                    for _i486 in range(_size482):
+                        _elem487 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tags.append(_elem487)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9243,8 +9526,8 @@ class TokenRule(object):
         if self.scopes is not None:
             oprot.writeFieldBegin('scopes', TType.LIST, 1)
             oprot.writeListBegin(TType.I32, len(self.scopes))
-            for iter481 in self.scopes:
-                oprot.writeI32(iter481)
+            for iter488 in self.scopes:
+                oprot.writeI32(iter488)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limits is not None:
@@ -9254,15 +9537,15 @@ class TokenRule(object):
         if self.namespaces is not None:
             oprot.writeFieldBegin('namespaces', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.namespaces))
-            for iter482 in self.namespaces:
-                oprot.writeString(iter482.encode('utf-8') if sys.version_info[0] == 2 else iter482)
+            for iter489 in self.namespaces:
+                oprot.writeString(iter489.encode('utf-8') if sys.version_info[0] == 2 else iter489)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.tags is not None:
             oprot.writeFieldBegin('tags', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.tags))
-            for iter483 in self.tags:
-                oprot.writeString(iter483.encode('utf-8') if sys.version_info[0] == 2 else iter483)
+            for iter490 in self.tags:
+                oprot.writeString(iter490.encode('utf-8') if sys.version_info[0] == 2 else iter490)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -9319,10 +9602,10 @@ class TokenQuery(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.scopes = []
-                    (_etype487, _size484) = iprot.readListBegin()
-                    for _i488 in range(_size484):
-                        _elem489 = iprot.readI32()
-                        self.scopes.append(_elem489)
+                    (_etype494, _size491) = iprot.readListBegin()
+                    for _i495 in range(_size491):
+                        _elem496 = iprot.readI32()
+                        self.scopes.append(_elem496)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9345,11 +9628,11 @@ class TokenQuery(object):
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.rules = []
-                    (_etype493, _size490) = iprot.readListBegin()
-                    for _i494 in range(_size490):
-                        _elem495 = TokenRule()
-                        _elem495.read(iprot)
-                        self.rules.append(_elem495)
+                    (_etype500, _size497) = iprot.readListBegin()
+                    for _i501 in range(_size497):
+                        _elem502 = TokenRule()
+                        _elem502.read(iprot)
+                        self.rules.append(_elem502)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9373,8 +9656,8 @@ class TokenQuery(object):
         if self.scopes is not None:
             oprot.writeFieldBegin('scopes', TType.LIST, 1)
             oprot.writeListBegin(TType.I32, len(self.scopes))
-            for iter496 in self.scopes:
-                oprot.writeI32(iter496)
+            for iter503 in self.scopes:
+                oprot.writeI32(iter503)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limits is not None:
@@ -9392,8 +9675,8 @@ class TokenQuery(object):
         if self.rules is not None:
             oprot.writeFieldBegin('rules', TType.LIST, 5)
             oprot.writeListBegin(TType.STRUCT, len(self.rules))
-            for iter497 in self.rules:
-                iter497.write(oprot)
+            for iter504 in self.rules:
+                iter504.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -9470,10 +9753,10 @@ class TokenInfo(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.scopes = []
-                    (_etype501, _size498) = iprot.readListBegin()
-                    for _i502 in range(_size498):
-                        _elem503 = iprot.readI32()
-                        self.scopes.append(_elem503)
+                    (_etype508, _size505) = iprot.readListBegin()
+                    for _i509 in range(_size505):
+                        _elem510 = iprot.readI32()
+                        self.scopes.append(_elem510)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9511,11 +9794,11 @@ class TokenInfo(object):
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.rules = []
-                    (_etype507, _size504) = iprot.readListBegin()
-                    for _i508 in range(_size504):
-                        _elem509 = TokenRule()
-                        _elem509.read(iprot)
-                        self.rules.append(_elem509)
+                    (_etype514, _size511) = iprot.readListBegin()
+                    for _i515 in range(_size511):
+                        _elem516 = TokenRule()
+                        _elem516.read(iprot)
+                        self.rules.append(_elem516)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9547,8 +9830,8 @@ class TokenInfo(object):
         if self.scopes is not None:
             oprot.writeFieldBegin('scopes', TType.LIST, 2)
             oprot.writeListBegin(TType.I32, len(self.scopes))
-            for iter510 in self.scopes:
-                oprot.writeI32(iter510)
+            for iter517 in self.scopes:
+                oprot.writeI32(iter517)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limits is not None:
@@ -9578,8 +9861,8 @@ class TokenInfo(object):
         if self.rules is not None:
             oprot.writeFieldBegin('rules', TType.LIST, 9)
             oprot.writeListBegin(TType.STRUCT, len(self.rules))
-            for iter511 in self.rules:
-                iter511.write(oprot)
+            for iter518 in self.rules:
+                iter518.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.lastUsedMillis is not None:
@@ -9657,10 +9940,10 @@ class NewToken(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.warnings = []
-                    (_etype515, _size512) = iprot.readListBegin()
-                    for _i516 in range(_size512):
-                        _elem517 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.warnings.append(_elem517)
+                    (_etype522, _size519) = iprot.readListBegin()
+                    for _i523 in range(_size519):
+                        _elem524 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.warnings.append(_elem524)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9686,8 +9969,8 @@ class NewToken(object):
         if self.warnings is not None:
             oprot.writeFieldBegin('warnings', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.warnings))
-            for iter518 in self.warnings:
-                oprot.writeString(iter518.encode('utf-8') if sys.version_info[0] == 2 else iter518)
+            for iter525 in self.warnings:
+                oprot.writeString(iter525.encode('utf-8') if sys.version_info[0] == 2 else iter525)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -9820,10 +10103,10 @@ class NamespaceDefinition(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.fallback = []
-                    (_etype522, _size519) = iprot.readListBegin()
-                    for _i523 in range(_size519):
-                        _elem524 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.fallback.append(_elem524)
+                    (_etype529, _size526) = iprot.readListBegin()
+                    for _i530 in range(_size526):
+                        _elem531 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.fallback.append(_elem531)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9850,8 +10133,8 @@ class NamespaceDefinition(object):
         if self.fallback is not None:
             oprot.writeFieldBegin('fallback', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.fallback))
-            for iter525 in self.fallback:
-                oprot.writeString(iter525.encode('utf-8') if sys.version_info[0] == 2 else iter525)
+            for iter532 in self.fallback:
+                oprot.writeString(iter532.encode('utf-8') if sys.version_info[0] == 2 else iter532)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.instancesMax is not None:
@@ -10225,11 +10508,11 @@ class PersistentListing(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.registrations = []
-                    (_etype529, _size526) = iprot.readListBegin()
-                    for _i530 in range(_size526):
-                        _elem531 = RegisterQuery()
-                        _elem531.read(iprot)
-                        self.registrations.append(_elem531)
+                    (_etype536, _size533) = iprot.readListBegin()
+                    for _i537 in range(_size533):
+                        _elem538 = RegisterQuery()
+                        _elem538.read(iprot)
+                        self.registrations.append(_elem538)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10252,8 +10535,8 @@ class PersistentListing(object):
         if self.registrations is not None:
             oprot.writeFieldBegin('registrations', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.registrations))
-            for iter532 in self.registrations:
-                iter532.write(oprot)
+            for iter539 in self.registrations:
+                iter539.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.nextCursor is not None:
@@ -10289,16 +10572,18 @@ class AdminState(object):
      - overrides
      - nextCursor: From exportAdminState; absent on the last page.
      - weights: A node of an earlier release neither exports nor imports these.
+     - serviceNames: The service for which the overrides were set, by instance id, where it is known.
 
     """
     thrift_spec = None
 
 
-    def __init__(self, tokens = None, overrides = None, nextCursor = None, weights = None,):
+    def __init__(self, tokens = None, overrides = None, nextCursor = None, weights = None, serviceNames = None,):
         self.tokens = tokens
         self.overrides = overrides
         self.nextCursor = nextCursor
         self.weights = weights
+        self.serviceNames = serviceNames
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -10312,21 +10597,21 @@ class AdminState(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.tokens = []
-                    (_etype536, _size533) = iprot.readListBegin()
-                    for _i537 in range(_size533):
-                        _elem538 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tokens.append(_elem538)
+                    (_etype543, _size540) = iprot.readListBegin()
+                    for _i544 in range(_size540):
+                        _elem545 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tokens.append(_elem545)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.overrides = []
-                    (_etype542, _size539) = iprot.readListBegin()
-                    for _i543 in range(_size539):
-                        _elem544 = StatusQuery()
-                        _elem544.read(iprot)
-                        self.overrides.append(_elem544)
+                    (_etype549, _size546) = iprot.readListBegin()
+                    for _i550 in range(_size546):
+                        _elem551 = StatusQuery()
+                        _elem551.read(iprot)
+                        self.overrides.append(_elem551)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10338,12 +10623,23 @@ class AdminState(object):
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.weights = []
-                    (_etype548, _size545) = iprot.readListBegin()
-                    for _i549 in range(_size545):
-                        _elem550 = WeightQuery()
-                        _elem550.read(iprot)
-                        self.weights.append(_elem550)
+                    (_etype555, _size552) = iprot.readListBegin()
+                    for _i556 in range(_size552):
+                        _elem557 = WeightQuery()
+                        _elem557.read(iprot)
+                        self.weights.append(_elem557)
                     iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 5:
+                if ftype == TType.MAP:
+                    self.serviceNames = {}
+                    (_ktype559, _vtype560, _size558) = iprot.readMapBegin()
+                    for _i562 in range(_size558):
+                        _key563 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        _val564 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.serviceNames[_key563] = _val564
+                    iprot.readMapEnd()
                 else:
                     iprot.skip(ftype)
             else:
@@ -10360,15 +10656,15 @@ class AdminState(object):
         if self.tokens is not None:
             oprot.writeFieldBegin('tokens', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.tokens))
-            for iter551 in self.tokens:
-                oprot.writeString(iter551.encode('utf-8') if sys.version_info[0] == 2 else iter551)
+            for iter565 in self.tokens:
+                oprot.writeString(iter565.encode('utf-8') if sys.version_info[0] == 2 else iter565)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.overrides is not None:
             oprot.writeFieldBegin('overrides', TType.LIST, 2)
             oprot.writeListBegin(TType.STRUCT, len(self.overrides))
-            for iter552 in self.overrides:
-                iter552.write(oprot)
+            for iter566 in self.overrides:
+                iter566.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.nextCursor is not None:
@@ -10378,9 +10674,17 @@ class AdminState(object):
         if self.weights is not None:
             oprot.writeFieldBegin('weights', TType.LIST, 4)
             oprot.writeListBegin(TType.STRUCT, len(self.weights))
-            for iter553 in self.weights:
-                iter553.write(oprot)
+            for iter567 in self.weights:
+                iter567.write(oprot)
             oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.serviceNames is not None:
+            oprot.writeFieldBegin('serviceNames', TType.MAP, 5)
+            oprot.writeMapBegin(TType.STRING, TType.STRING, len(self.serviceNames))
+            for kiter568, viter569 in self.serviceNames.items():
+                oprot.writeString(kiter568.encode('utf-8') if sys.version_info[0] == 2 else kiter568)
+                oprot.writeString(viter569.encode('utf-8') if sys.version_info[0] == 2 else viter569)
+            oprot.writeMapEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
@@ -10649,10 +10953,10 @@ class NodeStatus(object):
             elif fid == 10:
                 if ftype == TType.LIST:
                     self.voters = []
-                    (_etype557, _size554) = iprot.readListBegin()
-                    for _i558 in range(_size554):
-                        _elem559 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.voters.append(_elem559)
+                    (_etype573, _size570) = iprot.readListBegin()
+                    for _i574 in range(_size570):
+                        _elem575 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.voters.append(_elem575)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10711,8 +11015,8 @@ class NodeStatus(object):
         if self.voters is not None:
             oprot.writeFieldBegin('voters', TType.LIST, 10)
             oprot.writeListBegin(TType.STRING, len(self.voters))
-            for iter560 in self.voters:
-                oprot.writeString(iter560.encode('utf-8') if sys.version_info[0] == 2 else iter560)
+            for iter576 in self.voters:
+                oprot.writeString(iter576.encode('utf-8') if sys.version_info[0] == 2 else iter576)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.pingMillis is not None:
@@ -11232,6 +11536,36 @@ ListInstancesResult.thrift_spec = (
     (3, TType.BOOL, 'degraded', None, None, ),  # 3
     (4, TType.I32, 'degradedReason', None, None, ),  # 4
 )
+all_structs.append(ListOverridesQuery)
+ListOverridesQuery.thrift_spec = (
+    None,  # 0
+    (1, TType.STRING, 'serviceName', 'UTF8', None, ),  # 1
+    (2, TType.STRING, 'cursor', 'UTF8', None, ),  # 2
+    None,  # 3
+    None,  # 4
+    None,  # 5
+    None,  # 6
+    None,  # 7
+    None,  # 8
+    None,  # 9
+    (10, TType.STRUCT, 'context', [CallContext, None], None, ),  # 10
+)
+all_structs.append(InstanceOverride)
+InstanceOverride.thrift_spec = (
+    None,  # 0
+    (1, TType.STRING, 'instanceId', 'UTF8', None, ),  # 1
+    (2, TType.STRING, 'serviceName', 'UTF8', None, ),  # 2
+    (3, TType.I32, 'status', None, None, ),  # 3
+    (4, TType.I32, 'weight', None, None, ),  # 4
+    (5, TType.STRING, 'reason', 'UTF8', None, ),  # 5
+    (6, TType.BOOL, 'registered', None, None, ),  # 6
+)
+all_structs.append(ListOverridesResult)
+ListOverridesResult.thrift_spec = (
+    None,  # 0
+    (1, TType.LIST, 'overrides', (TType.STRUCT, [InstanceOverride, None], False), None, ),  # 1
+    (2, TType.STRING, 'nextCursor', 'UTF8', None, ),  # 2
+)
 all_structs.append(CallersQuery)
 CallersQuery.thrift_spec = (
     None,  # 0
@@ -11664,6 +11998,7 @@ AdminState.thrift_spec = (
     (2, TType.LIST, 'overrides', (TType.STRUCT, [StatusQuery, None], False), None, ),  # 2
     (3, TType.STRING, 'nextCursor', 'UTF8', None, ),  # 3
     (4, TType.LIST, 'weights', (TType.STRUCT, [WeightQuery, None], False), None, ),  # 4
+    (5, TType.MAP, 'serviceNames', (TType.STRING, 'UTF8', TType.STRING, 'UTF8', False), None, ),  # 5
 )
 all_structs.append(MemberInfo)
 MemberInfo.thrift_spec = (

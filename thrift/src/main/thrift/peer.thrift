@@ -56,6 +56,8 @@ struct OperatorWeight {
   2: required string reason
   3: required i64 version
   4: optional string author
+  /** As in Word. */
+  5: optional string serviceName
 }
 
 /** An operator's status override. The higher version wins. */
@@ -67,6 +69,8 @@ struct Word {
   4: optional string author
   /** Merged by its own version, so an earlier release that drops this field cannot clear the weight. */
   5: optional OperatorWeight weight
+  /** The service for which it was set. Like the author, it takes no part in comparisons and digests. */
+  6: optional string serviceName
 }
 
 /** The result of one of an instance's named checks. */

@@ -652,6 +652,31 @@ struct ListInstancesResult {
   4: optional DegradedReason degradedReason
 }
 
+struct ListOverridesQuery {
+  1: optional string serviceName
+  2: optional string cursor
+  10: optional CallContext context
+}
+
+/** The overrides of one instance id. The status, the weight or both are set. */
+struct InstanceOverride {
+  1: required string instanceId
+  /** Absent if it is unknown. */
+  2: optional string serviceName
+  3: optional InstanceStatus status
+  4: optional i32 weight
+  5: optional string reason
+  /** Whether an instance has the id now. */
+  6: required bool registered
+}
+
+struct ListOverridesResult {
+  /** At most 1000, ordered by id. */
+  1: required list<InstanceOverride> overrides
+  /** Absent on the last page. */
+  2: optional string nextCursor
+}
+
 /** Selects recorded lookups and watches. All conditions must hold. */
 struct CallersQuery {
   /** Only queries that match this service, even if it has no available instance. */
@@ -1123,6 +1148,8 @@ struct AdminState {
   3: optional string nextCursor
   /** A node of an earlier release neither exports nor imports these. */
   4: optional list<WeightQuery> weights
+  /** The service for which the overrides were set, by instance id, where it is known. */
+  5: optional map<string, string> serviceNames
 }
 
 // ---------------------------------------------------------------- cluster
@@ -1228,6 +1255,11 @@ service Discovery {
 
   /** Lists registered instances, whether or not lookups return them. */
   ListInstancesResult listInstances(1: required ListInstancesQuery query)
+    throws (1: InvalidServiceName invalidServiceName, 2: InvalidArgument invalidArgument,
+            3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+
+  /** Lists status and weight overrides, also of instances that have gone. Needs a majority of the nodes. */
+  ListOverridesResult listOverrides(1: required ListOverridesQuery query)
     throws (1: InvalidServiceName invalidServiceName, 2: InvalidArgument invalidArgument,
             3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 

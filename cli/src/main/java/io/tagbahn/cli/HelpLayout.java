@@ -31,7 +31,15 @@ final class HelpLayout {
             Map.entry("Run Tagbahn", List.of("demo", "serve", "cluster", "route")),
             Map.entry(
                     "Register services",
-                    List.of("register", "deregister", "set-status", "set-weight", "apply", "export", "import")),
+                    List.of(
+                            "register",
+                            "deregister",
+                            "set-status",
+                            "set-weight",
+                            "overrides",
+                            "apply",
+                            "export",
+                            "import")),
             Map.entry(
                     "Find services",
                     List.of("discover", "watch", "services", "instances", "describe", "callers", "names")),

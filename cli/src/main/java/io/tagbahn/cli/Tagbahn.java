@@ -20,6 +20,7 @@ import io.tagbahn.cli.command.NamesCommand;
 import io.tagbahn.cli.command.NamespaceCommand;
 import io.tagbahn.cli.command.NodeCommand;
 import io.tagbahn.cli.command.OntologyCommand;
+import io.tagbahn.cli.command.OverridesCommand;
 import io.tagbahn.cli.command.OwnersCommand;
 import io.tagbahn.cli.command.PlanCommand;
 import io.tagbahn.cli.command.RegisterCommand;
@@ -153,6 +154,7 @@ final class Tagbahn {
         commands.put("deregister", () -> new DeregisterCommand(environment));
         commands.put("set-status", () -> new SetStatusCommand(environment));
         commands.put("set-weight", () -> new SetWeightCommand(environment));
+        commands.put("overrides", () -> new OverridesCommand(environment));
         commands.put("apply", () -> new ApplyCommand(environment));
         commands.put("export", () -> new ExportCommand(environment));
         commands.put("import", () -> new ImportCommand(environment));

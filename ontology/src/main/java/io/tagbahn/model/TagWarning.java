@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A likely mistake in a registration that was accepted anyway.
  *
- * @param tag the tag concerned, or {@code host} or {@code lease} for a warning about that field
+ * @param tag the tag concerned, or the subject of any other warning: {@code id}, {@code host}, {@code lease} or {@code override}
  */
 public record TagWarning(String tag, String message) {
 

@@ -8,9 +8,12 @@ import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Page;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.RegistryFault;
+import io.tagbahn.model.ServiceName;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -46,7 +49,7 @@ public final class RegistryBackup {
      * too old to report it. Deregistering that generation spares a registration that has changed since.
      */
     public List<RegisterRequest> persistentRegistrationsWithGenerations() {
-        return pages(cursor -> (node, context) -> node.backup().listPersistent(cursor, context)).stream()
+        return pages(runtime, cursor -> (node, context) -> node.backup().listPersistent(cursor, context)).stream()
                 .flatMap(List::stream)
                 .sorted(Comparator.comparing(request -> request.instance().id()))
                 .toList();
@@ -58,15 +61,18 @@ public final class RegistryBackup {
      */
     public AdminState exportAdminState() {
         List<AdminState> parts =
-                pages(cursor -> (node, context) -> node.backup().exportAdminState(cursor, context));
+                pages(runtime, cursor -> (node, context) -> node.backup().exportAdminState(cursor, context));
+        Map<InstanceId, ServiceName> services = new HashMap<>();
+        parts.forEach(part -> services.putAll(part.services()));
         return new AdminState(
                 parts.stream().flatMap(part -> part.tokens().stream()).toList(),
                 parts.stream().flatMap(part -> part.overrides().stream()).toList(),
-                parts.stream().flatMap(part -> part.weights().stream()).toList());
+                parts.stream().flatMap(part -> part.weights().stream()).toList(),
+                services);
     }
 
     /** Reads all pages, from one node as long as it responds. */
-    private <T> List<T> pages(Function<Optional<String>, RegistryCalls.NodeCall<Page<T>>> call) {
+    static <T> List<T> pages(ClientRuntime runtime, Function<Optional<String>, RegistryCalls.NodeCall<Page<T>>> call) {
         RegistryCalls.NodeAffinity affinity = new RegistryCalls.NodeAffinity();
         List<T> pages = new ArrayList<>();
         Optional<String> cursor = Optional.empty();
@@ -96,7 +102,8 @@ public final class RegistryBackup {
             AdminState part = new AdminState(
                     state.tokens().stream().skip(from).limit(step).toList(),
                     state.overrides().stream().skip(from).limit(step).toList(),
-                    state.weights().stream().skip(from).limit(step).toList());
+                    state.weights().stream().skip(from).limit(step).toList(),
+                    state.services());
             runtime.awaitWrite(
                     runtime.calls().write((node, context) -> node.backup().importAdminState(part, context)));
             from += step;

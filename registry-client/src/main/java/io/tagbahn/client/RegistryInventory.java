@@ -13,6 +13,7 @@ import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstancesPage;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.ListedInstance;
+import io.tagbahn.model.ListedOverride;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.ServiceName;
@@ -157,6 +158,21 @@ public final class RegistryInventory {
     public CallerList callers(CallersQuery query) {
         return runtime.awaitRead(
                 runtime.calls().read((node, context) -> node.inventory().callers(query, context)));
+    }
+
+    /**
+     * Returns the status and weight overrides, also of instances that have gone. Needs a majority of the nodes.
+     *
+     * @hidden
+     */
+    @Internal
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
+    public List<ListedOverride> overrides(Optional<ServiceName> service) {
+        return RegistryBackup.pages(
+                        runtime, cursor -> (node, context) -> node.inventory().overrides(service, cursor, context))
+                .stream()
+                .flatMap(List::stream)
+                .toList();
     }
 
     /**

@@ -7,12 +7,15 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Page;
 import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.thrift.PageQuery;
 import io.tagbahn.thrift.PersistentListing;
 import io.tagbahn.thrift.RegisterQuery;
 import io.tagbahn.thrift.StatusQuery;
 import io.tagbahn.thrift.WeightQuery;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Maps the pages of a backup to and from their Thrift types. */
@@ -53,6 +56,7 @@ public final class WireBackup {
                     .setWeight(override.weight())
                     .setReason(override.reason()));
         }
+        page.content().services().forEach((id, service) -> wire.putToServiceNames(id.value(), service.value()));
         page.nextCursor().ifPresent(wire::setNextCursor);
         return wire;
     }
@@ -68,8 +72,13 @@ public final class WireBackup {
         List<AdminState.OverriddenWeight> weights = wire.isSetWeights()
                 ? wire.getWeights().stream().map(WireBackup::fromWire).toList()
                 : List.of();
+        Map<InstanceId, ServiceName> services = new HashMap<>();
+        if (wire.isSetServiceNames()) {
+            wire.getServiceNames().forEach((id, name) -> services.put(new InstanceId(id), new ServiceName(name)));
+        }
         return new Page<>(
-                new AdminState(wire.getTokens(), overrides, weights), Optional.ofNullable(wire.getNextCursor()));
+                new AdminState(wire.getTokens(), overrides, weights, services),
+                Optional.ofNullable(wire.getNextCursor()));
     }
 
     private static AdminState.OverriddenWeight fromWire(WeightQuery wire) {

@@ -13,10 +13,13 @@ import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstancesPage;
+import io.tagbahn.model.ListedOverride;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.ServiceName;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -36,6 +39,11 @@ final class OverrideOptions {
         /** Changes one instance unconditionally. */
         void apply(RegistryClient client, InstanceId instance, Optional<String> reason);
 
+        /** Returns true if the override has the part that the command changes. */
+        boolean concerns(ListedOverride override);
+
+        boolean isClearing();
+
         /** Returns the new state in words, such as "is draining". */
         String state();
     }
@@ -54,7 +62,8 @@ final class OverrideOptions {
     @Option(
             names = {"--service", "--name"},
             paramLabel = "NAME",
-            description = "Override all instances that this service has now. Also needs the read scope.")
+            description =
+                    "Override all instances that this service has now. Without --where, clearing also covers those that have gone. Needs the read scope too.")
     private @Nullable String service;
 
     @Option(
@@ -74,6 +83,7 @@ final class OverrideOptions {
     private JsonOption json = new JsonOption();
 
     private final List<String> changed = new ArrayList<>();
+    private final Set<InstanceId> departed = new HashSet<>();
 
     OverrideOptions(Environment environment) {
         this.environment = environment;
@@ -149,6 +159,10 @@ final class OverrideOptions {
                 isComplete &= page.degradedReason() != DegradedReason.INCOMPLETE;
                 cursor = page.nextCursor();
             } while (cursor.isPresent());
+            if (change.isClearing() && conditions.isEmpty()) {
+                findDeparted(client, name, change);
+                instances.addAll(departed);
+            }
             if (isComplete && instances.isEmpty()) {
                 reportNone(client, name);
                 return ExitCode.NOTHING_FOUND;
@@ -167,6 +181,20 @@ final class OverrideOptions {
             return ExitCode.UNAVAILABLE;
         }
         return ExitCode.DONE;
+    }
+
+    private void findDeparted(RegistryClient client, ServiceName name, Change change) {
+        try {
+            client.inventory().overrides(Optional.of(name)).stream()
+                    .filter(override -> !override.registered() && change.concerns(override))
+                    .forEach(override -> departed.add(override.id()));
+        } catch (RegistryFault e) {
+            if (!e.isUnknownMethod()) {
+                throw e;
+            }
+            environment.printWarning(
+                    "the node runs an earlier release, so instances that have gone keep their overrides");
+        }
     }
 
     private void reportNone(RegistryClient client, ServiceName name) {
@@ -224,6 +252,7 @@ final class OverrideOptions {
 
     private void reportChanged(InstanceId instance, Change change) {
         changed.add(instance.value());
-        environment.printStatus(instance.value() + " " + change.state());
+        environment.printStatus(instance.value() + " "
+                + (departed.contains(instance) ? "has gone, and its override is cleared" : change.state()));
     }
 }

@@ -8,6 +8,7 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.ListedOverride;
 import java.util.Optional;
 import java.util.Stack;
 import java.util.concurrent.Callable;
@@ -116,6 +117,16 @@ public final class SetStatusCommand implements Callable<Integer> {
         @Override
         public void apply(RegistryClient client, InstanceId instance, Optional<String> reason) {
             client.setStatus(instance, wanted.status, reason);
+        }
+
+        @Override
+        public boolean concerns(ListedOverride override) {
+            return override.status().isPresent();
+        }
+
+        @Override
+        public boolean isClearing() {
+            return wanted == Status.UP;
         }
 
         @Override

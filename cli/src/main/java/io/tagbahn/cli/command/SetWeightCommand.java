@@ -9,6 +9,7 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.ListedOverride;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -95,6 +96,16 @@ public final class SetWeightCommand implements Callable<Integer> {
         @Override
         public void apply(RegistryClient client, InstanceId instance, Optional<String> reason) {
             client.setWeight(instance, weight, reason);
+        }
+
+        @Override
+        public boolean concerns(ListedOverride override) {
+            return override.weight().isPresent();
+        }
+
+        @Override
+        public boolean isClearing() {
+            return weight.isEmpty();
         }
 
         @Override

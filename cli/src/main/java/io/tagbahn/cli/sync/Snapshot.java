@@ -12,6 +12,7 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.text.Causes;
 import io.tagbahn.text.DurableFiles;
 import io.tagbahn.text.Plural;
@@ -25,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,10 +59,16 @@ record Snapshot(
             NamespaceInfo definition,
             List<AdminState.OverriddenStatus> overrides,
             List<AdminState.OverriddenWeight> weights,
+            Map<InstanceId, ServiceName> services,
             List<RegisterRequest> registrations) {
 
         Namespace name() {
             return definition.name();
+        }
+
+        private @Nullable String serviceOf(InstanceId id) {
+            ServiceName service = services.get(id);
+            return service == null ? null : service.value();
         }
 
         /** Returns true for the default namespace as a new cluster defines it. */
@@ -99,9 +107,17 @@ record Snapshot(
 
     private record OntologyEntry(String iri, String mediaType) {}
 
-    private record OverrideEntry(String id, String status, String reason) {}
+    private record OverrideEntry(
+            String id,
+            String status,
+            String reason,
+            @Nullable String service) {}
 
-    private record WeightEntry(String id, @Nullable Integer weight, String reason) {}
+    private record WeightEntry(
+            String id,
+            @Nullable Integer weight,
+            String reason,
+            @Nullable String service) {}
 
     String summary() {
         return (namespaces.size() > 1 ? Plural.of(namespaces.size(), "namespace") + ", " : "")
@@ -181,14 +197,21 @@ record Snapshot(
 
     private static List<WeightEntry> weightEntries(Contents namespace) {
         return namespace.weights().stream()
-                .map(override -> new WeightEntry(override.id().value(), override.weight(), override.reason()))
+                .map(override -> new WeightEntry(
+                        override.id().value(),
+                        override.weight(),
+                        override.reason(),
+                        namespace.serviceOf(override.id())))
                 .toList();
     }
 
     private static List<OverrideEntry> overrideEntries(Contents namespace) {
         return namespace.overrides().stream()
                 .map(override -> new OverrideEntry(
-                        override.id().value(), override.status().name(), override.reason()))
+                        override.id().value(),
+                        override.status().name(),
+                        override.reason(),
+                        namespace.serviceOf(override.id())))
                 .toList();
     }
 
@@ -254,10 +277,14 @@ record Snapshot(
         for (NamespaceEntry entry : listed) {
             NamespaceInfo definition = definition(entry);
             String file = instancesFile(definition.name());
+            List<OverrideEntry> overrides =
+                    all(definition.name().isDefault() ? manifest.overrides() : entry.overrides(), "overrides");
+            List<WeightEntry> weights = entry.weights() == null ? List.of() : entry.weights();
             namespaces.add(new Contents(
                     definition,
-                    overrides(definition.name().isDefault() ? manifest.overrides() : entry.overrides()),
-                    entry.weights() == null ? List.of() : weights(entry.weights()),
+                    overrides(overrides),
+                    weights(weights),
+                    services(overrides, weights),
                     InstancesReader.read(TextFile.decode(file, present(entries.get(file), file)))));
         }
         checkConsistent(namespaces);
@@ -273,10 +300,9 @@ record Snapshot(
                 limit == null ? OptionalInt.empty() : OptionalInt.of(limit));
     }
 
-    private static List<AdminState.OverriddenStatus> overrides(@Nullable List<OverrideEntry> entries)
-            throws ZipException {
+    private static List<AdminState.OverriddenStatus> overrides(List<OverrideEntry> entries) throws ZipException {
         List<AdminState.OverriddenStatus> overrides = new ArrayList<>();
-        for (OverrideEntry entry : all(entries, "overrides")) {
+        for (OverrideEntry entry : entries) {
             overrides.add(new AdminState.OverriddenStatus(
                     new InstanceId(present(entry.id(), "id")),
                     InstanceStatus.valueOf(present(entry.status(), "status")),
@@ -294,6 +320,19 @@ record Snapshot(
                     present(entry.reason(), "reason")));
         }
         return weights;
+    }
+
+    private static Map<InstanceId, ServiceName> services(List<OverrideEntry> overrides, List<WeightEntry> weights) {
+        Map<InstanceId, ServiceName> services = new HashMap<>();
+        overrides.forEach(entry -> addService(services, entry.id(), entry.service()));
+        weights.forEach(entry -> addService(services, entry.id(), entry.service()));
+        return services;
+    }
+
+    private static void addService(Map<InstanceId, ServiceName> services, String id, @Nullable String service) {
+        if (service != null) {
+            services.put(new InstanceId(id), new ServiceName(service));
+        }
     }
 
     private static void checkConsistent(List<Contents> namespaces) throws ZipException {

@@ -262,8 +262,9 @@ final class SnapshotRestore {
     private void restoreContents(Difference difference) {
         Namespace namespace = difference.wanted().name();
         SnapshotSave.in(client, namespace, scoped -> {
-            Consumer<List<OverriddenStatus>> override =
-                    overrides -> scoped.backup().importAdminState(new AdminState(List.of(), overrides));
+            Consumer<List<OverriddenStatus>> override = overrides -> scoped.backup()
+                    .importAdminState(new AdminState(
+                            List.of(), overrides, List.of(), difference.wanted().services()));
             List<OverriddenStatus> overrides = difference.wanted().overrides();
             Set<InstanceId> unprotected =
                     overrides.stream().map(OverriddenStatus::id).collect(Collectors.toCollection(HashSet::new));
@@ -287,7 +288,8 @@ final class SnapshotRestore {
     private List<InstanceId> restoreWeights(RegistryClient scoped, Contents wanted) {
         List<OverriddenWeight> written = writeAll(
                 wanted.weights(),
-                weights -> scoped.backup().importAdminState(new AdminState(List.of(), List.of(), weights)),
+                weights -> scoped.backup()
+                        .importAdminState(new AdminState(List.of(), List.of(), weights, wanted.services())),
                 each -> "restore " + describe("weight override", each.id(), wanted.name()));
         return idsExcept(wanted.weights(), written, OverriddenWeight::id);
     }

@@ -89,6 +89,7 @@ final class SnapshotSave {
                         definition,
                         admin.overrides(),
                         admin.weights(),
+                        admin.services(),
                         scoped.backup().persistentRegistrations());
             }));
         } catch (NotFound e) {
@@ -105,6 +106,7 @@ final class SnapshotSave {
                 new NamespaceInfo(definition.name(), fallback, definition.instancesMax()),
                 contents.overrides(),
                 contents.weights(),
+                contents.services(),
                 contents.registrations());
     }
 

@@ -56,11 +56,6 @@ public final class TagbahnServiceRegistry implements ServiceRegistry {
 
     /** Logs the lifecycle events of a registration. */
     private static final RegistrationListener LOGGING = new RegistrationListener() {
-        @Override
-        public void onRegistered(Registration registration, LeaseGrant grant) {
-            grant.warnings()
-                    .forEach(warning -> log.warn("{}: {}: {}", registration.id(), warning.tag(), warning.message()));
-        }
 
         @Override
         public void onLost(Registration registration) {

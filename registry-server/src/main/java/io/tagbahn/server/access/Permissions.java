@@ -105,6 +105,9 @@ public final class Permissions {
     /** Permits overriding a status. {@link #modify} checks the specific instance. */
     public static final Permission OPERATE = scoped(List.of(Scope.OPERATE));
 
+    /** Permits listing the overrides of the instances that the token may read or operate. */
+    public static final Permission LIST_OVERRIDES = scoped(List.of(Scope.READ, Scope.OPERATE));
+
     /** Permits changing ontologies. */
     public static final Permission CHANGE_ONTOLOGIES =
             clusterWide(Permissions::mayChangeOntologies, "may not change ontologies: that needs the ontology scope");
@@ -350,6 +353,26 @@ public final class Permissions {
                                 .anyMatch(limits -> isWithin(limits, stored, entries, NEW_REGISTRATION, closure)));
     }
 
+    /** Returns whether the caller may override a stored registration. */
+    public static boolean mayOperate(
+            Principal caller, Instance stored, List<String> entries, long generation, Supplier<Closure> closure) {
+        return caller.limits(Scope.OPERATE).stream()
+                .anyMatch(limits -> isWithin(limits, stored, entries, generation, closure));
+    }
+
+    /** Returns whether a rule with the scope is limited to names, and the service is among them. */
+    public static boolean namesService(Principal caller, Scope scope, String service) {
+        return caller.limits(scope).stream()
+                .anyMatch(limits -> limits.isOfNames() && TokenReach.coversName(limits, service));
+    }
+
+    /** Returns the service of an id that has the default form, {@code name/host:port}. */
+    public static Optional<String> serviceOfDefaultId(InstanceId id) {
+        return Optional.of(USUAL_ID.matcher(id.value()))
+                .filter(Matcher::matches)
+                .map(usual -> usual.group(1));
+    }
+
     private static boolean exportsOnlyItsOwn(Principal caller) {
         return caller.hasRules() && caller.has(Scope.REGISTER) && !caller.isUnlimited(Scope.REGISTER);
     }
@@ -434,8 +457,9 @@ public final class Permissions {
      * and generations outlive an instance, so a caller that claimed such an id could lock the real service out.
      */
     private static boolean isForeign(TokenLimits limits, InstanceId id) {
-        Matcher usual = USUAL_ID.matcher(id.value());
-        return usual.matches() && isForeign(limits, usual.group(1));
+        return serviceOfDefaultId(id)
+                .filter(service -> isForeign(limits, service))
+                .isPresent();
     }
 
     private static boolean isForeign(TokenLimits limits, String service) {

@@ -49,6 +49,7 @@ import io.tagbahn.server.protocol.OntologyVersion;
 import io.tagbahn.server.protocol.OverridePage;
 import io.tagbahn.server.protocol.PersistentPage;
 import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.replication.Hints;
 import io.tagbahn.server.store.Now;
 import java.time.Duration;
@@ -90,6 +91,7 @@ public final class Cluster implements AutoCloseable {
     private final AntiEntropySchedule antiEntropy;
     private final HintedHandoff handoff;
     private final OverrideRepair overrides;
+    private final OverrideCleanup overrideCleanup;
     private final PersistentRepair persistent;
     private final InstantSource hybridClock;
     private final Decommission decommission;
@@ -134,6 +136,7 @@ public final class Cluster implements AutoCloseable {
         CopyTransfer transfer = new CopyTransfer(config.copyBytesMax());
         this.coordinator = new WriteCoordinator(context, hints, transfer, hybridClock);
         this.overrides = new OverrideRepair(context, now);
+        this.overrideCleanup = new OverrideCleanup(context, overrides);
         this.persistent = new PersistentRepair(context);
         this.antiEntropy =
                 new AntiEntropySchedule(new AntiEntropy(context, transfer), config.repairInterval(), timer, random);
@@ -398,6 +401,18 @@ public final class Cluster implements AutoCloseable {
                 .sync()
                 .pullFromMajority()
                 .thenCompose(done -> NamespacePages.overrides(context, namespace, after, deadlineNanos));
+    }
+
+    /** Returns an instance's override if it is in effect. It needs a majority. */
+    public CompletionStage<Optional<StatusOverride>> override(InstanceId id) {
+        return overrides
+                .sync()
+                .pullFromMajority()
+                .thenApply(done -> context.local().findOverride(id));
+    }
+
+    public OverrideCleanup overrideCleanup() {
+        return overrideCleanup;
     }
 
     /** Returns those of the instances that were deregistered or are not {@code UP}. See {@link WithdrawnInstances}. */

@@ -30,6 +30,7 @@ public enum Operation {
     PUT_NAMESPACE("putNamespace", Criticality.NORMAL, false),
     PUT_NAMESPACES("putNamespaces", Criticality.NORMAL, false),
     DELETE_NAMESPACE("deleteNamespace", Criticality.NORMAL, false),
+    LIST_OVERRIDES("listOverrides", Criticality.NORMAL, false),
     LIST_PERSISTENT("listPersistent", Criticality.NORMAL, false),
     EXPORT_ADMIN_STATE("exportAdminState", Criticality.NORMAL, false),
     IMPORT_ADMIN_STATE("importAdminState", Criticality.NORMAL, false),

@@ -1,47 +1,43 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.listing;
 
-import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.WeightOverride;
 import io.tagbahn.server.store.Utf8;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/**
- * Records in the reason of an override which service it was meant for.
- *
- * <p>An override stays on its instance id after the instance has gone. A limited token can choose an id that another
- * service will get later, such as Consul's {@code ID@NODE} or Eureka's {@code service/ID}, and must not put that service out
- * of service in advance.
- */
+/** Checks the reasons of overrides, and reads the service that earlier releases appended to some of them. */
 public final class OverrideReasons {
 
     public static final int BYTES_MAX = 1024;
 
-    private static final String MARK = " [set for service ";
+    private static final Pattern MARKED = Pattern.compile("(.*) \\[set for service (.+)]", Pattern.DOTALL);
 
     private OverrideReasons() {}
 
-    /** Returns the reason to store when a limited token overrides the status of an instance. */
-    public static String ofLimitedToken(String reason, Instance instance) {
-        String id = instance.id().value();
-        String service = instance.serviceName().value();
-        boolean mayBeAnothers = (id.contains("@") && !id.startsWith(service + "@"))
-                || (id.contains("/") && !id.startsWith(service + "/"));
-        return mayBeAnothers ? reason + suffix(instance) : reason;
+    /** Returns the override with each such service moved from the reason into its field. */
+    public static StatusOverride unmarked(StatusOverride stored) {
+        WeightOverride weight = stored.weight();
+        if (weight.isSet()) {
+            weight = mark(weight.reason(), weight.service())
+                    .map(mark -> stored.weight().withReason(mark.group(1)).withService(mark.group(2)))
+                    .orElse(weight);
+        }
+        return mark(stored.reason(), stored.service())
+                .map(mark -> new StatusOverride(stored.status(), mark.group(1), stored.version(), stored.author())
+                        .forService(mark.group(2)))
+                .orElse(stored)
+                .withWeight(weight);
     }
 
-    /** Returns true if a stored reason was given for a service other than the instance's. */
-    public static boolean isForAnotherService(String stored, Instance instance) {
-        return stored.contains(MARK) && !stored.endsWith(suffix(instance));
-    }
-
-    /** Returns the reason as it was given for the instance. */
-    public static String given(String stored, Instance instance) {
-        String suffix = suffix(instance);
-        return stored.endsWith(suffix) ? stored.substring(0, stored.length() - suffix.length()) : stored;
-    }
-
-    private static String suffix(Instance instance) {
-        return MARK + instance.serviceName().value() + "]";
+    private static Optional<Matcher> mark(String reason, String service) {
+        return reason.endsWith("]")
+                ? Optional.of(MARKED.matcher(reason))
+                        .filter(mark -> mark.matches() && (service.isEmpty() || service.equals(mark.group(2))))
+                : Optional.empty();
     }
 
     /** @throws InvalidArgument if a reason is too long or has control characters */

@@ -11,6 +11,7 @@ import io.tagbahn.server.protocol.CheckResult;
 import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.NamedChecks;
+import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.protocol.WeightOverride;
 import java.time.Duration;
 import java.time.Instant;
@@ -76,8 +77,8 @@ public record RegistrationView(
     public static RegistrationView of(Change.RecordCopy record) {
         Instance instance = StoreKeys.plain(record.instance());
         String name = instance.serviceName().value();
-        WeightOverride weight = record.override().weight();
-        boolean overridden = record.override().status() != InstanceStatus.UP;
+        StatusOverride override = OverrideReasons.unmarked(record.override());
+        boolean overridden = override.status() != InstanceStatus.UP;
         return new RegistrationView(
                 instance,
                 record.entries().stream()
@@ -87,17 +88,12 @@ public record RegistrationView(
                 record.generation(),
                 record.isPersistent() ? Duration.ZERO : Duration.ofMillis(record.leaseMillis()),
                 record.isPersistent() ? Duration.ZERO : Duration.ofMillis(record.leftMillis()),
-                overridden ? Optional.of(record.override().status()) : Optional.empty(),
-                overridden
-                        ? Optional.of(OverrideReasons.given(record.override().reason(), instance))
-                                .filter(reason -> !reason.isEmpty())
-                        : Optional.empty(),
+                overridden ? Optional.of(override.status()) : Optional.empty(),
+                overridden ? Optional.of(override.reason()).filter(reason -> !reason.isEmpty()) : Optional.empty(),
                 record.verdict(),
-                Optional.of(record.override().author()).filter(author -> overridden && !author.isEmpty()),
-                overridden ? Authors.timeOf(record.override().version()) : Optional.empty(),
-                weight.isSet()
-                        ? weight.withReason(OverrideReasons.given(weight.reason(), instance))
-                        : WeightOverride.NONE);
+                Optional.of(override.author()).filter(author -> overridden && !author.isEmpty()),
+                overridden ? Authors.timeOf(override.version()) : Optional.empty(),
+                record.override().weight().appliesTo(instance) ? override.weight() : WeightOverride.NONE);
     }
 
     /** Returns a copy that uses the given list of equal tags, so that views can share strings. */

@@ -11,8 +11,10 @@ import java.util.Comparator;
  * @param status {@link InstanceStatus#UP} clears an earlier override
  * @param version the higher one wins, whatever the order of delivery; 0 if none was ever set
  * @param author who set it; empty if that is unknown. Nodes of earlier releases drop it, so it never decides a merge
+ * @param service the service for which the status was set; empty if that is unknown. It is merged like the author
  */
-public record StatusOverride(InstanceStatus status, String reason, long version, String author, WeightOverride weight) {
+public record StatusOverride(
+        InstanceStatus status, String reason, long version, String author, String service, WeightOverride weight) {
 
     /** No override. */
     public static final StatusOverride NONE = new StatusOverride(InstanceStatus.UP, "", 0);
@@ -34,11 +36,25 @@ public record StatusOverride(InstanceStatus status, String reason, long version,
 
     /** Creates an override of the status alone. */
     public StatusOverride(InstanceStatus status, String reason, long version, String author) {
-        this(status, reason, version, author, WeightOverride.NONE);
+        this(status, reason, version, author, "", WeightOverride.NONE);
     }
 
     public StatusOverride withWeight(WeightOverride newWeight) {
-        return newWeight.equals(weight) ? this : new StatusOverride(status, reason, version, author, newWeight);
+        return newWeight.equals(weight)
+                ? this
+                : new StatusOverride(status, reason, version, author, service, newWeight);
+    }
+
+    /** Returns a copy in which each part that is in effect belongs to this service. */
+    public StatusOverride forService(String name) {
+        return new StatusOverride(
+                status, reason, version, author, status == InstanceStatus.UP ? "" : name, weight.withService(name));
+    }
+
+    /** Returns the service of the part that was set last, or an empty string if no part records one. */
+    public String latestService() {
+        boolean isOfWeight = service.isEmpty() || (!weight.service().isEmpty() && weight.version() > version);
+        return isOfWeight ? weight.service() : service;
     }
 
     /** Returns true if the status or the weight is overridden. */
@@ -54,16 +70,19 @@ public record StatusOverride(InstanceStatus status, String reason, long version,
     /** Returns the newer status and the newer weight of two copies. */
     public StatusOverride merge(StatusOverride other) {
         int order = PRECEDENCE.compare(other, this);
-        // A copy that came through an earlier release has lost its author.
-        boolean takesStatus = other.version > 0 && (order > 0 || (order == 0 && author.isEmpty()));
-        boolean takesWeight = WeightOverride.PRECEDENCE.compare(other.weight, weight) > 0;
+        // A copy that came through an earlier release has lost its service, and perhaps its author.
+        boolean knowsMore = service.isEmpty() && (author.isEmpty() || !other.service.isEmpty());
+        boolean takesStatus = other.version > 0 && (order > 0 || (order == 0 && knowsMore));
+        int weightOrder = WeightOverride.PRECEDENCE.compare(other.weight, weight);
+        boolean takesWeight =
+                weightOrder > 0 || (weightOrder == 0 && weight.service().isEmpty());
         return (takesStatus ? other : this).withWeight(takesWeight ? other.weight : weight);
     }
 
     /** Returns true if the same write is in effect in both copies, for the status or for the weight. */
     public boolean sharesWriteWith(StatusOverride other) {
         return (status != InstanceStatus.UP && PRECEDENCE.compare(this, other) == 0)
-                || (weight.isSet() && weight.equals(other.weight));
+                || (weight.isSet() && WeightOverride.PRECEDENCE.compare(weight, other.weight) == 0);
     }
 
     /** Returns a copy in which each part that is in effect is cleared, at this version or a later one. */

@@ -29,7 +29,7 @@ public record WeightChange(InstanceId id, OptionalInt weight, String reason, Str
     @Override
     public StatusOverride at(long version) {
         return StatusOverride.NONE.withWeight(
-                sets() ? new WeightOverride(weight, reason, version, author) : WeightOverride.cleared(version));
+                sets() ? new WeightOverride(weight, reason, version, author, "") : WeightOverride.cleared(version));
     }
 
     @Override

@@ -12,8 +12,9 @@ import java.util.OptionalInt;
  * @param value empty if the override was cleared
  * @param version the higher one wins, whatever the order of delivery; 0 if none was ever set
  * @param author who set it; empty if that is unknown
+ * @param service the service for which it was set; empty if that is unknown. Nodes of earlier releases drop it
  */
-public record WeightOverride(OptionalInt value, String reason, long version, String author) {
+public record WeightOverride(OptionalInt value, String reason, long version, String author, String service) {
 
     /** No override. */
     public static final WeightOverride NONE = cleared(0);
@@ -33,7 +34,7 @@ public record WeightOverride(OptionalInt value, String reason, long version, Str
     }
 
     public static WeightOverride cleared(long version) {
-        return new WeightOverride(OptionalInt.empty(), "", version, "");
+        return new WeightOverride(OptionalInt.empty(), "", version, "", "");
     }
 
     /** @throws InvalidArgument if no instance can have this weight */
@@ -47,12 +48,22 @@ public record WeightOverride(OptionalInt value, String reason, long version, Str
         return value.isPresent();
     }
 
+    /** Returns true if the weight is set, unless it was set for another service that had the instance's id. */
+    public boolean appliesTo(Instance instance) {
+        return isSet()
+                && (service.isEmpty() || service.equals(instance.serviceName().value()));
+    }
+
     /** Returns the instance with the weight that applies to it. */
     public Instance applyTo(Instance instance) {
-        return isSet() ? instance.withWeight(value.getAsInt()) : instance;
+        return appliesTo(instance) ? instance.withWeight(value.getAsInt()) : instance;
     }
 
     public WeightOverride withReason(String newReason) {
-        return new WeightOverride(value, newReason, version, author);
+        return new WeightOverride(value, newReason, version, author, service);
+    }
+
+    public WeightOverride withService(String newService) {
+        return isSet() ? new WeightOverride(value, reason, version, author, newService) : this;
     }
 }

@@ -59,13 +59,24 @@ public final class BatchLimits {
     }
 
     private static long bytesOf(StatusOverride override) {
-        return TEXT_BYTES + Utf8.length(override.reason()) + bytesOf(override.weight());
+        return TEXT_BYTES
+                + Utf8.length(override.reason())
+                + bytesOfService(override.service())
+                + bytesOf(override.weight());
     }
 
     private static long bytesOf(WeightOverride weight) {
         return weight.version() == 0
                 ? 0
-                : 4 * Long.BYTES + 2 * TEXT_BYTES + Utf8.length(weight.reason()) + Utf8.length(weight.author());
+                : 4 * Long.BYTES
+                        + 2 * TEXT_BYTES
+                        + Utf8.length(weight.reason())
+                        + Utf8.length(weight.author())
+                        + bytesOfService(weight.service());
+    }
+
+    private static long bytesOfService(String name) {
+        return name.isEmpty() ? 0 : TEXT_BYTES + Utf8.length(name);
     }
 
     private static long bytesOf(HealthVerdict verdict) {
@@ -92,6 +103,7 @@ public final class BatchLimits {
     public static long bytesOf(OverrideCopy copy) {
         return bytesOf(copy.id())
                 + Utf8.length(copy.override().reason())
+                + bytesOfService(copy.override().service())
                 + bytesOf(copy.override().weight())
                 + 4 * Long.BYTES;
     }

@@ -15,6 +15,7 @@ import java.util.OptionalLong;
  * @param version orders the status overrides of one instance; 0 if only its weight was ever overridden
  * @param goneSinceEpochMillis when the instance was last seen; absent while it is registered, and once cleared
  * @param author who set it; empty if that is unknown
+ * @param service the service for which the status was set; empty if that is unknown
  */
 public record OperatorStatus(
         InstanceId id,
@@ -23,6 +24,7 @@ public record OperatorStatus(
         long version,
         OptionalLong goneSinceEpochMillis,
         String author,
+        String service,
         WeightOverride weight) {
 
     public OperatorStatus {
@@ -34,11 +36,11 @@ public record OperatorStatus(
     /** Creates an override of an unknown author. */
     public OperatorStatus(
             InstanceId id, InstanceStatus status, String reason, long version, OptionalLong goneSinceEpochMillis) {
-        this(id, status, reason, version, goneSinceEpochMillis, "", WeightOverride.NONE);
+        this(id, status, reason, version, goneSinceEpochMillis, "", "", WeightOverride.NONE);
     }
 
-    public OperatorStatus withAuthor(String newAuthor) {
-        return new OperatorStatus(id, status, reason, version, goneSinceEpochMillis, newAuthor, weight);
+    public OperatorStatus withOrigin(String newAuthor, String newService) {
+        return new OperatorStatus(id, status, reason, version, goneSinceEpochMillis, newAuthor, newService, weight);
     }
 
     /** Returns the status override alone, or empty if the status was never overridden. */
@@ -46,7 +48,8 @@ public record OperatorStatus(
         OptionalLong goneSince = isCleared() ? OptionalLong.empty() : goneSinceEpochMillis;
         return version == 0
                 ? Optional.empty()
-                : Optional.of(new OperatorStatus(id, status, reason, version, goneSince, author, WeightOverride.NONE));
+                : Optional.of(new OperatorStatus(
+                        id, status, reason, version, goneSince, author, service, WeightOverride.NONE));
     }
 
     /** Returns true if the status is not overridden. */

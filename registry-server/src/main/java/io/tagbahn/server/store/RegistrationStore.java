@@ -270,7 +270,8 @@ public final class RegistrationStore {
         }
         state.overrides.checkLimit(change);
         StatusOverride override = change.at(state.clock.after(newest.version(), now));
-        state.overrides.merge(new OverrideCopy(id, override, 0), now);
+        String service = stored == null ? newest.latestService() : stored.service();
+        state.overrides.merge(new OverrideCopy(id, override.forService(service), 0), now);
     }
 
     /**

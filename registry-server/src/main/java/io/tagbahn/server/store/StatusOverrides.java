@@ -25,12 +25,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
  * The status and weight overrides of the whole cluster: a last-writer-wins map that every node keeps in full. Confined to the
- * store's writer.
+ * store's writer, except for {@link #active}.
  *
  * <p>A cleared override stays as a tombstone, so that a node which missed the clearing cannot restore it. Tombstones
  * are bounded by number, not by age, because a node may be away for any time.
@@ -39,6 +40,8 @@ public final class StatusOverrides {
 
     /** The number of tombstones kept, newest first. It is not a setting, because all nodes must keep the same ones. */
     public static final int CLEARED_MAX = 10_000;
+
+    private static final String LIMIT_SETTING = "limits.operator-statuses";
 
     /** Caps the absence that a file or another node reports, so that it fits into nanoseconds. */
     private static final long ABSENT_MILLIS_MAX = Duration.ofDays(3_650).toMillis();
@@ -73,6 +76,9 @@ public final class StatusOverrides {
     }
 
     private final NavigableMap<InstanceId, Entry> entries = new TreeMap<>();
+
+    /** The overrides in effect, for readers on other threads. */
+    private final Map<InstanceId, StatusOverride> active = new ConcurrentHashMap<>();
     /** The tombstones of each namespace that has any, oldest first. */
     private final Map<Namespace, NavigableSet<Entry>> cleared = new HashMap<>();
     /** The number of overrides in effect in each namespace that has any. */
@@ -112,6 +118,17 @@ public final class StatusOverrides {
         return sightings;
     }
 
+    /** Returns an instance's override if it is in effect. Thread-safe. */
+    public Optional<StatusOverride> active(InstanceId id) {
+        return Optional.ofNullable(active.get(id));
+    }
+
+    /** Returns true if the service of any override in effect is unknown. */
+    public boolean lacksServices() {
+        return active.values().stream()
+                .anyMatch(override -> override.latestService().isEmpty());
+    }
+
     /** Returns the newest override, with status UP if it was cleared. */
     public StatusOverride newest(InstanceId id) {
         Entry entry = entries.get(id);
@@ -144,8 +161,13 @@ public final class StatusOverrides {
             throw new InvalidArgument(
                     "instanceId",
                     "the limit of " + countMax + " status overrides is reached in this namespace; set some instances"
-                            + " back to UP and clear their weights, or raise limits.operator-statuses");
+                            + " back to UP and clear their weights, or raise " + LIMIT_SETTING);
         }
+    }
+
+    /** Returns true for the error of {@link #checkLimit}. */
+    public static boolean isLimitReached(Throwable error) {
+        return error instanceof InvalidArgument invalid && invalid.reason().endsWith(LIMIT_SETTING);
     }
 
     /** Stores each part of a copy unless a newer one is known. Of equal copies, the shorter absence counts. */
@@ -178,8 +200,10 @@ public final class StatusOverrides {
             cleared.computeIfAbsent(namespace, first -> new TreeSet<>(OLDEST_FIRST))
                     .add(entry);
             clearedCount++;
+            active.remove(entry.id());
         } else {
             inEffect.merge(namespace, 1, Integer::sum);
+            active.put(entry.id(), entry.override());
         }
         listener.accept(entry.id());
         if (clearedCount > CLEARED_MAX) {
@@ -267,6 +291,7 @@ public final class StatusOverrides {
                     override.version(),
                     goneSince,
                     override.author(),
+                    override.service(),
                     override.weight()));
         }
         return all;
@@ -276,8 +301,8 @@ public final class StatusOverrides {
     public void restore(List<OperatorStatus> persisted, Now now) {
         for (OperatorStatus saved : persisted) {
             long absentMillis = now.epochMillis() - saved.goneSinceEpochMillis().orElse(now.epochMillis());
-            StatusOverride override =
-                    new StatusOverride(saved.status(), saved.reason(), saved.version(), saved.author(), saved.weight());
+            StatusOverride override = new StatusOverride(
+                    saved.status(), saved.reason(), saved.version(), saved.author(), saved.service(), saved.weight());
             merge(new OverrideCopy(saved.id(), override, absentMillis), now);
         }
     }

@@ -85,6 +85,10 @@ final class StoredInstance implements Posting {
         return instance;
     }
 
+    String service() {
+        return instance.serviceName().value();
+    }
+
     RecordFingerprint fingerprint() {
         return fingerprint;
     }

@@ -23,6 +23,7 @@ import io.tagbahn.thrift.LeaseGrant;
 import io.tagbahn.thrift.LeaseRef;
 import io.tagbahn.thrift.ListInstancesQuery;
 import io.tagbahn.thrift.ListNamespacesQuery;
+import io.tagbahn.thrift.ListOverridesQuery;
 import io.tagbahn.thrift.ListServicesQuery;
 import io.tagbahn.thrift.ListServicesResult;
 import io.tagbahn.thrift.NamespaceDefinition;
@@ -93,6 +94,13 @@ final class AccessCaller implements AutoCloseable {
         all.put("tagDiscover", caller -> caller.tagDiscover("svc"));
         all.put("listServices", AccessCaller::listServices);
         all.put("listInstances", AccessCaller::listInstances);
+        all.put(
+                "listOverrides",
+                caller -> caller.calls.call(
+                        "listOverrides",
+                        new Discovery.listOverrides_args(new ListOverridesQuery().setContext(caller.context())),
+                        Discovery.listOverrides_result::new,
+                        Discovery.listOverrides_result::getSuccess));
         all.put(
                 "listCallers",
                 caller -> caller.calls.call(

@@ -220,6 +220,8 @@ final class AccessReads {
                     "/v1/vocabulary"),
             "They need every scope in all namespaces.",
             List.of("exportAdminState", "exportConceptHistory"),
+            "They also serve tokens that may only operate, and have tests of their own.",
+            List.of("listOverrides", "/v1/overrides"),
             "They take an id or give only counts, and have tests of their own.",
             List.of("findWithdrawn", "concepts", "/v1/concepts", "/v1/instances/{}"));
 

@@ -253,6 +253,7 @@ class AccessTest {
                         "tagDiscover",
                         "listServices",
                         "listInstances",
+                        "listOverrides",
                         "findWithdrawn",
                         "listCallers",
                         "listPersistent",
@@ -271,6 +272,7 @@ class AccessTest {
                 List.of(
                         "setStatus",
                         "setWeight",
+                        "listOverrides",
                         "changeInstances",
                         "deregister",
                         "createToken",

@@ -6,9 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -33,6 +35,8 @@ final class WeightsTest {
                         "127.0.0.1:0",
                         "admission.mode",
                         "observe",
+                        "limits.operator-statuses",
+                        "6",
                         "compat.consul",
                         "true",
                         "compat.eureka",
@@ -144,6 +148,77 @@ final class WeightsTest {
             assertThat(TestingEureka.of(node).values("apps/ORDERS", "status")).containsExactly("UP", "UP");
             assertThat(TestingEureka.of(node).values("apps/ORDERS", "weight")).isEmpty();
         });
+    }
+
+    private void register(String id, String service, String query) {
+        put("/v1/instances/" + id + query, registration(service));
+    }
+
+    private static String registration(String service) {
+        return "{'service':'" + service + "','host':'10.0.0.9','port':80,'leaseMillis':900000}";
+    }
+
+    @Test
+    void overrideIsListedAndInheritedUntilAnotherServiceTakesItsId() {
+        register("slot", "maps", "");
+        put(weightOf("slot"), "{'weight':0,'reason':'rollback'}");
+        assertThat(web.put("/v1/instances/slot", registration("maps")).json().get("warnings"))
+                .isEmpty();
+        web.delete("/v1/instances/slot");
+
+        onEveryNode(
+                node -> assertThat(web(node)
+                                .get("/v1/overrides?service=maps")
+                                .json()
+                                .toString()
+                                .replace('"', '\''))
+                        .isEqualTo(
+                                "{'overrides':[{'id':'slot','service':'maps','weight':0,'reason':'rollback','registered':false}]}"));
+        assertThat(web.put("/v1/instances/slot", registration("maps"))
+                        .response()
+                        .body())
+                .contains("inherits weight 0");
+        onEveryNode(node -> assertThat(
+                        web(node).get("/v1/overrides?service=maps").json().findValuesAsText("registered"))
+                .containsExactly("true"));
+
+        assertThat(web.put("/v1/instances/slot", registration("games")).json().get("warnings"))
+                .isEmpty();
+        onEveryNode(node -> {
+            assertThat(web(node).get("/v1/services/games/instances").json().findValuesAsText("weight"))
+                    .containsExactly("100");
+            assertThat(web(node).get("/v1/overrides").json().findValuesAsText("id"))
+                    .doesNotContain("slot");
+        });
+    }
+
+    @Test
+    void atTheLimitTheInstanceThatHasBeenGoneTheLongestLosesItsOverride() {
+        put("/v1/namespaces/pods", "{}");
+        IntStream.range(0, 10).forEach(pod -> register("pod-" + pod, "jobs", "?ns=pods"));
+        IntStream.range(0, 6).forEach(pod -> assertThat(drain(pod)).isEqualTo(204));
+        assertThat(drain(6)).as("every instance is registered").isEqualTo(400);
+
+        web.delete("/v1/instances/pod-4?ns=pods");
+        // Nodes compare absences only as precisely as their messages are fast.
+        await().during(Duration.ofSeconds(1)).until(() -> overriddenPods(web).contains("pod-4"));
+        List.of(0, 2).forEach(pod -> web.delete("/v1/instances/pod-" + pod + "?ns=pods"));
+        assertThat(drain(99)).isEqualTo(404);
+        assertThat(drain(6)).isEqualTo(204);
+        assertThat(overriddenPods(web)).hasSize(6).doesNotContain("pod-4");
+
+        assertThat(List.of(drain(7), drain(8), drain(9))).containsExactly(204, 204, 400);
+        onEveryNode(node -> assertThat(overriddenPods(web(node)))
+                .containsExactly("pod-1", "pod-3", "pod-5", "pod-6", "pod-7", "pod-8"));
+    }
+
+    private static int drain(int pod) {
+        return web.put("/v1/instances/pod-" + pod + "/status?ns=pods", "{'status':'DRAINING'}")
+                .status();
+    }
+
+    private static List<String> overriddenPods(TestingWeb node) {
+        return node.get("/v1/overrides?ns=pods").json().findValuesAsText("id");
     }
 
     @Test

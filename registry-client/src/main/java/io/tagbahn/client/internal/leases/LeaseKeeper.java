@@ -346,6 +346,8 @@ public final class LeaseKeeper {
                     "registered {} with {}",
                     sent.instance().id().value(),
                     Plural.of(sent.tags().size(), "tag"));
+            grant.warnings()
+                    .forEach(warning -> log.warn("{}: {}: {}", grant.instanceId(), warning.tag(), warning.message()));
             lease.events.execute(() -> lease.listener.onRegistered(lease.handle, grant));
         } else if (before == RegistrationState.LOST || before == RegistrationState.STANDBY) {
             log.info("registered {} again", sent.instance().id().value());

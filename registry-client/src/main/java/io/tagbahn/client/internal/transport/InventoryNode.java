@@ -9,6 +9,8 @@ import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstancesPage;
+import io.tagbahn.model.ListedOverride;
+import io.tagbahn.model.Page;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.ServicesPage;
 import io.tagbahn.model.ServicesQuery;
@@ -27,6 +29,9 @@ public interface InventoryNode {
     CompletionStage<InstancesPage> find(List<InstanceId> ids, CallContext context);
 
     CompletionStage<List<InstanceId>> withdrawn(List<InstanceId> ids, CallContext context);
+
+    CompletionStage<Page<List<ListedOverride>>> overrides(
+            Optional<ServiceName> service, Optional<String> cursor, CallContext context);
 
     CompletionStage<CallerList> callers(CallersQuery query, CallContext context);
 

@@ -9,18 +9,22 @@ import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstancesPage;
+import io.tagbahn.model.ListedOverride;
+import io.tagbahn.model.Page;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.ServicesPage;
 import io.tagbahn.model.ServicesQuery;
 import io.tagbahn.semantics.Lookup;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.ListInstancesQuery;
+import io.tagbahn.thrift.ListOverridesQuery;
 import io.tagbahn.thrift.WithdrawnQuery;
 import io.tagbahn.wire.WireCallers;
 import io.tagbahn.wire.WireContext;
 import io.tagbahn.wire.WireInstanceChange;
 import io.tagbahn.wire.WireInventory;
 import io.tagbahn.wire.WireLookup;
+import io.tagbahn.wire.WireOverrides;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -76,6 +80,20 @@ record ThriftInventory(ThriftNode node) implements InventoryNode {
                 result -> ThriftNode.present(result.getSuccess()).stream()
                         .map(InstanceId::new)
                         .toList());
+    }
+
+    @Override
+    public CompletionStage<Page<List<ListedOverride>>> overrides(
+            Optional<ServiceName> service, Optional<String> cursor, CallContext context) {
+        ListOverridesQuery query = new ListOverridesQuery().setContext(WireContext.toWire(context));
+        service.map(ServiceName::value).ifPresent(query::setServiceName);
+        cursor.ifPresent(query::setCursor);
+        return node.call(
+                "listOverrides",
+                new Discovery.listOverrides_args(query),
+                Discovery.listOverrides_result::new,
+                context,
+                result -> WireOverrides.fromWire(ThriftNode.present(result.getSuccess())));
     }
 
     @Override

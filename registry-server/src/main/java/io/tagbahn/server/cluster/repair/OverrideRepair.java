@@ -14,8 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +47,9 @@ public final class OverrideRepair {
     private final Duration expiryInterval;
     private final TableSync sync;
 
+    /** The nodes from which this one has pulled since they became reachable. */
+    private final Set<String> pulledFrom = ConcurrentHashMap.newKeySet();
+
     public OverrideRepair(ClusterContext context, Supplier<Now> clock) {
         this.context = context;
         this.local = context.local();
@@ -55,10 +60,11 @@ public final class OverrideRepair {
 
     public void start() {
         sync.start();
-        context.repeat(
-                TableSync.INTERVAL,
-                TableSync.INTERVAL,
-                () -> skew.keepOnly(context.view().reachable().keySet()));
+        context.repeat(TableSync.INTERVAL, TableSync.INTERVAL, () -> {
+            Set<String> reachable = context.view().reachable().keySet();
+            skew.keepOnly(reachable);
+            pulledFrom.retainAll(reachable);
+        });
         context.repeat(
                 expiryInterval.compareTo(FIRST_EXPIRY_MAX) < 0 ? expiryInterval : FIRST_EXPIRY_MAX,
                 expiryInterval,
@@ -73,9 +79,21 @@ public final class OverrideRepair {
         return sync;
     }
 
+    /** The digest leaves out the services, so a node that has just been upgraded ignores it once in order to learn them. */
     private CompletionStage<Void> pull(String node) {
-        return local.write(deadline(), (store, now) -> store.overrides().digest())
-                .thenCompose(digest -> pull(node, OptionalLong.of(digest), Optional.empty()));
+        return local.write(
+                        deadline(),
+                        (store, now) ->
+                                !pulledFrom.contains(node) && store.overrides().lacksServices()
+                                        ? OptionalLong.empty()
+                                        : OptionalLong.of(store.overrides().digest()))
+                .thenCompose(digest -> pull(node, digest, Optional.empty()))
+                .thenRun(() -> pulledFrom.add(node));
+    }
+
+    /** Learns when another node has last seen each instance that has an override. */
+    public CompletionStage<Void> pullSightings(String node) {
+        return pull(node, OptionalLong.empty(), Optional.empty());
     }
 
     /** Merges a node's overrides, page by page, unless they have this digest. */
@@ -117,8 +135,7 @@ public final class OverrideRepair {
                     List<CompletableFuture<Void>> pulls = new ArrayList<>();
                     for (String node : view.reachable().keySet()) {
                         if (!node.equals(view.self())) {
-                            pulls.add(pull(node, OptionalLong.empty(), Optional.empty())
-                                    .toCompletableFuture());
+                            pulls.add(pullSightings(node).toCompletableFuture());
                         }
                     }
                     return CompletableFuture.allOf(pulls.toArray(CompletableFuture<?>[]::new))

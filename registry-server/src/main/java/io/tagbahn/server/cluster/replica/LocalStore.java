@@ -4,7 +4,6 @@ package io.tagbahn.server.cluster.replica;
 import io.tagbahn.concurrent.Progress;
 import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.StoreKeys;
@@ -197,10 +196,9 @@ public final class LocalStore implements AutoCloseable {
         return write(lease.instanceId(), 0, deadlineNanos, (locked, now) -> locked.deregister(lease, now));
     }
 
-    /** Sets a status override that has no author. Completes once it is persisted. */
-    public CompletionStage<Void> setStatus(InstanceId id, InstanceStatus status, String reason, long deadlineNanos) {
-        return setStatusOf(new WriteRequest.StatusChange(id, status, reason), deadlineNanos)
-                .thenAccept(stored -> {});
+    /** Returns an instance's override if it is in effect, without locking. */
+    public Optional<StatusOverride> findOverride(InstanceId id) {
+        return store.overrides().active(id);
     }
 
     /** Queues {@link RegistrationStore#setStatus}. Returns the instance's state once the override is persisted. */

@@ -56,6 +56,10 @@ final class OverrideWrite {
     private final WriteFanOut fanOut;
     private final OverrideChange change;
     private final Target target;
+
+    /** The service that a backup names, or an empty string. */
+    private final String restoredService;
+
     private final InstanceId id;
     private final long deadlineNanos;
 
@@ -78,18 +82,29 @@ final class OverrideWrite {
     private int homesRead;
 
     private OverrideWrite(
-            ClusterContext context, WriteFanOut fanOut, OverrideChange change, Target target, long deadlineNanos) {
+            ClusterContext context,
+            WriteFanOut fanOut,
+            OverrideChange change,
+            Target target,
+            String restoredService,
+            long deadlineNanos) {
         this.context = context;
         this.fanOut = fanOut;
         this.change = change;
         this.target = target;
+        this.restoredService = restoredService;
         this.id = change.id();
         this.deadlineNanos = deadlineNanos;
     }
 
     static CompletionStage<Void> execute(
-            ClusterContext context, WriteFanOut fanOut, OverrideChange change, Target target, long deadlineNanos) {
-        return new OverrideWrite(context, fanOut, change, target, deadlineNanos).execute();
+            ClusterContext context,
+            WriteFanOut fanOut,
+            OverrideChange change,
+            Target target,
+            String restoredService,
+            long deadlineNanos) {
+        return new OverrideWrite(context, fanOut, change, target, restoredService, deadlineNanos).execute();
     }
 
     private CompletionStage<Void> execute() {
@@ -151,9 +166,13 @@ final class OverrideWrite {
             new FeatureSupport<>(Map.of(), older).require("weight overrides");
         }
         MajorityWrite.checkRead(context, quorum(), responsive, "a " + change.subject() + " override", deadlineNanos);
-        StatusOverride override = change.at(Math.max(newest.latestVersion() + 1, millis));
-        Change.RecordCopy registered = record;
-        if (registered != null && registered.generation() > removedUpTo) {
+        Change.RecordCopy registered = record != null && record.generation() > removedUpTo ? record : null;
+        String service = registered == null
+                ? newest.latestService()
+                : registered.instance().serviceName().value();
+        StatusOverride override = change.at(Math.max(newest.latestVersion() + 1, millis))
+                .forService(restoredService.isEmpty() ? service : restoredService);
+        if (registered != null) {
             return write(override).thenCombine(sendToOlder(view, registered, override), (done, sent) -> null);
         }
         return askOlder(view).thenCompose(known -> {

@@ -270,7 +270,7 @@ public final class WriteCoordinator {
         if (ownership.quorum().isOnly(ownership.view().self())) {
             return local.setStatusOf(change, deadlineNanos).thenAccept(stored -> {});
         }
-        return writeOverride(change, OverrideWrite.Target.REGISTERED, deadlineNanos);
+        return writeOverride(change, OverrideWrite.Target.REGISTERED, "", deadlineNanos);
     }
 
     /** Sets or clears a status override that has no author. */
@@ -278,27 +278,24 @@ public final class WriteCoordinator {
         return setStatus(new WriteRequest.StatusChange(id, status, reason), deadlineNanos);
     }
 
-    /** Like {@link #setStatus}, for an instance that need not be registered. It has no author. */
-    public CompletionStage<Void> restoreStatus(
-            InstanceId id, InstanceStatus status, String reason, long deadlineNanos) {
-        return writeOverride(
-                new WriteRequest.StatusChange(id, status, reason), OverrideWrite.Target.ANY, deadlineNanos);
-    }
-
     /** Sets or clears a weight override. Completes once a majority of the nodes has it on disk. */
     public CompletionStage<Void> setWeight(WeightChange change, long deadlineNanos) {
-        return writeOverride(change, OverrideWrite.Target.REGISTERED, deadlineNanos);
+        return writeOverride(change, OverrideWrite.Target.REGISTERED, "", deadlineNanos);
     }
 
-    /** Like {@link #setWeight}, for an instance that need not be registered. */
-    public CompletionStage<Void> restoreWeight(WeightChange change, long deadlineNanos) {
-        return writeOverride(change, OverrideWrite.Target.ANY, deadlineNanos);
+    /**
+     * Sets or clears an override of an instance that need not be registered.
+     *
+     * @param service empty if it is unknown
+     */
+    public CompletionStage<Void> restore(OverrideChange change, String service, long deadlineNanos) {
+        return writeOverride(change, OverrideWrite.Target.ANY, service, deadlineNanos);
     }
 
     private CompletionStage<Void> writeOverride(
-            OverrideChange change, OverrideWrite.Target target, long deadlineNanos) {
+            OverrideChange change, OverrideWrite.Target target, String service, long deadlineNanos) {
         return MajorityWrite.unlessOutdated(
-                context, () -> OverrideWrite.execute(context, fanOut, change, target, deadlineNanos));
+                context, () -> OverrideWrite.execute(context, fanOut, change, target, service, deadlineNanos));
     }
 
     // ------------------------------------------------------------ first phase

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.write;
 
+import io.tagbahn.server.protocol.StatusOverride;
 import java.time.Duration;
 
 /**
@@ -10,14 +11,29 @@ import java.time.Duration;
  * @param copiesMade homes that have the record
  * @param copiesWanted homes that should have it
  * @param displacing whether a persistent registration replaced a leased one, or the reverse
+ * @param inherited the override that an earlier instance has left on the id
  */
-public record WriteResult(long generation, Duration lease, int copiesMade, int copiesWanted, boolean displacing) {
+public record WriteResult(
+        long generation,
+        Duration lease,
+        int copiesMade,
+        int copiesWanted,
+        boolean displacing,
+        StatusOverride inherited) {
 
     public WriteResult(long generation, Duration lease, int copiesMade, int copiesWanted) {
         this(generation, lease, copiesMade, copiesWanted, false);
     }
 
+    WriteResult(long generation, Duration lease, int copiesMade, int copiesWanted, boolean displacing) {
+        this(generation, lease, copiesMade, copiesWanted, displacing, StatusOverride.NONE);
+    }
+
     WriteResult asDisplacing() {
-        return new WriteResult(generation, lease, copiesMade, copiesWanted, true);
+        return new WriteResult(generation, lease, copiesMade, copiesWanted, true, inherited);
+    }
+
+    public WriteResult withInherited(StatusOverride override) {
+        return new WriteResult(generation, lease, copiesMade, copiesWanted, displacing, override);
     }
 }

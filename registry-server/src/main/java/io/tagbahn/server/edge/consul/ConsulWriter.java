@@ -15,7 +15,6 @@ import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.Tag;
 import io.tagbahn.server.access.ReservedKeys;
 import io.tagbahn.server.edge.InstanceWrites;
-import io.tagbahn.server.listing.OverrideReasons;
 import io.tagbahn.server.protocol.NamedCheck;
 import io.tagbahn.server.protocol.NamedChecks;
 import io.tagbahn.server.service.gateway.Mirrored;
@@ -185,8 +184,7 @@ final class ConsulWriter {
         }
         if (read.isEmpty()) {
             RegisterRequest request = RegisterRequest.persistent(complete, tags);
-            return registry.endOverrideOfPredecessor(
-                            request, reason -> OverrideReasons.isForAnotherService(reason, instance), context)
+            return registry.endOverrideOfPredecessor(request, reason -> false, context)
                     .thenCompose(ended -> registry.register(request, ReservedKeys.CONSUL, context));
         }
         OptionalLong next = OptionalLong.of(read.get().registration().generation() + 1);

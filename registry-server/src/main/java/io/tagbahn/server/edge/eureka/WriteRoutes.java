@@ -19,7 +19,6 @@ import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.LenientJson;
 import io.tagbahn.server.edge.http.Route;
-import io.tagbahn.server.listing.OverrideReasons;
 import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.service.Services;
 import io.tagbahn.server.service.gateway.DenialLog;
@@ -225,11 +224,8 @@ record WriteRoutes(Services services, Mirrored<EurekaIndexes> indexes, WarmUp wa
      * has not ended. An override that was meant for another service with the same id ends too.
      */
     private CompletionStage<Void> endPreviousOverride(RegisterRequest request, HttpCall call) {
-        Instance instance = request.instance();
-        Predicate<String> hasEnded = reason -> OverrideReasons.isForAnotherService(reason, instance)
-                || (!warmUp.isWaiting()
-                        && EurekaStatus.ofReason(OverrideReasons.given(reason, instance))
-                                .isPresent());
+        Predicate<String> hasEnded =
+                reason -> !warmUp.isWaiting() && EurekaStatus.ofReason(reason).isPresent();
         return services.registry().endOverrideOfPredecessor(request, hasEnded, call.context());
     }
 

@@ -3,6 +3,7 @@ package io.tagbahn.server.edge.peer;
 
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.protocol.Authors;
 import io.tagbahn.server.protocol.ClockReading;
 import io.tagbahn.server.protocol.OverrideCopy;
@@ -13,6 +14,7 @@ import io.tagbahn.thrift.peer.OperatorWeight;
 import io.tagbahn.thrift.peer.Word;
 import io.tagbahn.wire.WireInstance;
 import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 
 /** Maps status overrides to and from their Thrift types. */
 final class WireOverride {
@@ -22,11 +24,14 @@ final class WireOverride {
     static Word toWire(StatusOverride override) {
         return new Word(WireInstance.toWire(override.status()), override.reason(), override.version())
                 .setAuthor(override.author().isEmpty() ? null : override.author())
+                .setServiceName(override.service().isEmpty() ? null : override.service())
                 .setWeight(override.weight().version() == 0 ? null : toWire(override.weight()));
     }
 
     private static OperatorWeight toWire(WeightOverride weight) {
-        OperatorWeight wire = new OperatorWeight(weight.reason(), weight.version()).setAuthor(weight.author());
+        OperatorWeight wire = new OperatorWeight(weight.reason(), weight.version())
+                .setAuthor(weight.author())
+                .setServiceName(weight.service().isEmpty() ? null : weight.service());
         weight.value().ifPresent(wire::setWeight);
         return wire;
     }
@@ -41,6 +46,7 @@ final class WireOverride {
                 wire.getReason(),
                 wire.getVersion(),
                 Authors.checked(wire.getAuthor()),
+                service(wire.getServiceName()),
                 wire.isSetWeight() ? fromWire(wire.getWeight()) : WeightOverride.NONE);
     }
 
@@ -50,8 +56,13 @@ final class WireOverride {
                         OptionalInt.of(wire.getWeight()),
                         wire.getReason(),
                         wire.getVersion(),
-                        Authors.checked(wire.getAuthor()))
+                        Authors.checked(wire.getAuthor()),
+                        service(wire.getServiceName()))
                 : WeightOverride.cleared(wire.getVersion());
+    }
+
+    private static String service(@Nullable String name) {
+        return name == null ? "" : new ServiceName(name).value();
     }
 
     static io.tagbahn.thrift.peer.OverridePage toWire(OverridePage page) {

@@ -23,6 +23,7 @@ public final class RestApi {
         routes.addAll(new NodeRoutes(services.registry(), isLive).routes());
         routes.addAll(new NameRoutes(services.discovery()).routes());
         routes.addAll(new SummaryRoutes(services.registrations()).routes());
+        routes.addAll(new OverrideRoutes(services.registrations()).routes());
         routes.addAll(new CallerRoutes(services.callers()).routes());
         routes.addAll(new PlanRoutes(services.guard()).routes());
         routes.addAll(new InstanceRoutes(services).routes());

@@ -17,6 +17,7 @@ import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.ListInstancesQuery;
 import io.tagbahn.wire.WireCallers;
 import io.tagbahn.wire.WireInventory;
+import io.tagbahn.wire.WireOverrides;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
@@ -48,6 +49,17 @@ final class InventoryEdge {
                                 arguments.getQuery(),
                                 admission.admitted(arguments.getQuery().getContext(), call))
                         .thenApply(WireInventory::toWire));
+        service.method(
+                "listOverrides",
+                Discovery.listOverrides_args::new,
+                Discovery.listOverrides_result::new,
+                Discovery.listOverrides_result::setSuccess,
+                (arguments, call) -> registrations
+                        .overrides(
+                                Optional.ofNullable(arguments.getQuery().getServiceName()),
+                                Optional.ofNullable(arguments.getQuery().getCursor()),
+                                admission.admitted(arguments.getQuery().getContext(), call))
+                        .thenApply(WireOverrides::toWire));
         service.method(
                 "findWithdrawn",
                 Discovery.findWithdrawn_args::new,

@@ -22,6 +22,7 @@ import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.PersistentPage;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.protocol.WeightChange;
+import io.tagbahn.server.protocol.WriteRequest;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -80,12 +81,12 @@ final class NamespaceContents {
 
     CompletionStage<Void> clearOverride(InstanceId key, long deadlineNanos) {
         return cluster.coordinator()
-                .restoreStatus(key, InstanceStatus.UP, "", deadlineNanos)
+                .restore(new WriteRequest.StatusChange(key, InstanceStatus.UP, ""), "", deadlineNanos)
                 .thenCompose(cleared -> cluster.context()
                         .local()
                         .write(deadlineNanos, (store, now) -> store.overrides().newest(key)))
                 .thenCompose(override -> override.weight().isSet()
-                        ? cluster.coordinator().restoreWeight(WeightChange.clearing(key), deadlineNanos)
+                        ? cluster.coordinator().restore(WeightChange.clearing(key), "", deadlineNanos)
                         : completedFuture(null));
     }
 

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,7 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
     private final StoredFile file;
     private final StoredFile clearedFile;
     private final SidecarFile authors;
+    private final SidecarFile services;
     private final OperatorWeightFile weights;
     private final BatchedWriter writer;
 
@@ -57,6 +59,7 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
         this.file = directory.stored(NAME, DiskWriter.Content.OVERRIDES);
         this.clearedFile = directory.stored(NAME + "-cleared", DiskWriter.Content.OVERRIDES);
         this.authors = new SidecarFile(directory, "authors-of-overrides");
+        this.services = new SidecarFile(directory, "services-of-statuses");
         this.weights = new OperatorWeightFile(directory);
         this.writer =
                 new BatchedWriter(directory.writer(), DiskWriter.Content.OVERRIDES, file.path(), () -> replace(latest));
@@ -66,7 +69,9 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
     public List<OperatorStatus> load() {
         savedCleared = load(clearedFile);
         Stream<OperatorStatus> statuses = Stream.concat(load(file).stream(), savedCleared.stream())
-                .map(each -> each.withAuthor(authors.of(each.id().value(), each.version())));
+                .map(each -> each.withOrigin(
+                        authors.of(each.id().value(), each.version()),
+                        services.of(each.id().value(), each.version())));
         return Stream.concat(statuses, weights.load().stream()).toList();
     }
 
@@ -128,9 +133,8 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
             clearedFile.replace(format(cleared));
             savedCleared = cleared;
         }
-        Map<String, SidecarFile.Change> changes = new HashMap<>();
-        active.forEach(each -> changes.put(each.id().value(), new SidecarFile.Change(each.version(), each.author())));
-        authors.replace(changes);
+        authors.replace(fields(active, OperatorStatus::author));
+        services.replace(fields(active, OperatorStatus::service));
         Set<OperatorStatus> before = savedActive;
         Set<OperatorStatus> after = new HashSet<>(active);
         if (after.equals(before)) {
@@ -143,6 +147,14 @@ public final class OperatorStatusFile implements StatusOverrideStore, AutoClosea
             file.replace(format(active));
         }
         savedActive = after;
+    }
+
+    private static Map<String, SidecarFile.Change> fields(
+            List<OperatorStatus> overrides, Function<OperatorStatus, String> field) {
+        Map<String, SidecarFile.Change> byId = new HashMap<>();
+        overrides.forEach(
+                each -> byId.put(each.id().value(), new SidecarFile.Change(each.version(), field.apply(each))));
+        return byId;
     }
 
     /** Returns true if the file of cleared overrides already supersedes each one that has gone. */

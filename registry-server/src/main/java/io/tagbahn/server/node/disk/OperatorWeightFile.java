@@ -6,6 +6,7 @@ import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.server.protocol.WeightOverride;
 import io.tagbahn.server.store.OperatorStatus;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -26,24 +27,30 @@ final class OperatorWeightFile {
     private static final String NONE = "-";
 
     private final StoredFile file;
+    private final SidecarFile services;
 
     /** Null if the file's content is unknown. */
     private @Nullable List<String> saved = List.of();
 
     OperatorWeightFile(DataDirectory directory) {
         this.file = directory.stored(NAME, DiskWriter.Content.OVERRIDES);
+        this.services = new SidecarFile(directory, "services-of-weights");
     }
 
     /** @throws java.io.UncheckedIOException if the file exists but is unreadable */
     List<OperatorStatus> load() {
-        List<OperatorStatus> overrides =
-                CountedLines.load(file, "weight override", Map.of(HEADER, OperatorWeightFile::parse));
+        List<OperatorStatus> overrides = CountedLines.load(file, "weight override", Map.of(HEADER, this::parse));
         saved = lines(overrides);
         return overrides;
     }
 
     /** Writes the weights of these overrides, unless the file has them already. */
     void replace(List<OperatorStatus> overrides) throws IOException {
+        Map<String, SidecarFile.Change> byId = new HashMap<>();
+        overrides.forEach(each -> byId.put(
+                each.id().value(),
+                new SidecarFile.Change(each.weight().version(), each.weight().service())));
+        services.replace(byId);
         List<String> lines = lines(overrides);
         if (!lines.equals(saved)) {
             saved = null;
@@ -52,12 +59,14 @@ final class OperatorWeightFile {
         }
     }
 
-    private static OperatorStatus parse(String line) {
+    private OperatorStatus parse(String line) {
         String[] fields = line.split("\t", 6);
         OptionalInt value = fields[0].equals(NONE) ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(fields[0]));
         OptionalLong gone = fields[1].equals(NONE) ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(fields[1]));
-        WeightOverride weight = new WeightOverride(value, fields[5], Long.parseLong(fields[2]), fields[4]);
-        return new OperatorStatus(new InstanceId(fields[3]), InstanceStatus.UP, "", 0, gone, "", weight);
+        long version = Long.parseLong(fields[2]);
+        WeightOverride weight =
+                new WeightOverride(value, fields[5], version, fields[4], services.of(fields[3], version));
+        return new OperatorStatus(new InstanceId(fields[3]), InstanceStatus.UP, "", 0, gone, "", "", weight);
     }
 
     private static List<String> lines(List<OperatorStatus> overrides) {

@@ -13,17 +13,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says who made the changes that another file holds. Each line has a version, an author and a key, separated by tabs.
- * Thread-safe.
+ * Holds one more field, such as the author, of the changes in another file. Each line has a version, a value and a key, separated
+ * by tabs. Thread-safe.
  *
- * <p>The other file's format has no room for authors that an earlier release would accept. This file is not in the manifest,
+ * <p>The other file's format has no room for a field that an earlier release would accept. This file is not in the manifest,
  * so a node starts without it, and a line counts only for the version that it names.
  */
 final class SidecarFile {
 
     private static final Logger log = LoggerFactory.getLogger(SidecarFile.class);
 
-    record Change(long version, String author) {}
+    record Change(long version, String value) {}
 
     private final DataDirectory directory;
     private final String name;
@@ -43,14 +43,14 @@ final class SidecarFile {
         } catch (NoSuchFileException e) {
             log.debug("{} does not exist", name);
         } catch (IOException | NumberFormatException | IndexOutOfBoundsException e) {
-            log.warn("cannot read {}, so the authors of some changes are unknown: {}", name, e.toString());
+            log.warn("cannot read {}, so details of some changes are unknown: {}", name, e.toString());
         }
     }
 
-    /** Returns the author of a change, or an empty string if it is unknown. */
+    /** Returns the value for a change, or an empty string if it is unknown. */
     synchronized String of(String key, long version) {
         Change change = saved.get(key);
-        return change != null && change.version() == version ? change.author() : "";
+        return change != null && change.version() == version ? change.value() : "";
     }
 
     synchronized void put(String key, Change change) throws IOException {
@@ -61,12 +61,12 @@ final class SidecarFile {
 
     synchronized void replace(Map<String, Change> changes) throws IOException {
         Map<String, Change> known = new HashMap<>(changes);
-        known.values().removeIf(change -> change.author().isEmpty());
+        known.values().removeIf(change -> change.value().isEmpty());
         if (known.equals(saved)) {
             return;
         }
         StringBuilder text = new StringBuilder();
-        known.forEach((key, change) -> text.append(change.version() + "\t" + change.author() + "\t" + key + "\n"));
+        known.forEach((key, change) -> text.append(change.version() + "\t" + change.value() + "\t" + key + "\n"));
         directory.prepareFor(name);
         DurableFiles.replace(directory.file(name), DurableFiles.Content.of(text.toString()));
         saved = known;

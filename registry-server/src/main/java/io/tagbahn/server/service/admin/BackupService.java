@@ -3,10 +3,12 @@ package io.tagbahn.server.service.admin;
 
 import io.tagbahn.model.AdminState;
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Page;
 import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.access.TokenLine;
@@ -112,14 +114,23 @@ public final class BackupService {
                 writes.add(restoreTokens(parsed, deadlineNanos).toCompletableFuture());
             }
             for (AdminState.OverriddenStatus override : state.overrides()) {
-                writes.add(gateway.writes().restore(override, deadlineNanos).toCompletableFuture());
+                writes.add(gateway.writes()
+                        .restore(override, serviceOf(state, override.id()), deadlineNanos)
+                        .toCompletableFuture());
             }
             for (AdminState.OverriddenWeight override : state.weights()) {
-                writes.add(gateway.writes().restore(override, deadlineNanos).toCompletableFuture());
+                writes.add(gateway.writes()
+                        .restore(override, serviceOf(state, override.id()), deadlineNanos)
+                        .toCompletableFuture());
             }
             return CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new));
         });
         return guard.audited("importAdminState", Map.of("state", state.toString()), context, done);
+    }
+
+    private static String serviceOf(AdminState state, InstanceId id) {
+        ServiceName service = state.services().get(id);
+        return service == null ? "" : service.value();
     }
 
     private CompletionStage<Void> restoreTokens(List<Token> restored, long deadlineNanos) {

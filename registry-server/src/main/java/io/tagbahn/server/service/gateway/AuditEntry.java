@@ -127,6 +127,12 @@ public record AuditEntry(
                 .orElse(who));
     }
 
+    /** Returns true if an {@link #author} names the caller's token. */
+    static boolean isAuthor(Principal caller, String author) {
+        String token = "token " + caller.id();
+        return author.equals(token) || author.endsWith(" (" + token + ")");
+    }
+
     /** Adds what a conditional change has waived. */
     public static void addWaivers(Map<String, String> details, ChangeOptions options) {
         if (!options.ignoredCallers().isEmpty()) {

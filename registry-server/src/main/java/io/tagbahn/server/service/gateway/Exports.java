@@ -9,6 +9,7 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Page;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.Tag;
 import io.tagbahn.server.access.Permissions;
@@ -21,7 +22,9 @@ import io.tagbahn.server.protocol.PersistentPage;
 import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.protocol.WeightOverride;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -117,19 +120,23 @@ public final class Exports {
     private static AdminState adminState(List<OverrideCopy> copies) {
         List<AdminState.OverriddenStatus> statuses = new ArrayList<>();
         List<AdminState.OverriddenWeight> weights = new ArrayList<>();
+        Map<InstanceId, ServiceName> services = new HashMap<>();
         for (OverrideCopy copy : copies) {
             InstanceId id = StoreKeys.plain(copy.id());
             StatusOverride override = copy.override();
+            if (!override.latestService().isEmpty()) {
+                services.put(id, new ServiceName(override.latestService()));
+            }
             if (override.status() != InstanceStatus.UP) {
                 statuses.add(new AdminState.OverriddenStatus(id, override.status(), override.reason()));
             }
             WeightOverride weight = override.weight();
             weight.value().ifPresent(value -> weights.add(new AdminState.OverriddenWeight(id, value, weight.reason())));
         }
-        return new AdminState(List.of(), statuses, weights);
+        return new AdminState(List.of(), statuses, weights, services);
     }
 
-    private InstanceId key(String cursor) {
+    InstanceId key(String cursor) {
         try {
             return StoreKeys.key(caller.namespace(), new InstanceId(cursor));
         } catch (InvalidArgument e) {

@@ -99,6 +99,11 @@ public final class Gateway {
         return new Records(guard, caller, context);
     }
 
+    /** Returns the reads of status and weight overrides. */
+    public Overrides overrides() {
+        return new Overrides(guard, caller);
+    }
+
     /** Returns the changes to registrations and to their status. */
     public Writes writes() {
         return new Writes(guard, caller, context);

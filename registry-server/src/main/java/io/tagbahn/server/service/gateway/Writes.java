@@ -32,9 +32,11 @@ import io.tagbahn.server.protocol.CheckResult;
 import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.LeaseEvent;
 import io.tagbahn.server.protocol.RegisterCommand;
+import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.protocol.WeightChange;
 import io.tagbahn.server.protocol.WeightOverride;
 import io.tagbahn.server.protocol.WriteRequest;
+import io.tagbahn.server.store.StatusOverrides;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,7 +91,14 @@ public final class Writes {
             // One rule must allow both. The content is checked last, because its denial names a tag, which may come
             // from the stored registration.
             guard.check(caller, modifying(id, known).and(writing(request, keys, known)));
-            return chooseGeneration(request, known, write);
+            Optional<StatusOverride> override = guard.data().store().findOverride(key(id));
+            return override.isPresent() && request.mode() == RegisterMode.REPLACE
+                    ? registerOverridden(
+                            request.instance(),
+                            OverrideReasons.unmarked(override.get()),
+                            () -> chooseGeneration(request, known, write),
+                            deadlineNanos)
+                    : chooseGeneration(request, known, write);
         });
     }
 
@@ -260,8 +269,8 @@ public final class Writes {
                 reason,
                 status != InstanceStatus.UP,
                 deadlineNanos,
-                stored -> coordinator()
-                        .setStatus(new WriteRequest.StatusChange(key(id), status, stored, author()), deadlineNanos));
+                () -> coordinator()
+                        .setStatus(new WriteRequest.StatusChange(key(id), status, reason, author()), deadlineNanos));
     }
 
     /** Overrides an instance's weight, or clears the override if no weight is given. */
@@ -272,36 +281,65 @@ public final class Writes {
                 reason,
                 weight.isPresent(),
                 deadlineNanos,
-                stored -> coordinator().setWeight(new WeightChange(key(id), weight, stored, author()), deadlineNanos));
+                () -> coordinator().setWeight(new WeightChange(key(id), weight, reason, author()), deadlineNanos));
     }
 
     private String author() {
         return AuditEntry.author(caller, context);
     }
 
-    /**
-     * @param sets false if the write clears an override
-     * @param write receives the reason to store
-     */
+    /** @param sets false if the write clears an override */
     private CompletionStage<Void> override(
-            InstanceId id,
-            String reason,
-            boolean sets,
-            long deadlineNanos,
-            Function<String, CompletionStage<Void>> write) {
+            InstanceId id, String reason, boolean sets, long deadlineNanos, Supplier<CompletionStage<Void>> write) {
         guard.check(caller, Permissions.OPERATE);
         OverrideReasons.check(reason);
         return withinLimits(id, deadlineNanos, known -> {
-            // An override outlives its instance, and without the instance the token's limits cannot be checked.
-            if (known.isEmpty() && !caller.isUnlimited()) {
-                throw new NotFound("instance " + id + " is not registered");
+                    if (known.isPresent() || caller.isUnlimited()) {
+                        return CompletableFuture.completedFuture(true);
+                    }
+                    return sets
+                            ? CompletableFuture.completedFuture(false)
+                            : new Overrides(guard, caller).mayClearDeparted(id, deadlineNanos);
+                })
+                .thenCompose(isAllowed -> {
+                    if (!isAllowed) {
+                        throw new NotFound("instance " + id + " is not registered");
+                    }
+                    return gate().setStatus(key(id), deadlineNanos, () -> writeMakingRoom(id, write, deadlineNanos));
+                });
+    }
+
+    private CompletionStage<Void> writeMakingRoom(
+            InstanceId id, Supplier<CompletionStage<Void>> write, long deadlineNanos) {
+        return write.get().exceptionallyCompose(error -> {
+            if (!StatusOverrides.isLimitReached(Futures.cause(error))) {
+                return CompletableFuture.failedFuture(error);
             }
-            String stored = known.filter(record -> sets)
-                    .map(record -> OverrideReasons.ofLimitedToken(reason, record.instance()))
-                    .orElse(reason);
-            OverrideReasons.check(stored);
-            return gate().setStatus(key(id), deadlineNanos, () -> write.apply(stored));
+            return evictFor(id, deadlineNanos)
+                    .thenCompose(evicted -> evicted.isPresent()
+                            ? writeMakingRoom(id, write, deadlineNanos)
+                            : CompletableFuture.failedFuture(error));
         });
+    }
+
+    private CompletionStage<Optional<InstanceId>> evictFor(InstanceId id, long deadlineNanos) {
+        return stored(id, deadlineNanos)
+                .thenCompose(known -> {
+                    if (known.isEmpty()) {
+                        throw new NotFound("instance " + id + " is not registered");
+                    }
+                    return guard.data().cluster().overrideCleanup().evict(caller.namespace(), deadlineNanos);
+                })
+                .thenCompose(evicted -> {
+                    CompletionStage<Optional<InstanceId>> done = CompletableFuture.completedFuture(evicted);
+                    return evicted.map(key -> Map.of(
+                                    "instance",
+                                    StoreKeys.plain(key).value(),
+                                    "reason",
+                                    "the limit of overrides was reached"))
+                            .map(details -> guard.audited("evictOverride", details, context, done))
+                            .orElse(done);
+                });
     }
 
     /** @throws InvalidArgument if {@link #restore} would refuse the override */
@@ -324,24 +362,30 @@ public final class Writes {
     }
 
     /** Sets a weight override from a backup, even if the instance is not registered. */
-    public CompletionStage<Void> restore(AdminState.OverriddenWeight override, long deadlineNanos) {
+    public CompletionStage<Void> restore(AdminState.OverriddenWeight override, String service, long deadlineNanos) {
         guard.check(caller, Permissions.ADMINISTER);
         var change = new WeightChange(key(override.id()), OptionalInt.of(override.weight()), override.reason(), "");
-        return gate().setStatus(change.id(), deadlineNanos, () -> coordinator().restoreWeight(change, deadlineNanos));
+        return gate().setStatus(
+                        change.id(), deadlineNanos, () -> coordinator().restore(change, service, deadlineNanos));
     }
 
     /** Sets a status override from a backup, even if the instance is not registered. */
-    public CompletionStage<Void> restore(AdminState.OverriddenStatus override, long deadlineNanos) {
+    public CompletionStage<Void> restore(AdminState.OverriddenStatus override, String service, long deadlineNanos) {
         guard.check(caller, Permissions.ADMINISTER);
         InstanceId key = key(override.id());
         return gate().setStatus(
                         key,
                         deadlineNanos,
-                        () -> coordinator().restoreStatus(key, override.status(), override.reason(), deadlineNanos));
+                        () -> coordinator()
+                                .restore(
+                                        new WriteRequest.StatusChange(key, override.status(), override.reason()),
+                                        service,
+                                        deadlineNanos));
     }
 
     /**
-     * Clears the override that an earlier instance has left on the id of a registration, unless the id is registered.
+     * Clears the status that an earlier instance has left on the id of a registration, unless the id is registered. A status that was
+     * set for another service always ends, because a limited token could otherwise take an id first and put its owner out of service.
      *
      * @param endsWithLease selects, by its reason, an override that was meant to last only as long as its instance
      */
@@ -349,14 +393,18 @@ public final class Writes {
             RegisterRequest request, Predicate<String> endsWithLease, long deadlineNanos) {
         guard.check(caller, Permissions.register(request.instance(), request.tags(), 0));
         InstanceId id = request.instance().id();
-        return guard.data()
+        StatusOverride override = guard.data()
                 .store()
-                .write(deadlineNanos, (stored, now) -> stored.overrides().newest(key(id)))
-                .thenCompose(override -> endWeightOfAnotherService(request.instance(), override.weight(), deadlineNanos)
-                        .thenApply(done -> override))
-                .thenCompose(override -> override.status() != InstanceStatus.UP && endsWithLease.test(override.reason())
-                        ? stored(id, deadlineNanos).thenApply(Optional::isEmpty)
-                        : CompletableFuture.completedFuture(false))
+                .findOverride(key(id))
+                .map(OverrideReasons::unmarked)
+                .orElse(StatusOverride.NONE);
+        boolean isForAnotherService = !override.service().isEmpty()
+                && !override.service().equals(request.instance().serviceName().value());
+        if (override.status() == InstanceStatus.UP || !(isForAnotherService || endsWithLease.test(override.reason()))) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return stored(id, deadlineNanos)
+                .thenApply(Optional::isEmpty)
                 .thenCompose(hasEnded -> hasEnded
                         ? guard.audited(
                                 "setStatus",
@@ -366,22 +414,42 @@ public final class Writes {
                         : CompletableFuture.completedFuture(null));
     }
 
-    private CompletionStage<Void> endWeightOfAnotherService(
-            Instance instance, WeightOverride weight, long deadlineNanos) {
-        if (!OverrideReasons.isForAnotherService(weight.reason(), instance)) {
-            return CompletableFuture.completedFuture(null);
-        }
-        InstanceId id = instance.id();
-        Map<String, String> details =
-                Map.of("instance", id.value(), "weight", "cleared", "reason", "it was set for another service");
-        return stored(id, deadlineNanos)
-                .thenCompose(known -> known.isEmpty()
-                        ? guard.audited(
-                                "setWeight",
-                                details,
-                                context,
-                                coordinator().restoreWeight(WeightChange.clearing(key(id)), deadlineNanos))
-                        : CompletableFuture.completedFuture(null));
+    /** Registers an instance whose id has an override. The result says what a new instance has inherited. */
+    private CompletionStage<WriteResult> registerOverridden(
+            Instance instance,
+            StatusOverride override,
+            Supplier<CompletionStage<WriteResult>> write,
+            long deadlineNanos) {
+        boolean endsWeight = override.weight().isSet() && !override.weight().appliesTo(instance);
+        StatusOverride inherited = endsWeight ? override.withWeight(WeightOverride.NONE) : override;
+        return stored(instance.id(), deadlineNanos)
+                .handle((known, error) -> error == null
+                        && known.filter(record -> isSameProcess(record.instance(), instance))
+                                .isPresent())
+                .thenCompose(isRepeated ->
+                        write.get().thenApply(result -> isRepeated ? result : result.withInherited(inherited)))
+                .thenCompose(result -> endsWeight
+                        ? endWeight(instance.id(), override.weight(), deadlineNanos)
+                                .thenApply(done -> result)
+                        : CompletableFuture.completedFuture(result));
+    }
+
+    /** A new version may start before the lease of its crashed predecessor has ended. */
+    private static boolean isSameProcess(Instance before, Instance after) {
+        return before.serviceName().equals(after.serviceName())
+                && before.address().equals(after.address())
+                && before.metadata().equals(after.metadata());
+    }
+
+    private CompletionStage<Void> endWeight(InstanceId id, WeightOverride weight, long deadlineNanos) {
+        return guard.audited(
+                "setWeight",
+                Map.of("instance", id.value(), "weight", "cleared", "reason", "it was set for another service"),
+                context,
+                guard.data()
+                        .cluster()
+                        .overrideCleanup()
+                        .clear(key(id), StatusOverride.NONE.withWeight(weight), deadlineNanos));
     }
 
     /**

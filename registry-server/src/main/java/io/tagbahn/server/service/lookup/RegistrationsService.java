@@ -7,8 +7,11 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
+import io.tagbahn.model.ListedOverride;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
+import io.tagbahn.model.Page;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.ServiceSummary;
 import io.tagbahn.model.ServicesPage;
 import io.tagbahn.model.ServicesQuery;
@@ -98,6 +101,17 @@ public final class RegistrationsService {
                                     Optional.empty(),
                                     DegradedReason.NONE));
                 });
+    }
+
+    /** Returns a page of the status and weight overrides, also of instances that have gone. It needs a majority. */
+    public CompletionStage<Page<List<ListedOverride>>> overrides(
+            Optional<String> service, Optional<String> cursor, CallContext context) {
+        return guard.admitted(
+                context,
+                Permissions.LIST_OVERRIDES,
+                RequestGuard.SCAN_DEADLINE_DEFAULT,
+                (deadlineNanos, gateway) ->
+                        gateway.overrides().page(service.map(ServiceName::new), cursor, deadlineNanos));
     }
 
     private static void checkCount(List<String> ids, int max) {

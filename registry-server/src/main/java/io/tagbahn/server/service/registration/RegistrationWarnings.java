@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.registration;
 
+import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
@@ -11,6 +12,7 @@ import io.tagbahn.model.TagWarning;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Concepts;
 import io.tagbahn.server.cluster.write.WriteResult;
+import io.tagbahn.server.protocol.StatusOverride;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,6 +52,14 @@ final class RegistrationWarnings {
                                     ? "replaced a running instance with this id, whose heartbeats now fail; use another id to keep both"
                                     : "replaced a persistent registration with this id, which will not return when the lease ends"));
         }
+        StatusOverride inherited = written.inherited();
+        if (inherited.status() != InstanceStatus.UP) {
+            warnings.add(ofOverride("status " + inherited.status(), "set-status ID up"));
+        }
+        inherited
+                .weight()
+                .value()
+                .ifPresent(weight -> warnings.add(ofOverride("weight " + weight, "set-weight ID --clear")));
         Duration granted = written.lease();
         if (request.instance()
                 .host()
@@ -69,6 +79,13 @@ final class RegistrationWarnings {
                                 + (requested.compareTo(granted) < 0 ? "shortest" : "longest")
                                 + " lease that the registry allows")));
         return warnings;
+    }
+
+    private static TagWarning ofOverride(String value, String command) {
+        return new TagWarning(
+                "override",
+                "the instance inherits " + value + " from an operator's override of its id; to end it, run 'tagbahn "
+                        + command + "'");
     }
 
     /** Returns a warning if the tag seems to be written with prefixes, which only the command line expands. */

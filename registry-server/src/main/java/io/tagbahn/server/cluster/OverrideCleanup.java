@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster;
+
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.server.cluster.ownership.ClusterContext;
+import io.tagbahn.server.cluster.read.RecordBatch;
+import io.tagbahn.server.cluster.repair.OverrideRepair;
+import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.protocol.OverrideCopy;
+import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.store.Now;
+import io.tagbahn.server.store.RegistrationStore;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Clears overrides on the registry's own initiative. Thread-safe.
+ *
+ * <p>Each tombstone has the version right after that of the override which it clears. An operator's later write therefore wins,
+ * even if this node has missed it, and no majority is needed.
+ */
+public final class OverrideCleanup {
+
+    /** The most overrides that one eviction considers. It leaves a choice for each of many concurrent writes. */
+    private static final int CANDIDATES_MAX = 256;
+
+    private final ClusterContext context;
+    private final OverrideRepair repair;
+
+    /** The latest pull of sightings, which concurrent evictions share. */
+    private final AtomicReference<CompletableFuture<Void>> sightings =
+            new AtomicReference<>(CompletableFuture.completedFuture(null));
+
+    OverrideCleanup(ClusterContext context, OverrideRepair repair) {
+        this.context = context;
+        this.repair = repair;
+    }
+
+    /** Clears the parts of an override that are in effect. Never fails: anti-entropy reaches the nodes that do not respond. */
+    public CompletionStage<Void> clear(InstanceId id, StatusOverride override, long deadlineNanos) {
+        StatusOverride tombstone = override.cleared(0);
+        return Futures.all(context.replicas(context.view()).stream()
+                .filter(node -> !node.isStalled())
+                .map(node -> node.storeOverride(id, tombstone, context.readDeadline(deadlineNanos)))
+                .toList());
+    }
+
+    /** Clears the override whose instance has been gone the longest, and returns its id. Returns empty if no instance has certainly gone. */
+    public CompletionStage<Optional<InstanceId>> evict(Namespace namespace, long deadlineNanos) {
+        if (!context.quorum().isReachable()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return pullSightings()
+                .thenCompose(done ->
+                        context.local().write(deadlineNanos, (store, now) -> longestAbsent(store, namespace, now)))
+                .thenCompose(candidates -> departed(candidates, deadlineNanos))
+                .thenCompose(departed ->
+                        context.local().write(deadlineNanos, (store, now) -> clearFirst(store, departed, now)))
+                .thenCompose(evicted -> evicted.isEmpty()
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : clear(evicted.get().id(), evicted.get().override(), deadlineNanos)
+                                .thenApply(done -> evicted.map(OverrideCopy::id)));
+    }
+
+    /** Only the nodes that store an instance see it leave. */
+    private CompletionStage<Void> pullSightings() {
+        ClusterView view = context.view();
+        CompletableFuture<Void> last = sightings.get();
+        CompletableFuture<Void> next = new CompletableFuture<>();
+        if (view.memberCount() > view.homesWanted() && last.isDone() && sightings.compareAndSet(last, next)) {
+            Futures.all(context.replicas(view).stream()
+                            .filter(node -> !node.id().equals(view.self()) && !node.isStalled())
+                            .map(node -> repair.pullSightings(node.id()))
+                            .toList())
+                    .thenRun(() -> next.complete(null));
+        }
+        return sightings.get();
+    }
+
+    private static List<OverrideCopy> longestAbsent(RegistrationStore store, Namespace namespace, Now now) {
+        List<OverrideCopy> all = new ArrayList<>();
+        store.overrides().visit(namespace, Optional.empty(), now, all::add);
+        return all.stream()
+                .filter(copy -> copy.override().isInEffect() && !store.contains(copy.id()))
+                .sorted(Comparator.comparingLong(OverrideCopy::absentMillis).reversed())
+                .limit(CANDIDATES_MAX)
+                .toList();
+    }
+
+    private CompletionStage<List<OverrideCopy>> departed(List<OverrideCopy> candidates, long deadlineNanos) {
+        List<InstanceId> ids = candidates.stream().map(OverrideCopy::id).toList();
+        return RecordBatch.read(ids, context.view(), context.peers(), context.readDeadline(deadlineNanos))
+                .thenApply(batch -> Set.copyOf(batch.absent()))
+                .thenApply(absent -> candidates.stream()
+                        .filter(copy -> absent.contains(copy.id()))
+                        .toList());
+    }
+
+    /** Runs on the store's writer, so that concurrent evictions choose different overrides. */
+    private static Optional<OverrideCopy> clearFirst(RegistrationStore store, List<OverrideCopy> departed, Now now) {
+        Optional<OverrideCopy> first = departed.stream()
+                .filter(copy -> !store.contains(copy.id())
+                        && store.overrides().newest(copy.id()).equals(copy.override()))
+                .findFirst();
+        first.ifPresent(copy -> store.overrides()
+                .merge(new OverrideCopy(copy.id(), copy.override().cleared(0), 0), now));
+        return first;
+    }
+}
