@@ -134,6 +134,23 @@ test('the failing instance is found with its reason, and another is drained in t
   await page.getByText('No instances match the filter.').waitFor();
 });
 
+test('the overrides of a departed instance are listed and cleared', async () => {
+  await succeeds(() => register('coupons-1', { service: 'coupons' }));
+  await succeeds(() => call('PUT', '/v1/instances/coupons-1/weight?ns=prod', { weight: 0, reason: MARKUP }));
+  await succeeds(() => call('PUT', '/v1/instances/coupons-1/status?ns=prod', { status: 'draining' }));
+  await succeeds(() => call('DELETE', '/v1/instances/coupons-1?ns=prod'));
+  const before = page.url();
+  await page.goto(node.url + '#/services?service=coupons&ns=prod');
+  await shows('table[aria-label=Overrides] td:nth-child(4)', [MARKUP]);
+  await fitsAPhone('overrides');
+
+  await click('Clear the override of coupons-1');
+  await click('Clear override');
+  await page.getByText('Overrides of departed instances').waitFor({ state: 'hidden' });
+  assert.deepEqual((await call('GET', '/v1/overrides?ns=prod&service=coupons')).body.overrides, []);
+  await page.goto(before);
+});
+
 test('a weight is set, listed and cleared, and reserved keys do not hide the metadata', async () => {
   const instance = { instanceId: 'r1', app: 'REFUNDS', hostName: 'r1.example', ipAddr: '10.0.0.7', vipAddress: 'refunds', dataCenterInfo: { name: 'MyOwn' } };
   await succeeds(() => call('POST', '/eureka/apps/REFUNDS', { instance: { ...instance, metadata: { version: '7' } } }));

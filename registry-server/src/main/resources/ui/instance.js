@@ -33,7 +33,7 @@ export const OVERRIDES = {
  * The id goes in the query, because proxies decode slashes in a path.
  * @param {string} id
  */
-function path(id, below = '') {
+export function path(id, below = '') {
   return '/v1/instances/-' + below + '?id=' + encodeURIComponent(id);
 }
 

@@ -8,6 +8,7 @@ import { autocomplete, button, form, input, restartable, suggestServices } from 
 import { OVERRIDES, allows, details, override } from './instance.js';
 import { PLACE_COLUMNS, checkText, metadataEntries, state } from './labels.js';
 import { namespaceOf } from './namespaces.js';
+import { departedOverrides } from './overrides.js';
 import { deregister, registerButton } from './register.js';
 import { serviceSummary } from './service.js';
 import { SortableTable } from './table.js';
@@ -61,7 +62,7 @@ export const instances = {
     }
     root.append(filterForm(filter, signal, () => reload()), trouble.element, table.element, note, paged.button);
     if (summary) {
-      root.append(calledBy({ service: filter.service }, signal));
+      root.append(departedOverrides(filter.service, signal), calledBy({ service: filter.service }, signal));
     }
     reload();
     const opened = params.get('instance');
