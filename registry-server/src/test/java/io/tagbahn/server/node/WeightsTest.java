@@ -150,6 +150,20 @@ final class WeightsTest {
         });
     }
 
+    @Test
+    void anOperatorsWeightKeepsTheSharesThatEurekasOtherInstancesGaveThemselves() {
+        TestingEureka eureka = TestingEureka.of(cluster.node("c"));
+        eureka.register("STOCK", "large", ",'metadata':{'weight':'3'}");
+        eureka.register("STOCK", "plain", "");
+        eureka.register("STOCK", "canary", "");
+
+        for (String weight : List.of("0", "2")) {
+            put(weightOf("stock/canary"), "{'weight':" + weight + "}");
+            onEveryNode(node -> assertThat(TestingEureka.of(node).values("apps/STOCK", "weight"))
+                    .containsExactlyInAnyOrder("3", weight));
+        }
+    }
+
     private void register(String id, String service, String query) {
         put("/v1/instances/" + id + query, registration(service));
     }

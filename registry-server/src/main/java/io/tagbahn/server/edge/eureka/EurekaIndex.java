@@ -63,6 +63,9 @@ final class EurekaIndex {
     /** The number of weighted instances in each application that has any. */
     private final Map<String, Integer> weightedCounts = new HashMap<>();
 
+    /** The same for the instances whose own metadata has a weight. */
+    private final Map<String, Integer> ownScaleCounts = new HashMap<>();
+
     /** Oldest first. */
     private final Map<Key, Change> log = new LinkedHashMap<>();
 
@@ -93,6 +96,8 @@ final class EurekaIndex {
             resize(appSizes, EurekaInstance.appOf(each), by, addedOrGoneApps);
             if (EurekaInstance.isWeighted(each)) {
                 resize(weightedCounts, EurekaInstance.appOf(each), by, reweightedApps);
+            } else if (EurekaInstance.hasOwnScale(each)) {
+                resize(ownScaleCounts, EurekaInstance.appOf(each), by, reweightedApps);
             }
         };
         for (MirroredInstance each : updated) {
@@ -135,8 +140,9 @@ final class EurekaIndex {
     }
 
     private void put(MirroredInstance mirrored, long nowNanos) {
+        String app = EurekaInstance.appOf(mirrored);
         EurekaInstance instance = EurekaInstance.of(mirrored, appSizes::containsKey)
-                .withWeightedPeers(weightedCounts.containsKey(EurekaInstance.appOf(mirrored)));
+                .withWeightedPeers(weightedCounts.containsKey(app) && !ownScaleCounts.containsKey(app));
         EurekaInstance old = instances.put(instance.instance().id(), instance);
         if (old == null) {
             record(instance, Action.ADDED, nowNanos);

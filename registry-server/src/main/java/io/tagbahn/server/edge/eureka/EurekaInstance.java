@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  *
  * @param app the service name in upper case
  * @param conceptVips the short names of its concepts, except those that are the name of an application
- * @param hasWeightedPeers whether any instance of the application {@linkplain #isWeighted is weighted}
+ * @param hasWeightedPeers whether any instance of the application {@linkplain #isWeighted is weighted}, and none {@linkplain #hasOwnScale has its own scale}
  */
 record EurekaInstance(MirroredInstance mirrored, String app, List<String> conceptVips, boolean hasWeightedPeers) {
 
@@ -52,6 +52,12 @@ record EurekaInstance(MirroredInstance mirrored, String app, List<String> concep
     static boolean isWeighted(MirroredInstance mirrored) {
         RegistrationView view = mirrored.registration();
         return view.operatorWeight().isSet() || view.weight() != Instance.WEIGHT_DEFAULT;
+    }
+
+    /** Returns true if the instance's metadata sets its share. Peers without that key then count as 1, and must keep doing so. */
+    static boolean hasOwnScale(MirroredInstance mirrored) {
+        return !isWeighted(mirrored)
+                && mirrored.registration().instance().metadata().containsKey(WEIGHT);
     }
 
     static String appOf(MirroredInstance mirrored) {
