@@ -4517,6 +4517,7 @@ const HealthCounts = module.exports.HealthCounts = class {
     this.failing = null;
     this.draining = null;
     this.outOfService = null;
+    this.zeroWeight = null;
     if (args) {
       if (args.up !== undefined && args.up !== null) {
         this.up = args.up;
@@ -4537,6 +4538,9 @@ const HealthCounts = module.exports.HealthCounts = class {
         this.outOfService = args.outOfService;
       } else {
         throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field outOfService is unset!');
+      }
+      if (args.zeroWeight !== undefined && args.zeroWeight !== null) {
+        this.zeroWeight = args.zeroWeight;
       }
     }
   }
@@ -4579,6 +4583,13 @@ const HealthCounts = module.exports.HealthCounts = class {
           input.skip(ftype);
         }
         break;
+        case 5:
+        if (ftype == Thrift.Type.I32) {
+          this.zeroWeight = input.readI32();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         default:
           input.skip(ftype);
       }
@@ -4608,6 +4619,11 @@ const HealthCounts = module.exports.HealthCounts = class {
     if (this.outOfService !== null && this.outOfService !== undefined) {
       output.writeFieldBegin('outOfService', Thrift.Type.I32, 4);
       output.writeI32(this.outOfService);
+      output.writeFieldEnd();
+    }
+    if (this.zeroWeight !== null && this.zeroWeight !== undefined) {
+      output.writeFieldBegin('zeroWeight', Thrift.Type.I32, 5);
+      output.writeI32(this.zeroWeight);
       output.writeFieldEnd();
     }
     output.writeFieldStop();

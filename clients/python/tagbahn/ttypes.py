@@ -4463,16 +4463,18 @@ class HealthCounts(object):
      - failing: Kept out of lookups by a failing health check.
      - draining
      - outOfService
+     - zeroWeight: Those of `up` that have weight 0, and so get no calls. Absent if there are none.
 
     """
     thrift_spec = None
 
 
-    def __init__(self, up = None, failing = None, draining = None, outOfService = None,):
+    def __init__(self, up = None, failing = None, draining = None, outOfService = None, zeroWeight = None,):
         self.up = up
         self.failing = failing
         self.draining = draining
         self.outOfService = outOfService
+        self.zeroWeight = zeroWeight
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -4503,6 +4505,11 @@ class HealthCounts(object):
                     self.outOfService = iprot.readI32()
                 else:
                     iprot.skip(ftype)
+            elif fid == 5:
+                if ftype == TType.I32:
+                    self.zeroWeight = iprot.readI32()
+                else:
+                    iprot.skip(ftype)
             else:
                 iprot.skip(ftype)
             iprot.readFieldEnd()
@@ -4529,6 +4536,10 @@ class HealthCounts(object):
         if self.outOfService is not None:
             oprot.writeFieldBegin('outOfService', TType.I32, 4)
             oprot.writeI32(self.outOfService)
+            oprot.writeFieldEnd()
+        if self.zeroWeight is not None:
+            oprot.writeFieldBegin('zeroWeight', TType.I32, 5)
+            oprot.writeI32(self.zeroWeight)
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
@@ -11440,6 +11451,7 @@ HealthCounts.thrift_spec = (
     (2, TType.I32, 'failing', None, None, ),  # 2
     (3, TType.I32, 'draining', None, None, ),  # 3
     (4, TType.I32, 'outOfService', None, None, ),  # 4
+    (5, TType.I32, 'zeroWeight', None, None, ),  # 5
 )
 all_structs.append(LossInfo)
 LossInfo.thrift_spec = (

@@ -134,6 +134,16 @@ test('the failing instance is found with its reason, and another is drained in t
   await page.getByText('No instances match the filter.').waitFor();
 });
 
+test('a service whose only instance has weight 0 is down', async () => {
+  await succeeds(() => register('gifts-1', { service: 'gifts', weight: 0 }));
+  const before = page.url();
+  await page.goto(node.url + '#/services?search=gifts&ns=prod');
+  await shows('table[aria-label=Services] td:nth-child(2)', ['down 1 with weight 0']);
+  await page.getByText('gifts is down in prod').waitFor();
+  await succeeds(() => call('DELETE', '/v1/instances/gifts-1?ns=prod'));
+  await page.goto(before);
+});
+
 test('the overrides of a departed instance are listed and cleared', async () => {
   await succeeds(() => register('coupons-1', { service: 'coupons' }));
   await succeeds(() => call('PUT', '/v1/instances/coupons-1/weight?ns=prod', { weight: 0, reason: MARKUP }));

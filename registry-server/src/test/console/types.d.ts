@@ -20,7 +20,7 @@ type Entries = { entries: string[]; nextCursor?: string };
 type Registrations = Degradable & { instances: Registration[]; nextCursor?: string };
 type Grant = { instanceId: string; warnings: { message: string }[] };
 
-type Counts = { instances: number; up: number; failing: number; draining: number; outOfService: number };
+type Counts = { instances: number; up: number; failing: number; draining: number; outOfService: number; zeroWeight?: number };
 type Loss = { at: string; cause: string };
 type Service = { name: string; health: string; counts: Counts; concepts?: ConceptName[]; lost?: Loss };
 type Summary = Degradable & { services: Service[]; total: number; counts: Counts; nextCursor?: string };

@@ -543,6 +543,8 @@ struct HealthCounts {
   2: required i32 failing
   3: required i32 draining
   4: required i32 outOfService
+  /** Those of `up` that have weight 0, and so get no calls. Absent if there are none. */
+  5: optional i32 zeroWeight
 }
 
 /** When and why an instance disappeared without deregistering. */

@@ -108,7 +108,7 @@ function routed(boxes) {
 /** @param {Box} box */
 function label({ name, vertex }) {
   const counts = vertex?.service?.counts;
-  return (name.length > TEXT_MAX ? name.slice(0, TEXT_MAX - 1) + '…' : name) + (counts ? ` ${counts.up}/${counts.instances}` : '');
+  return (name.length > TEXT_MAX ? name.slice(0, TEXT_MAX - 1) + '…' : name) + (counts ? ` ${counts.up - (counts.zeroWeight ?? 0)}/${counts.instances}` : '');
 }
 
 /**

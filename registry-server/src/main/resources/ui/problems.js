@@ -85,7 +85,7 @@ function namespaceLink(name) {
  * @param {string} ns
  */
 function item({ name, health, counts, lost }, ns) {
-  const others = Object.entries({ failing: counts.failing, draining: counts.draining, 'out of service': counts.outOfService })
+  const others = Object.entries({ 'with weight 0': counts.zeroWeight ?? 0, failing: counts.failing, draining: counts.draining, 'out of service': counts.outOfService })
     .filter(([, number]) => number > 0).map(([status, number]) => `, ${number} ${status}`);
   const numbers = `${counts.up} of ${plural(counts.instances, 'instance')} up${others.join('')}.`;
   return h('li', null, h('a', { href: link('services', { service: name }, ns) }, said(name), ` is ${health.toLowerCase()} in `, said(ns)),

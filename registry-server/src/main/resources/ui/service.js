@@ -29,7 +29,7 @@ export function serviceSummary(service, signal) {
       shown = JSON.stringify(listed?.concepts);
       put(concepts, listed && 'Concepts: ', listed?.concepts?.length === 0 && 'none', listed?.concepts?.map(conceptChip));
     }
-    const lookup = instances.some(each => each.status === 'UP') ? null
+    const lookup = instances.some(each => each.status === 'UP' && each.weight > 0) ? null
       : await get('/v1/query', { all: service, service, limit: 1 }, signal).catch(nullIfRejected);
     put(fallback, fallbackNote(lookup?.instances ?? []));
   };

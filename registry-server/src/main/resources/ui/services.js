@@ -23,7 +23,7 @@ const CONCEPTS_SHOWN_MAX = 3;
 function countColumn(head, name) {
   const order = head.toLowerCase().replaceAll(' ', '-');
   const cell = (/** @type {Service} */ each) => {
-    const number = each.counts[name];
+    const number = each.counts[name] ?? 0;
     return h('span', { class: number === 0 ? 'zero' : 'count-' + order }, count(number));
   };
   return { head, cell, order, largestFirst: true };
@@ -35,10 +35,15 @@ function conceptsCell({ concepts = [] }) {
   return [...concepts.slice(0, CONCEPTS_SHOWN_MAX).map(conceptChip), more > 0 && `and ${more} more`];
 }
 
+/** @param {Service} service */
+function healthCell({ health, lost, counts: { zeroWeight = 0 } }) {
+  return h('span', { title: lost?.cause }, pill(health), lost && ' lost', zeroWeight > 0 && ` ${count(zeroWeight)} with weight 0`);
+}
+
 /** @type {Column<Service>[]} */
 const COLUMNS = [
   { head: 'Service', cell: each => h('a', { href: link('services', { service: each.name }) }, said(each.name)), mark: () => '', order: 'name' },
-  { head: 'Health', cell: each => h('span', { title: each.lost?.cause }, pill(each.health), each.lost && ' lost'), order: 'health' },
+  { head: 'Health', cell: healthCell, order: 'health' },
   { head: 'Concepts', cell: conceptsCell },
   countColumn('Instances', 'instances'),
   countColumn('Up', 'up'),

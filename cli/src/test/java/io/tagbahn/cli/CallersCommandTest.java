@@ -266,9 +266,7 @@ final class CallersCommandTest {
         shop.succeed("namespace set preview --fallback base");
         lookUp("checkout", "preview", client -> client.discover("cards"));
 
-        assertThat(run("set-weight cards-2 0 --if-safe -n preview").exitCode())
-                .as("weight 0 keeps the lookup from its fallback")
-                .isEqualTo(2);
+        shop.succeed("set-weight cards-2 0 --if-safe -n preview");
         shop.succeed("deregister cards-2 --if-safe -n preview");
         Outcome refused = run("deregister cards-1 --if-safe -n base");
 

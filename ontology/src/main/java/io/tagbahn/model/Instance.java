@@ -111,6 +111,11 @@ public record Instance(
         return new HostPort(host, port);
     }
 
+    /** Returns true if the status is {@code UP} and the weight is above 0. In the registry's results, both include overrides and health checks. */
+    public boolean canTakeCalls() {
+        return status == InstanceStatus.UP && weight > 0;
+    }
+
     public Instance withId(InstanceId newId) {
         return new Instance(
                 newId, serviceName, host, port, namedPorts, locality, weight, metadata, status, check, namespace);

@@ -17,23 +17,23 @@ public record ServiceSummary(String name, InstanceCounts counts, Optional<Loss> 
 
     /** The health of a service as a whole, worst first. */
     public enum Health {
-        /** No instance is up. */
+        /** No instance can take calls. */
         DOWN,
-        /** Some instances are up, and some fail their health check. */
+        /** Some instances can take calls, and some fail their health check. */
         FAILING,
-        /** Some instances are up, and the others are draining or out of service. */
+        /** Some instances can take calls, and the others are draining, are out of service or have weight 0. */
         PARTIAL,
-        /** All instances are up. */
+        /** All instances can take calls. */
         UP
     }
 
     public Health health() {
-        if (counts.up() == 0) {
+        if (counts.callable() == 0) {
             return Health.DOWN;
         }
         if (counts.failing() > 0) {
             return Health.FAILING;
         }
-        return counts.up() < counts.total() ? Health.PARTIAL : Health.UP;
+        return counts.callable() < counts.total() ? Health.PARTIAL : Health.UP;
     }
 }

@@ -81,11 +81,13 @@ public final class WireInventory {
     }
 
     private static HealthCounts toWire(InstanceCounts counts) {
-        return new HealthCounts(counts.up(), counts.failing(), counts.draining(), counts.outOfService());
+        HealthCounts wire = new HealthCounts(counts.up(), counts.failing(), counts.draining(), counts.outOfService());
+        return counts.zeroWeight() == 0 ? wire : wire.setZeroWeight(counts.zeroWeight());
     }
 
     private static InstanceCounts fromWire(HealthCounts wire) {
-        return new InstanceCounts(wire.getUp(), wire.getFailing(), wire.getDraining(), wire.getOutOfService());
+        return new InstanceCounts(
+                wire.getUp(), wire.getFailing(), wire.getDraining(), wire.getOutOfService(), wire.getZeroWeight());
     }
 
     public static InstanceSelection toWire(InstanceSelector selector) {

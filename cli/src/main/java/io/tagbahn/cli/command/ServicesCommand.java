@@ -14,6 +14,7 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceSummary;
 import io.tagbahn.model.ServicesPage;
 import io.tagbahn.model.ServicesQuery;
+import io.tagbahn.text.Plural;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -43,7 +44,11 @@ public final class ServicesCommand implements Callable<Integer> {
     private static final int PAGE_SERVICES = 10_000;
 
     /** @param namespace present if all namespaces are listed */
-    private record Service(Optional<Namespace> namespace, String name) {}
+    private record Service(Optional<Namespace> namespace, String name) {
+        String label() {
+            return name + namespace.map(own -> " in the namespace " + own).orElse("");
+        }
+    }
 
     private final Environment environment;
 
@@ -95,6 +100,8 @@ public final class ServicesCommand implements Callable<Integer> {
             services.forEach((service, summary) -> rows.add(ListingScope.row(service.namespace(), toRow(summary))));
             Table.print(environment.out(), rows);
             services.forEach((service, summary) -> summary.lost().ifPresent(loss -> printLoss(service, loss)));
+            services.forEach((service, summary) ->
+                    printZeroWeight(service, summary.counts().zeroWeight()));
         }
         DiscoveryReport.warnIfDegraded(
                 environment, reasons.stream().reduce(DegradedReason.NONE, DegradedReason::worst));
@@ -103,11 +110,16 @@ public final class ServicesCommand implements Callable<Integer> {
         return hasInstances ? ExitCode.DONE : ExitCode.NOTHING_FOUND;
     }
 
+    private void printZeroWeight(Service service, int count) {
+        if (count > 0) {
+            environment.printStatus(service.label() + " has " + Plural.of(count, "instance") + " of weight 0");
+        }
+    }
+
     private void printLoss(Service service, Loss loss) {
-        String namespace =
-                service.namespace().map(name -> " in the namespace " + name).orElse("");
+
         Instant at = loss.at().truncatedTo(ChronoUnit.SECONDS);
-        environment.printStatus(service.name() + namespace + " was lost at " + at + ": " + loss.cause());
+        environment.printStatus(service.label() + " was lost at " + at + ": " + loss.cause());
     }
 
     private static List<String> toRow(ServiceSummary service) {
@@ -131,6 +143,9 @@ public final class ServicesCommand implements Callable<Integer> {
         counts.addProperty("failing", service.counts().failing());
         counts.addProperty("draining", service.counts().draining());
         counts.addProperty("outOfService", service.counts().outOfService());
+        if (service.counts().zeroWeight() > 0) {
+            counts.addProperty("zeroWeight", service.counts().zeroWeight());
+        }
         JsonObject document = new JsonObject();
         namespace.ifPresent(name -> document.addProperty("namespace", name.name()));
         document.addProperty("name", service.name());

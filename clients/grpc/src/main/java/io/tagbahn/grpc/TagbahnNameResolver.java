@@ -151,7 +151,7 @@ final class TagbahnNameResolver extends NameResolver {
         long turn = ++asked;
         offload.execute(() -> {
             List<Instance> callable =
-                    instances.stream().filter(each -> each.weight() > 0).toList();
+                    instances.stream().filter(Instance::canTakeCalls).toList();
             Addresses.Found found = addresses.of(callable);
             ConfigOrError config = ServiceConfig.parsed(callable, parser);
             context.execute(() -> {
@@ -184,7 +184,7 @@ final class TagbahnNameResolver extends NameResolver {
     private void noAddresses(List<Instance> instances) {
         taken = null;
         Set<String> ids = instances.stream()
-                .filter(each -> each.weight() > 0)
+                .filter(Instance::canTakeCalls)
                 .map(each -> each.id().toString())
                 .collect(Collectors.toSet());
         // If only DNS fails, the channel may keep its connections.

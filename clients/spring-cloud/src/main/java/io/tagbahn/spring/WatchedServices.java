@@ -140,7 +140,7 @@ public final class WatchedServices implements AutoCloseable {
             }
             // Spring's balancers ignore the weight or, if configured as weighted, treat 0 as 1.
             List<ServiceInstance> now = instances.stream()
-                    .filter(instance -> instance.weight() > 0)
+                    .filter(Instance::canTakeCalls)
                     .<ServiceInstance>map(instance -> TagbahnServiceInstance.of(id, instance))
                     .toList();
             seen = new Seen(instances, now);

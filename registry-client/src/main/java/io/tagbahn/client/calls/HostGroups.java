@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.function.ToIntFunction;
 
-/** Sorts hosts into the groups of a {@link HostSet}. Hosts of weight 0 are in no group. Not thread-safe. */
+/** Sorts hosts into the groups of a {@link HostSet}. Hosts that cannot take calls are in no group. Not thread-safe. */
 final class HostGroups {
 
     private final ToIntFunction<TrackedHost> tierOf;
@@ -22,7 +22,7 @@ final class HostGroups {
     }
 
     void add(TrackedHost host) {
-        if (host.instance().weight() == 0) {
+        if (!host.instance().canTakeCalls()) {
             return;
         }
         if (host.isEjected()) {

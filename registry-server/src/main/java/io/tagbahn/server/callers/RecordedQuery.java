@@ -42,7 +42,7 @@ public sealed interface RecordedQuery {
 
     /** Returns true if the caller can call an instance that the query has found. */
     default boolean canCall(Instance instance) {
-        return instance.weight() > 0
+        return instance.canTakeCalls()
                 && (!(this instanceof AtPort named)
                         || AtPort.numberOf(instance, named.port()).isPresent());
     }

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.callers;
 
-import io.tagbahn.model.ImportMetadata;
+import io.tagbahn.model.Availability;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.Tag;
@@ -42,14 +43,16 @@ public final class Replay {
         AVAILABLE,
         /** Available, but an operator is about to drain or deregister it. */
         LEAVING,
+        /** Available, but its process may have gone, so no change may rely on it. */
+        UNCONFIRMED,
         UNAVAILABLE
     }
 
     /** Instances that have the same entries. */
     public record Group(Namespace namespace, String service, List<String> tags, Standing standing) {}
 
-    /** A fallback list passes over unconfirmed copies, so they form groups of their own. */
-    private record Key(Group group, boolean isUnconfirmed) {}
+    /** Fallback and substitutes depend on the availability, so all instances of a group have the same. */
+    private record Key(Group group, Availability availability) {}
 
     /** One instance as the APIs of other registries see it. Their own code applies their filters. */
     public interface ForeignView {
@@ -77,7 +80,6 @@ public final class Replay {
 
         final int number;
         int count;
-        boolean hasWeight;
 
         Members(int number, Instance first) {
             this.number = number;
@@ -121,12 +123,14 @@ public final class Replay {
     }
 
     /** Returns the instance's group. */
-    public Group add(Instance instance, List<String> tags, Standing standing, ForeignView foreign) {
+    public Group add(Instance effective, List<String> tags, Standing standing, ForeignView foreign) {
+        // The standings that a query counts take the place of the status.
+        Instance instance = effective.withStatus(InstanceStatus.UP);
         Group group = new Group(instance.namespace(), instance.serviceName().value(), tags, standing);
-        Members known = byKey.computeIfAbsent(
-                new Key(group, ImportMetadata.isUnconfirmed(instance)), first -> newGroup(group, instance));
+        Members known =
+                byKey.computeIfAbsent(new Key(group, Availability.of(instance)), first -> newGroup(group, instance));
         known.count++;
-        known.hasWeight |= instance.weight() > 0;
+
         if (hasFilters) {
             known.instances.add(new Member(instance, hasForeignFilters ? foreign : ForeignView.ANY));
         }
@@ -182,14 +186,14 @@ public final class Replay {
                         .count();
     }
 
-    /** Returns true if an instance of a group meets the conditions and has a weight above 0, so that it gets calls. */
+    /** Returns true if an instance of a group meets the conditions and can take calls. */
     public boolean getsCalls(int group, Where where) {
-        Members all = members.get(group);
-        return where.conditions().isEmpty()
-                ? all.hasWeight
-                : all.instances.stream()
-                        .map(Member::instance)
-                        .anyMatch(instance -> instance.weight() > 0 && where.accepts(instance));
+        return proxy(group).instance().canTakeCalls() && count(group, where) > 0;
+    }
+
+    /** Returns the availability of the best of the groups. */
+    public Availability availability(IntStream numbers) {
+        return Availability.ofBest(numbers.mapToObj(group -> proxy(group).instance()));
     }
 
     /** Returns true if the caller can call an instance of a group that its query has matched. */
@@ -199,7 +203,7 @@ public final class Replay {
                 ? all.instances.stream()
                         .anyMatch(
                                 member -> query.canCall(member.instance()) && passes(member, query, closure, principal))
-                : all.hasWeight;
+                : all.proxy.instance().canTakeCalls();
     }
 
     private static boolean passes(Member member, RecordedQuery query, Closure closure, Principal principal) {

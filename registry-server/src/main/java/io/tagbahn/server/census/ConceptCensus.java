@@ -51,6 +51,7 @@ public final class ConceptCensus {
 
     /**
      * @param byConcept omits the concepts that no registration offers, whatever its status
+     * @param callable the concepts that have an instance which can take calls
      * @param termsByService omits the services that advertise no term
      * @param importAges the time since each import last renewed one of its leased copies
      * @param servicesByFormerName the first services that are registered under each former name, whatever their status
@@ -60,6 +61,7 @@ public final class ConceptCensus {
     public record Counts(
             Concepts concepts,
             Map<Iri, Integer> byConcept,
+            Set<Iri> callable,
             Map<String, Set<String>> termsByService,
             Map<String, Duration> importAges,
             Map<Iri, TreeSet<String>> servicesByFormerName,
@@ -138,6 +140,7 @@ public final class ConceptCensus {
         private final CompletableFuture<Counts> done = new CompletableFuture<>();
         private final long startedNanos = ticker.getAsLong();
         private final Map<Set<String>, Integer> byTerms = new HashMap<>();
+        private final Set<String> callableTerms = new HashSet<>();
         private final Map<Iri, TreeSet<String>> servicesByFormerName = new HashMap<>();
         private final Map<String, Set<String>> termsByService = new HashMap<>();
         private final Map<String, Duration> importAges = new HashMap<>();
@@ -167,6 +170,9 @@ public final class ConceptCensus {
             String service = registration.instance().serviceName().value();
             Set<String> terms = concepts.advertisedTerms(service, registration.tags());
             byTerms.merge(terms, registration.status() == InstanceStatus.UP ? 1 : 0, Integer::sum);
+            if (registration.effective().canTakeCalls()) {
+                callableTerms.addAll(terms);
+            }
             if (!terms.isEmpty()) {
                 termsByService
                         .computeIfAbsent(service, first -> new HashSet<>(2))
@@ -198,6 +204,7 @@ public final class ConceptCensus {
             return new Counts(
                     concepts,
                     byConcept,
+                    concepts.offeredThrough(callableTerms),
                     termsByService,
                     importAges,
                     servicesByFormerName,

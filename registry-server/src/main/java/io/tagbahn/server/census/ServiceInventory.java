@@ -92,6 +92,11 @@ public final class ServiceInventory {
         return instances;
     }
 
+    /** Returns true if the caller may count the instances of a concept, and none of them can take calls. */
+    public boolean isUnavailable(Iri concept) {
+        return mayCount(concept) && !counts.callable().contains(concept);
+    }
+
     /** Returns the time since each import last renewed a copy. A limited token gets none. */
     public Map<String, Duration> importAges() {
         return caller.isUnlimited(Scope.READ) ? Collections.unmodifiableMap(counts.importAges()) : Map.of();

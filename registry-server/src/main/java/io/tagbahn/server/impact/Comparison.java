@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.impact;
 
+import io.tagbahn.model.Availability;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
@@ -12,11 +13,7 @@ import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay;
 import io.tagbahn.server.callers.Replay.Standing;
-import io.tagbahn.server.cluster.read.LookupResult;
-import io.tagbahn.server.inference.Fallback;
 import io.tagbahn.server.inference.MeaningSince;
-import io.tagbahn.server.inference.Visibility;
-import io.tagbahn.server.store.InstanceView;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -48,14 +44,6 @@ final class Comparison {
     private record Answer(BitSet groups, Optional<String> failure) {}
 
     private record Service(Namespace namespace, String name) {}
-
-    /** A namespace as {@link Fallback} knows it. The replay applies the token's limits. */
-    private record Place(Namespace namespace) implements Visibility {
-        @Override
-        public List<InstanceView> visible(String entry, List<InstanceView> peers) {
-            return peers;
-        }
-    }
 
     private static final Answer UNRESOLVED = new Answer(new BitSet(), Optional.of("a name in it no longer resolves"));
 
@@ -216,29 +204,8 @@ final class Comparison {
             return matches.apply(namespaces.get(0));
         }
         Map<Namespace, BitSet> tried = new HashMap<>();
-        Visibility chain = Fallback.of(
-                new Place(namespaces.get(0)),
-                namespaces.stream().skip(1).<Visibility>map(Place::new).toList());
-        LookupResult chosen = Fallback.entries(
-                        chain,
-                        LookupResult::isEmpty,
-                        place -> CompletableFuture.completedFuture(
-                                best(tried.computeIfAbsent(place.namespace(), matches))))
-                .toCompletableFuture()
-                .join();
-        return chosen.peers().get(0).stream()
-                .findFirst()
-                .map(proxy -> tried.get(proxy.instance().namespace()))
-                .orElseGet(BitSet::new);
-    }
-
-    /** Returns a result with one of the instances, which is enough to choose among namespaces. It is a confirmed one if possible. */
-    private LookupResult best(BitSet groups) {
-        Optional<InstanceView> best = groups.stream()
-                .mapToObj(replay::proxy)
-                .filter(proxy -> !proxy.isUnconfirmed())
-                .findFirst()
-                .or(() -> groups.stream().mapToObj(replay::proxy).findFirst());
-        return new LookupResult(List.of(best.stream().toList()), Optional.empty(), false, true, Set.of());
+        Function<Namespace, BitSet> cached = namespace -> tried.computeIfAbsent(namespace, matches);
+        return cached.apply(
+                Availability.firstBest(namespaces, namespace -> replay.availability(cached.apply(namespace).stream())));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.inference;
 
+import io.tagbahn.model.Availability;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.Instance;
@@ -21,13 +22,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BinaryOperator;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Runs a lookup in the caller's namespace and then in its fallback namespaces, until one of them has an instance.
+ * Runs a lookup in the caller's namespace and then in its fallback namespaces, until one of them has an instance that can take calls.
  * {@linkplain ImportMetadata#UNCONFIRMED Unconfirmed copies} are the last resort, and degrade the result that has them.
  *
  * <p>Instances are never merged. The result does account for every namespace that was tried: it is incomplete if one of
@@ -69,9 +69,7 @@ public final class Fallback {
             Visibility visibility,
             Predicate<LookupResult> isMiss,
             Function<Visibility, CompletionStage<LookupResult>> lookup) {
-        Function<LookupResult, Yield> yieldOf =
-                found -> Yield.of(isMiss.test(found), () -> !isMiss.test(confirmedPart(found)));
-        return first(visibility, lookup, yieldOf, Fallback::including)
+        return first(visibility, lookup, found -> availability(found, isMiss), Fallback::including)
                 .thenApply(found -> hasUnconfirmed(found)
                         ? new LookupResult(found.peers(), found.gap(), true, found.answered(), found.by())
                         : found);
@@ -81,14 +79,20 @@ public final class Fallback {
         return found.peers().stream().anyMatch(InstanceView::anyUnconfirmed);
     }
 
-    private static LookupResult confirmedPart(LookupResult found) {
-        return hasUnconfirmed(found)
-                ? found.withPeers(found.peers().stream()
-                        .map(peers -> peers.stream()
-                                .filter(peer -> !peer.isUnconfirmed())
-                                .toList())
-                        .toList())
-                : found;
+    private static Availability availability(LookupResult found, Predicate<LookupResult> isMiss) {
+        return Stream.of(Availability.CONFIRMED, Availability.UNCONFIRMED, Availability.NO_CALLS)
+                .filter(level -> !isMiss.test(atLeast(level, found)))
+                .findFirst()
+                .orElse(Availability.NONE);
+    }
+
+    private static LookupResult atLeast(Availability level, LookupResult found) {
+        Predicate<InstanceView> isKept = peer -> !level.isBetterThan(peer.availability());
+        return found.peers().stream().allMatch(peers -> peers.stream().allMatch(isKept))
+                ? found
+                : found.withPeers(found.peers().stream()
+                        .map(peers -> peers.stream().filter(isKept).toList())
+                        .toList());
     }
 
     /** Returns a test of whether a result has no wanted instance under any of its entries. */
@@ -99,9 +103,11 @@ public final class Fallback {
     /** Runs a semantic query. */
     public static CompletionStage<SemanticLookupResult> matches(
             Visibility visibility, Function<Visibility, CompletionStage<SemanticLookupResult>> lookup) {
-        Function<SemanticLookupResult, Yield> yieldOf = result ->
-                Yield.of(result.found().isEmpty(), () -> peers(result).anyMatch(peer -> !peer.isUnconfirmed()));
-        return first(visibility, lookup, yieldOf, Fallback::including)
+        return first(
+                        visibility,
+                        lookup,
+                        result -> Availability.ofBest(peers(result).map(InstanceView::instance)),
+                        Fallback::including)
                 .thenApply(result -> peers(result).anyMatch(InstanceView::isUnconfirmed)
                         ? with(result, result.degradedReason().worst(DegradedReason.EXPIRY_PAUSED), result.by())
                         : result);
@@ -114,9 +120,7 @@ public final class Fallback {
     /** Runs a query over several terms. It fails with {@link NotReady} if the result is empty and incomplete. */
     public static CompletionStage<QueryLookupResult> query(
             Visibility visibility, Function<Visibility, CompletionStage<QueryLookupResult>> lookup) {
-        Function<QueryLookupResult, Yield> yieldOf = found -> Yield.of(
-                found.result().instances().isEmpty(), () -> !instances(found).allMatch(ImportMetadata::isUnconfirmed));
-        return first(visibility, lookup, yieldOf, Fallback::including)
+        return first(visibility, lookup, found -> Availability.ofBest(instances(found)), Fallback::including)
                 .thenApply(found -> {
                     QueryResult result = found.result();
                     ReadGap.refuseIfEmpty(result, result.instances().isEmpty(), result.diagnostics());
@@ -135,30 +139,16 @@ public final class Fallback {
         return found.result().instances().stream().map(RankedInstance::instance);
     }
 
-    /** What a namespace has for a lookup, worst first. */
-    private enum Yield {
-        NOTHING,
-        UNCONFIRMED,
-        CONFIRMED;
-
-        static Yield of(boolean isMiss, BooleanSupplier hasConfirmed) {
-            if (isMiss) {
-                return NOTHING;
-            }
-            return hasConfirmed.getAsBoolean() ? CONFIRMED : UNCONFIRMED;
-        }
-    }
-
     /** @param including returns its first argument, extended by what the result of a namespace that was passed over implies */
     private static <T> CompletionStage<T> first(
             Visibility visibility,
             Function<Visibility, CompletionStage<T>> lookup,
-            Function<T, Yield> yieldOf,
+            Function<T, Availability> availabilityOf,
             BinaryOperator<T> including) {
         CompletionStage<T> result = lookup.apply(visibility);
         if (visibility instanceof Chain chain && !chain.confirmed()) {
             return result.thenApply(own -> {
-                if (yieldOf.apply(own) == Yield.NOTHING) {
+                if (!availabilityOf.apply(own).isBetterThan(Availability.NO_CALLS)) {
                     throw new NotReady(
                             "the fallback list of namespace '" + chain.namespace()
                                     + "' may be outdated, because this node has not caught up with a majority",
@@ -168,11 +158,11 @@ public final class Fallback {
             });
         }
         for (Visibility next : visibility.fallback()) {
-            result = result.thenCompose(earlier -> yieldOf.apply(earlier) != Yield.CONFIRMED
+            result = result.thenCompose(earlier -> availabilityOf.apply(earlier) != Availability.CONFIRMED
                     ? lookup.apply(next)
-                            .thenApply(later -> yieldOf.apply(later).compareTo(yieldOf.apply(earlier)) <= 0
-                                    ? including.apply(earlier, later)
-                                    : including.apply(later, earlier))
+                            .thenApply(later -> availabilityOf.apply(later).isBetterThan(availabilityOf.apply(earlier))
+                                    ? including.apply(later, earlier)
+                                    : including.apply(earlier, later))
                     : CompletableFuture.completedFuture(earlier));
         }
         return result;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.inference;
 
+import io.tagbahn.model.Availability;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Selector;
@@ -81,10 +82,12 @@ final class PatternLookup {
         if (!selector.isNone() || isRemoved()) {
             return readAll();
         }
-        // The owners can apply the limit, unless matches that the caller may not see use it up.
+        // The owners can apply the limit, unless matches that the caller may not see or cannot call use it up.
         return cluster.match(query, false).thenCompose(stored -> {
             SemanticLookupResult visible = cluster.visibility.visible(stored);
-            isRanked = stored.found().size() < query.limit() || visible.found().size() == query.limit();
+            isRanked = stored.found().size() < query.limit()
+                    || (visible.found().size() == query.limit()
+                            && visible.found().stream().anyMatch(PatternLookup::canTakeCalls));
             return isRanked ? CompletableFuture.completedFuture(addHits(visible)) : readAll();
         });
     }
@@ -94,6 +97,10 @@ final class PatternLookup {
                 ? readRemoved()
                 : cluster.matchAll(terms.get(0).queries().get(0));
         return matched.thenApply(this::addHits).thenCombine(cluster.find(selector.entries()), this::addRequiredTags);
+    }
+
+    private static boolean canTakeCalls(Found found) {
+        return found.peers().stream().anyMatch(peer -> peer.instance().canTakeCalls());
     }
 
     private boolean isRemoved() {
@@ -188,7 +195,7 @@ final class PatternLookup {
                         .addAll(selected);
             }
         }
-        List<Found> found = byTag.values().stream().limit(query.limit()).toList();
+        List<Found> found = Availability.limit(byTag.values(), query.limit(), PatternLookup::canTakeCalls);
         // No axiom explains the matches of a removed concept any longer.
         List<Found> explained = query.explain() && !isRemoved() ? explained(found) : found;
         engine.checkSize(explained);

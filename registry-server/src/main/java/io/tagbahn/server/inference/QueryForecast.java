@@ -62,10 +62,10 @@ public final class QueryForecast {
         now(reads.readEach(plan.terms())).forEach(ofTerm -> hits.add(new ArrayList<>(ofTerm)));
         QueryJoin join = new QueryJoin(plan, hits, now(reads.read(plan.excluded())), null);
         List<QueryJoin.Row> rows = join.rows(plan.clauses());
-        if (rows.isEmpty() && query.substitutes()) {
+        if (query.substitutes() && QueryJoin.isMiss(plan, rows)) {
             Substitutes substitutes = new Substitutes(
                     plan, reads, hits, () -> CompletableFuture.completedFuture(join.rows(plan.clauses())));
-            rows = now(substitutes.find(substitutes.ancestors(join.missingClauses())));
+            rows = now(substitutes.find(substitutes.ancestors(join.missingClauses()), rows));
         }
         return rows.stream().map(QueryJoin.Row::view);
     }

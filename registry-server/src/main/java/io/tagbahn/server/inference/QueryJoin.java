@@ -51,6 +51,10 @@ final class QueryJoin {
             return mixed;
         }
 
+        boolean canTakeCalls() {
+            return view.instance().canTakeCalls();
+        }
+
         int preferred() {
             return preferred;
         }
@@ -140,23 +144,31 @@ final class QueryJoin {
         }
         List<Row> rows = new ArrayList<>(byId.size());
         int leastStepsUp = Integer.MAX_VALUE;
+        int leastCallableStepsUp = Integer.MAX_VALUE;
         for (Row row : byId.values()) {
-            if (rank(row, clauses) && row.stepsUp <= leastStepsUp) {
-                // Of substitutes, only the closest count.
-                if (row.stepsUp < leastStepsUp) {
-                    leastStepsUp = row.stepsUp;
-                    rows.clear();
-                }
+            if (rank(row, clauses)) {
                 rows.add(row);
+                leastStepsUp = Math.min(leastStepsUp, row.stepsUp);
+                if (row.canTakeCalls()) {
+                    leastCallableStepsUp = Math.min(leastCallableStepsUp, row.stepsUp);
+                }
             }
         }
+        // Of substitutes, only the closest that can take calls count.
+        int stepsUp = leastCallableStepsUp == Integer.MAX_VALUE ? leastStepsUp : leastCallableStepsUp;
+        rows.removeIf(row -> row.stepsUp != stepsUp);
         return rows;
+    }
+
+    /** Returns true if there are no rows, or if the query allows substitutes and no row can take calls. */
+    static boolean isMiss(QueryPlan plan, List<Row> rows) {
+        return plan.query().substitutes() ? rows.stream().noneMatch(Row::canTakeCalls) : rows.isEmpty();
     }
 
     /** Returns the clauses that no instance meets even on their own. */
     List<QueryPlan.Clause> missingClauses() {
         return plan.clauses().stream()
-                .filter(clause -> rows(List.of(clause)).isEmpty())
+                .filter(clause -> isMiss(plan, rows(List.of(clause))))
                 .toList();
     }
 
@@ -240,16 +252,19 @@ final class QueryJoin {
         return Relevance.rounded(sum);
     }
 
-    /** Returns the best rows in order, without sorting the others. */
+    /** Returns the best rows in order, without sorting the others. The limit drops the least available instances first. */
     static List<Row> best(List<Row> rows, int limit) {
         Comparator<Row> bestFirst = Row::compareRank;
         List<Row> best = rows;
         if (rows.size() > limit) {
-            PriorityQueue<Row> kept = new PriorityQueue<>(limit + 1, bestFirst.reversed());
+            Comparator<Row> keptFirst = Comparator.comparing((Row row) -> row.view.availability())
+                    .reversed()
+                    .thenComparing(bestFirst);
+            PriorityQueue<Row> kept = new PriorityQueue<>(limit + 1, keptFirst.reversed());
             for (Row row : rows) {
                 if (kept.size() < limit) {
                     kept.add(row);
-                } else if (row.compareRank(kept.element()) < 0) {
+                } else if (keptFirst.compare(row, kept.element()) < 0) {
                     kept.remove();
                     kept.add(row);
                 }

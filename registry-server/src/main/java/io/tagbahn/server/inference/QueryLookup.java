@@ -95,7 +95,8 @@ final class QueryLookup {
     /** Returns the result, or empty if the ontologies changed meanwhile. */
     CompletionStage<Optional<QueryLookupResult>> find() {
         return read().thenCompose(done -> join())
-                .thenCompose(rows -> rows.isEmpty() ? afterNoMatch() : CompletableFuture.completedFuture(rows))
+                .thenCompose(rows ->
+                        QueryJoin.isMiss(plan, rows) ? afterNoMatch(rows) : CompletableFuture.completedFuture(rows))
                 .thenCompose(this::rank)
                 .whenComplete((result, error) -> memory.close());
     }
@@ -228,20 +229,20 @@ final class QueryLookup {
 
     // ------------------------------------------------------------ substitutes
 
-    private CompletionStage<List<QueryJoin.Row>> afterNoMatch() {
+    private CompletionStage<List<QueryJoin.Row>> afterNoMatch(List<QueryJoin.Row> rows) {
         if (reads.degradedReason() == DegradedReason.INCOMPLETE) {
             // A substitute must not stand in for a match that is only hidden.
-            return CompletableFuture.completedFuture(new ArrayList<>());
+            return CompletableFuture.completedFuture(rows);
         }
         return compute(size(), () -> new QueryJoin(plan, hits, excluded, null).missingClauses())
                 .thenCompose(missing -> {
                     missing.forEach(clause -> unmet.add(describe(clause)));
                     if (!plan.query().substitutes()) {
-                        return CompletableFuture.completedFuture(new ArrayList<>());
+                        return CompletableFuture.completedFuture(rows);
                     }
                     // A deep hierarchy takes too long for an event loop.
                     return engine.submit(deadlineNanos, () -> substitutes.ancestors(missing))
-                            .thenCompose(ancestors -> substitutes.find(ancestors));
+                            .thenCompose(ancestors -> substitutes.find(ancestors, rows));
                 });
     }
 

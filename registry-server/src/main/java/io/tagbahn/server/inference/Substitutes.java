@@ -50,15 +50,17 @@ final class Substitutes {
         return ancestors;
     }
 
-    /** Returns the rows under the nearest ancestors that have any. */
-    CompletionStage<List<QueryJoin.Row>> find(Map<Integer, List<ResolvedTerm.Ancestor>> ancestors) {
-        return widen(ancestors, 1);
+    /** Returns the rows under the nearest ancestors that have an instance which can take calls, or else the closest rows. */
+    CompletionStage<List<QueryJoin.Row>> find(
+            Map<Integer, List<ResolvedTerm.Ancestor>> ancestors, List<QueryJoin.Row> unwidened) {
+        return widen(ancestors, 1, unwidened);
     }
 
     /** Widens the terms to their ancestors at the given distance, and further until some instance matches. */
-    private CompletionStage<List<QueryJoin.Row>> widen(Map<Integer, List<ResolvedTerm.Ancestor>> ancestors, int steps) {
+    private CompletionStage<List<QueryJoin.Row>> widen(
+            Map<Integer, List<ResolvedTerm.Ancestor>> ancestors, int steps, List<QueryJoin.Row> closest) {
         if (ancestors.values().stream().flatMap(List::stream).noneMatch(ancestor -> ancestor.steps() >= steps)) {
-            return CompletableFuture.completedFuture(new ArrayList<>());
+            return CompletableFuture.completedFuture(closest);
         }
         List<Integer> terms = List.copyOf(ancestors.keySet());
         List<CompletionStage<List<Hit>>> wider = new ArrayList<>();
@@ -75,7 +77,8 @@ final class Substitutes {
                     }
                     return join.get();
                 })
-                .thenCompose(
-                        rows -> rows.isEmpty() ? widen(ancestors, steps + 1) : CompletableFuture.completedFuture(rows));
+                .thenCompose(rows -> QueryJoin.isMiss(plan, rows)
+                        ? widen(ancestors, steps + 1, rows)
+                        : CompletableFuture.completedFuture(rows));
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.listing;
 
+import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.ListedInstance;
@@ -13,6 +14,7 @@ import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.NamedChecks;
 import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.protocol.WeightOverride;
+import io.tagbahn.server.store.ImportedCopies;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -188,6 +190,27 @@ public record RegistrationView(
     /** Returns the instance with its effective status and weight. */
     public Instance effective() {
         return operatorWeight.applyTo(instance).withStatus(status());
+    }
+
+    /** Returns true for a leased copy that its importer has not renewed within its period of trust. */
+    public boolean hasSilentImporter() {
+        return !persistent()
+                && ImportMetadata.isCopy(instance)
+                && lease.minus(remaining).compareTo(ImportMetadata.trust(instance)) > 0;
+    }
+
+    /**
+     * Returns false if the process may have gone: its lease is overdue, or only a checkpoint or a silent importer vouches for it.
+     *
+     * @param isRestored whether the lease comes from a checkpoint, and has had no heartbeat since
+     */
+    public boolean isConfirmed(boolean isRestored) {
+        return persistent() || !(isRestored || remaining.isZero() || hasSilentImporter());
+    }
+
+    /** Like {@link #effective}, with the mark that lookups add to an unconfirmed copy. */
+    public Instance asLookedUp() {
+        return ImportedCopies.marked(effective(), hasSilentImporter());
     }
 
     /** Describes the weight override, if there is one. */

@@ -109,7 +109,12 @@ public final class ImportedCopies {
 
     /** Returns an instance as readers see it. */
     public Instance shown(Instance instance) {
-        if (!ImportMetadata.isCopy(instance) || isUnconfirmed(instance) == ImportMetadata.isUnconfirmed(instance)) {
+        return marked(instance, ImportMetadata.isCopy(instance) && isUnconfirmed(instance));
+    }
+
+    /** Adds or removes the mark of an unconfirmed copy. */
+    public static Instance marked(Instance instance, boolean isUnconfirmed) {
+        if (isUnconfirmed == ImportMetadata.isUnconfirmed(instance)) {
             return instance;
         }
         Map<String, String> metadata = new HashMap<>(instance.metadata());

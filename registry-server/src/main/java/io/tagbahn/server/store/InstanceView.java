@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.store;
 
+import io.tagbahn.model.Availability;
 import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Locality;
@@ -55,6 +56,10 @@ public final class InstanceView {
         this.instance = instance;
         this.encodedBytesMax = encodedBytesMax(instance);
         this.unconfirmed = ImportMetadata.isUnconfirmed(instance);
+    }
+
+    public Availability availability() {
+        return Availability.of(instance);
     }
 
     /** See {@link ImportMetadata#isUnconfirmed}. */

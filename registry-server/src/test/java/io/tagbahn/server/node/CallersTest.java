@@ -234,16 +234,18 @@ final class CallersTest {
     }
 
     @Test
-    void anInstanceOfWeightZeroKeepsItsCallersFromTheFallback() {
+    void anInstanceOfWeightZeroLeavesItsCallersToTheFallback() {
         TestingWeb web = shop();
         ok(web.put("/v1/namespaces/staging", "{'fallback':['default']}"));
         ok(web.put("/v1/instances/idle?ns=staging", "{'service':'cards','host':'127.0.0.9','port':81,'weight':0}"));
         ok(web.put("/v1/instances/busy?ns=staging", "{'service':'cards','host':'127.0.0.9','port':82}"));
         ok(ask(web, "checkout", "services/cards/instances?ns=staging"));
 
-        assertThat(rows(web, "ns=staging&without=busy")).containsExactly("checkout: cards");
+        assertThat(rows(web, "ns=staging&without=busy")).isEmpty();
         assertThat(rows(web, "ns=staging&without=busy&without=idle")).isEmpty();
         ok(web.delete("/v1/instances/busy?ns=staging"));
+        assertThat(rows(web, "without=cards-1")).containsExactly("checkout: cards");
+        ok(web.delete("/v1/instances/cards-1"));
         askInVain(web, "checkout", "services/cards/instances?ns=staging");
         assertThat(rows(web, "ns=staging&unmet=true")).containsExactly("checkout: cards");
     }

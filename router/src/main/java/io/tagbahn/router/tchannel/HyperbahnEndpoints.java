@@ -153,7 +153,7 @@ final class HyperbahnEndpoints {
     /** Hyperbahn's IDL has IPv4 addresses only, and no weights. */
     private static boolean isCallable(Instance instance) {
         return instance.host().address().filter(Inet4Address.class::isInstance).isPresent()
-                && instance.weight() > 0
+                && instance.canTakeCalls()
                 && TChannelInstances.speaks(instance);
     }
 

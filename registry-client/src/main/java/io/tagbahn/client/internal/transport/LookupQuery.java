@@ -5,6 +5,7 @@ import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticMatch;
 import io.tagbahn.client.ServicePeers;
 import io.tagbahn.client.internal.cache.DiscoveryCache;
+import io.tagbahn.model.Availability;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
@@ -216,12 +217,14 @@ public sealed interface LookupQuery<A>
             Map<InstanceId, RankedInstance> all = new LinkedHashMap<>();
             List<RankedInstance> both = new ArrayList<>(fresh.instances());
             both.addAll(cached.instances());
-            if (!fresh.instances().stream().allMatch(RankedInstance::substitute)) {
+            if (fresh.instances().stream()
+                    .anyMatch(each -> !each.substitute() && each.instance().canTakeCalls())) {
                 both.removeIf(RankedInstance::substitute);
             }
             both.forEach(each -> all.putIfAbsent(each.instance().id(), each));
             return new QueryResult(
-                    all.values().stream().limit(query.limit()).toList(),
+                    Availability.limit(
+                            all.values(), query.limit(), each -> each.instance().canTakeCalls()),
                     Math.max(fresh.total(), all.size()),
                     fresh.ontologyVersion(),
                     fresh.diagnostics(),

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.callers.report;
 
-import io.tagbahn.model.ImportMetadata;
+import io.tagbahn.model.Availability;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
-import io.tagbahn.model.Origin;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.Principal;
@@ -46,11 +45,10 @@ final class CallerReplay {
      * All that a row's result depends on.
      *
      * @param tokenId empty for no limits
-     * @param hidesUncalled whether the API treats an instance that cannot be called as unavailable, so that the lookup falls back
      */
-    record Asked(Topic topic, Optional<String> tokenId, MeaningSince since, boolean hidesUncalled) {
+    record Asked(Topic topic, Optional<String> tokenId, MeaningSince since) {
         Asked unlimited() {
-            return new Asked(topic, Optional.empty(), since, hidesUncalled);
+            return new Asked(topic, Optional.empty(), since);
         }
     }
 
@@ -78,7 +76,7 @@ final class CallerReplay {
     }
 
     Group add(RegistrationView registration, Standing standing) {
-        Instance instance = registration.effective();
+        Instance instance = registration.asLookedUp();
         addresses
                 .computeIfAbsent(instance.namespace(), first -> new ServicesByAddress())
                 .add(instance);
@@ -104,8 +102,7 @@ final class CallerReplay {
         return new Asked(
                 topic(row),
                 Optional.of(row.caller().tokenId()),
-                row.watching() ? row.caller().since() : MeaningSince.NOW,
-                row.caller().api() == Origin.Api.EUREKA || row.query().base() instanceof RecordedQuery.ConsulName);
+                row.watching() ? row.caller().since() : MeaningSince.NOW);
     }
 
     /** Returns the groups that would get a row's calls if only the instances of these standings were available. */
@@ -138,22 +135,21 @@ final class CallerReplay {
         Asked asked = request.asked();
         RecordedQuery query = asked.topic().query();
         BitSet found = new BitSet();
-        boolean hasAnswer = false;
+        Availability best = Availability.NONE;
+        // Only Consul's DNS falls back for a port that the instances lack.
+        boolean needsPort = query instanceof RecordedQuery.AtPort && query.base() instanceof RecordedQuery.ConsulName;
         for (Namespace namespace : asked.topic().namespaces()) {
             BitSet here = matches(asked, namespace, request.standings());
-            int[] available = here.stream()
-                    .filter(group -> !asked.hidesUncalled() || getsCalls(asked, group))
-                    .toArray();
+            Availability availability =
+                    replay.availability(here.stream().filter(group -> !needsPort || getsCalls(asked, group)));
             if (query.hasUnrecordedFilter()) {
                 found.or(here);
-            } else if (IntStream.of(available)
-                    .anyMatch(group ->
-                            !ImportMetadata.isUnconfirmed(replay.proxy(group).instance()))) {
+            } else if (found.isEmpty() || availability.isBetterThan(best)) {
                 found = here;
+                best = availability;
+            }
+            if (best == Availability.CONFIRMED) {
                 break;
-            } else if (found.isEmpty() || (!hasAnswer && available.length > 0)) {
-                found = here;
-                hasAnswer = available.length > 0;
             }
         }
         return new Result(groups(found.stream()), groups(found.stream().filter(group -> getsCalls(asked, group))));

@@ -164,7 +164,7 @@ final class CallerReport {
             if (!(row.query() instanceof RecordedQuery.Everything)
                     && Stream.of(MeaningSince.NOW, row.caller().since())
                             .anyMatch(since -> replay.called(
-                                            new Asked(replay.topic(row), Optional.empty(), since, false), AVAILABLE)
+                                            new Asked(replay.topic(row), Optional.empty(), since), AVAILABLE)
                                     .isEmpty())) {
                 unanswered.add(row);
             }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.callers.report;
 
-import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceId;
@@ -23,12 +22,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Asks recorded queries before and after instances are withdrawn. What leaves counts in any status, and what remains counts only if it is
- * available and confirmed. Add all registrations first. Not thread-safe.
+ * Asks recorded queries before and after instances are withdrawn. What leaves counts in any status, and what remains counts only if it can
+ * take calls and is confirmed. Add all registrations first. Not thread-safe.
  */
 final class WithdrawalReplay {
-    private static final Set<Standing> WITH_LEAVING = Set.of(Standing.AVAILABLE, Standing.LEAVING);
-    private static final Set<Standing> REMAINING = Set.of(Standing.AVAILABLE);
+    private static final Set<Standing> WITH_LEAVING =
+            Set.of(Standing.AVAILABLE, Standing.UNCONFIRMED, Standing.LEAVING);
+    private static final Set<Standing> REMAINING = Set.of(Standing.AVAILABLE, Standing.UNCONFIRMED);
 
     /**
      * What a caller loses for one of its queries.
@@ -56,36 +56,34 @@ final class WithdrawalReplay {
     /** Returns true if the instance counts as remaining. */
     boolean add(RegistrationView registration, boolean isTarget) {
         Instance instance = registration.instance();
-        boolean isReturned = registration.status() == InstanceStatus.UP && !ImportMetadata.isUnconfirmed(instance);
-        Standing standing = isReturned ? Standing.AVAILABLE : Standing.UNAVAILABLE;
         if (isTarget && action.withdraws(instance.weight())) {
             noteFamily(before.add(registration.asIfAvailable(), Standing.LEAVING), instance);
-            // Weight 0 still keeps a lookup from its fallback,
-            // and a drained service still hides the concept of its name.
+            // A withdrawn service still hides the concept of its name.
             if (!(action instanceof InstanceChange.Deregister)) {
-                after.add(
-                        registration.withWeight(0),
-                        action instanceof InstanceChange.SetWeight ? standing : Standing.UNAVAILABLE);
+                after.add(registration, Standing.UNAVAILABLE);
             }
             return false;
         }
+        Standing standing = standing(registration);
         before.add(registration, standing);
-        int weight = isTarget ? instance.weight() : registration.weight();
-        boolean counts = isReturned && weight > 0 && isConfirmed(registration);
-        Group group = after.add(registration.withWeight(counts ? weight : 0), standing);
+        RegistrationView changed = isTarget ? registration.withWeight(instance.weight()) : registration;
+        Group group = after.add(changed, standing);
+        boolean counts = standing == Standing.AVAILABLE && changed.effective().canTakeCalls();
         if (counts) {
             noteFamily(group, instance);
         }
         return counts;
     }
 
-    /** A lease that is overdue, or that only a checkpoint vouches for, may belong to a process that has gone. */
-    private boolean isConfirmed(RegistrationView registration) {
+    private Standing standing(RegistrationView registration) {
+        if (registration.status() != InstanceStatus.UP) {
+            return Standing.UNAVAILABLE;
+        }
         Instance instance = registration.instance();
         InstanceId key = StoreKeys.key(instance.namespace(), instance.id());
-        return registration.persistent()
-                || (!registration.remaining().isZero()
-                        && !record.sources().cluster().get().isRestored(key));
+        return registration.isConfirmed(record.sources().cluster().get().isRestored(key))
+                ? Standing.AVAILABLE
+                : Standing.UNCONFIRMED;
     }
 
     private void noteFamily(Group group, Instance instance) {
@@ -119,7 +117,9 @@ final class WithdrawalReplay {
         if (used.isEmpty()) {
             return Optional.empty();
         }
-        List<Group> kept = after.called(row, REMAINING);
+        List<Group> kept = after.called(row, REMAINING).stream()
+                .filter(group -> group.standing() == Standing.AVAILABLE)
+                .toList();
         boolean losesFamily = row.family() != Family.ANY && answers(used, row.family()) && !answers(kept, row.family());
         return Optional.of(new Loss(row, used, losesFamily ? List.of() : kept));
     }

@@ -18,7 +18,7 @@ import java.util.Map;
  * @param status the strictest of the instance's own status, its override and its health verdict
  * @param failing whether failed probes keep the instance out of lookups
  */
-record InstanceHealth(ServiceName service, InstanceStatus status, boolean failing) {
+record InstanceHealth(ServiceName service, InstanceStatus status, boolean failing, boolean canTakeCalls) {
 
     static InstanceHealth of(Change.RecordCopy record) {
         return of(record.instance(), record.override(), record.verdict());
@@ -32,7 +32,12 @@ record InstanceHealth(ServiceName service, InstanceStatus status, boolean failin
         InstanceStatus status = verdict.failing()
                 ? InstanceStatus.OUT_OF_SERVICE
                 : instance.status().stricter(override.status());
-        return new InstanceHealth(instance.serviceName(), status, verdict.isConfirmedFailure());
+        return new InstanceHealth(
+                instance.serviceName(),
+                status,
+                verdict.isConfirmedFailure(),
+                status == InstanceStatus.UP
+                        && override.weight().applyTo(instance).canTakeCalls());
     }
 
     boolean isSelectedBy(InstanceSelector selector) {
@@ -48,7 +53,7 @@ record InstanceHealth(ServiceName service, InstanceStatus status, boolean failin
 
     InstanceCounts asCounts() {
         return switch (status) {
-            case UP -> new InstanceCounts(1, 0, 0, 0);
+            case UP -> new InstanceCounts(1, 0, 0, 0, canTakeCalls ? 0 : 1);
             case DRAINING -> new InstanceCounts(0, 0, 1, 0);
             case OUT_OF_SERVICE -> failing ? new InstanceCounts(0, 1, 0, 0) : new InstanceCounts(0, 0, 0, 1);
         };

@@ -123,7 +123,7 @@ record CatalogRoutes(RegistryMirror mirror, BlockingQueries queries, Documents d
                 return instances
                         .apply(selection, topics)
                         .filter(each -> each.isAvailable() && filter.test(document.apply(each)))
-                        .map(ConsulInstance::instance);
+                        .map(each -> each.registration().effective());
             };
             return query(call, topics, Viewer::lookupOrder, candidates -> {
                 Selection selection = Viewer.answering(candidates, available);

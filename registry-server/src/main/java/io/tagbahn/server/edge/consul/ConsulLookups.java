@@ -82,7 +82,10 @@ record ConsulLookups(
                         && (port.isEmpty()
                                 || addresses(each, port, family).findAny().isPresent()));
         List<Instance> instances = available
-                .apply(Viewer.answering(candidates, available.andThen(found -> found.map(ConsulInstance::instance))))
+                .apply(Viewer.answering(
+                        candidates,
+                        available.andThen(
+                                found -> found.map(each -> each.registration().effective()))))
                 .flatMap(each -> addresses(each, port, family))
                 .toList();
         return found(own, topics, instances);

@@ -301,7 +301,7 @@ final class Resolver {
         // preference.
         Collection<Instance> callable = target.source() instanceof Target.Listed
                 ? instances
-                : instances.stream().filter(each -> each.weight() > 0).toList();
+                : instances.stream().filter(Instance::canTakeCalls).toList();
         // SRV queries are exempt from the alias, as in Consul: ports and weights would otherwise be lost.
         if (target.form() == Target.Form.PLAIN && !type.equals(DnsRecordType.SRV)) {
             Optional<RecordData> alias = alias(callable, question.domainName());

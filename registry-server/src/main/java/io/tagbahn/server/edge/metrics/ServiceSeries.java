@@ -31,13 +31,14 @@ final class ServiceSeries {
 
     private enum Family {
         CONCEPT_INSTANCES("Available instances that offer a concept or a narrower one."),
-        CONCEPT_UNAVAILABLE("1 if no available instance offers one of the narrowest concepts of a service."),
+        CONCEPT_UNAVAILABLE("1 if no instance that can take calls offers one of the narrowest concepts of a service."),
         IMPORT_AGE_SECONDS("Time since an import last confirmed its copies."),
         SERVICE_INSTANCES("Instances of a service, by status."),
         SERVICE_LOST("1 for an hour after the lease of a service's last instance expired."),
         SERVICE_SERIES_INCOMPLETE("1 if the counts of a namespace may lack instances, because nodes did not respond."),
         SERVICE_SERIES_OMITTED("Series that were left out because of the limit on one scrape."),
         SERVICE_UNMET_CALLERS("Callers whose queries found a service, and now find no instance."),
+        SERVICE_ZERO_WEIGHT_INSTANCES("Instances of a service that are up and have weight 0, if there are any."),
         UNMET_CALLERS("Callers whose query has found instances before, and now finds none.");
 
         private final String metric = "tagbahn_" + name().toLowerCase(Locale.ROOT);
@@ -63,8 +64,9 @@ final class ServiceSeries {
         boolean isIncomplete = inventory.degradedReason() == DegradedReason.INCOMPLETE;
         add(Family.SERVICE_SERIES_INCOMPLETE, namespace, isIncomplete ? 1 : 0, true);
         Map<String, Integer> byConcept = new TreeMap<>();
-        Map<Iri, Integer> offered = inventory.instancesByConcept();
-        offered.forEach((concept, count) -> byConcept.put(inventory.concepts().nameOf(concept), count));
+        inventory
+                .instancesByConcept()
+                .forEach((concept, count) -> byConcept.put(inventory.concepts().nameOf(concept), count));
         byConcept.forEach((name, count) ->
                 add(Family.CONCEPT_INSTANCES, namespace + "," + label("concept", name), count, count == 0));
         inventory
@@ -75,17 +77,17 @@ final class ServiceSeries {
                 .sorted(Comparator.comparing(ServiceSummary::health).thenComparing(ServiceSummary::name))
                 .forEach(service -> {
                     add(inventory.namespace(), service);
-                    addUnavailableConcepts(inventory, service, offered);
+                    addUnavailableConcepts(inventory, service);
                 });
     }
 
     /** Broader concepts are left out, because they would only repeat the cause. */
-    private void addUnavailableConcepts(ServiceInventory inventory, ServiceSummary service, Map<Iri, Integer> offered) {
-        if (service.counts().up() > 0) {
+    private void addUnavailableConcepts(ServiceInventory inventory, ServiceSummary service) {
+        if (service.counts().callable() > 0) {
             return;
         }
         for (Iri concept : inventory.narrowestConceptsOf(service)) {
-            if (offered.getOrDefault(concept, -1) == 0) { // absent if the token may not count it
+            if (inventory.isUnavailable(concept)) {
                 String labels = String.join(
                         ",",
                         label("namespace", inventory.namespace().name()),
@@ -103,6 +105,9 @@ final class ServiceSeries {
         }
         if (service.counts().failing() > 0) {
             return "failing";
+        }
+        if (service.counts().zeroWeight() > 0) {
+            return "zero_weight";
         }
         return service.counts().draining() > 0 ? "draining" : "out_of_service";
     }
@@ -140,6 +145,9 @@ final class ServiceSeries {
         InstanceCounts counts = service.counts();
         if (service.lost().isPresent()) {
             add(Family.SERVICE_LOST, labels, 1, true);
+        }
+        if (counts.zeroWeight() > 0) {
+            add(Family.SERVICE_ZERO_WEIGHT_INSTANCES, labels, counts.zeroWeight(), true);
         }
         add(Family.SERVICE_INSTANCES, labels + ",status=\"up\"", counts.up(), false);
         add(Family.SERVICE_INSTANCES, labels + ",status=\"failing\"", counts.failing(), counts.failing() > 0);

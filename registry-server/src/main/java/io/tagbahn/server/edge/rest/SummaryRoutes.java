@@ -103,6 +103,9 @@ final class SummaryRoutes {
         json.writeNumberField("failing", counts.failing());
         json.writeNumberField("draining", counts.draining());
         json.writeNumberField("outOfService", counts.outOfService());
+        if (counts.zeroWeight() > 0) {
+            json.writeNumberField("zeroWeight", counts.zeroWeight());
+        }
         json.writeEndObject();
     }
 }

@@ -51,7 +51,7 @@ final class Diagnosis {
     // ------------------------------------------------------------ a whole result
 
     /**
-     * Explains a result that is empty, has substitutes or comes from a fallback.
+     * Explains a result that has no instance to call, has substitutes or comes from a fallback.
      *
      * @param broader the sentences about the instances under broader concepts
      */
@@ -76,7 +76,7 @@ final class Diagnosis {
                 .toList();
         grouped(unavailable, candidate -> quoted(candidate.service()) + place(candidate))
                 .forEach((service, instances) -> sentences.addFacts(
-                        service + " would match, but its instance ", instances, Candidate::hindrances));
+                        service + " would match, but its instance ", instances, Candidate::obstacles));
         if (!available.isEmpty() && outranked.isEmpty()) {
             addLastRemoval(available);
         } else if (unavailable.isEmpty() && outranked.isEmpty() && !missed.isEmpty()) {
@@ -89,10 +89,13 @@ final class Diagnosis {
         return sentences;
     }
 
-    /** Returns true if the lookup tried the namespace, and found nothing or only substitutes in it. */
+    /** Returns true if the lookup tried the namespace, and found nothing to call or only substitutes in it. */
     private boolean hadNoMatch(Namespace namespace) {
         int position = searched.indexOf(namespace);
-        int answered = outcome.source().map(searched::indexOf).orElse(searched.size());
+        int answered = outcome.source()
+                .filter(source -> outcome.canTakeCalls())
+                .map(searched::indexOf)
+                .orElse(searched.size());
         return position >= 0 && (position < answered || (position == answered && outcome.hasSubstitutes()));
     }
 
@@ -168,10 +171,7 @@ final class Diagnosis {
     private List<Fact> facts(Candidate candidate, boolean isReturned) {
         List<Fact> facts = new ArrayList<>();
         conditions.forEach(condition -> condition.fact(candidate, matcher).ifPresent(facts::add));
-        facts.addAll(candidate.hindrances());
-        if (candidate.instance().weight() == 0) {
-            facts.add(Fact.of("has weight 0, so it gets no calls"));
-        }
+        facts.addAll(candidate.obstacles());
         if (!isReturned && candidate.isAvailable() && meetsAll(candidate)) {
             facts.add(passedOver(candidate));
         }

@@ -34,8 +34,12 @@ public record Outcome(List<Instance> instances, boolean hasSubstitutes, boolean 
         return instances.stream().findFirst().map(Instance::namespace);
     }
 
-    /** Returns true if the requested namespace had a match, so that there is nothing to explain. */
+    boolean canTakeCalls() {
+        return instances.stream().anyMatch(Instance::canTakeCalls);
+    }
+
+    /** Returns true if the requested namespace had a match that can take calls, so that there is nothing to explain. */
     public boolean isOrdinary(Namespace requested) {
-        return !hasSubstitutes && source().equals(Optional.of(requested));
+        return !hasSubstitutes && canTakeCalls() && source().equals(Optional.of(requested));
     }
 }

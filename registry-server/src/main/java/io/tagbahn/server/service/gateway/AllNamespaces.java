@@ -155,7 +155,7 @@ public final class AllNamespaces {
                         registration -> {
                             guard.checkDeadline(deadlineNanos);
                             analysis.add(
-                                    registration.effective(),
+                                    registration.asLookedUp(),
                                     registration.tags(),
                                     registration.status(),
                                     guard.callers().foreignView(registration));

@@ -220,7 +220,7 @@ public final class Records {
         Map<String, String> metadata = new HashMap<>(view.instance().metadata());
         metadata.put(
                 ImportMetadata.CONTACT, renewed.truncatedTo(ChronoUnit.SECONDS).toString());
-        if (age.compareTo(ImportMetadata.trust(view.instance())) > 0) {
+        if (view.hasSilentImporter()) {
             metadata.put(ImportMetadata.UNCONFIRMED, "true");
         }
         try {

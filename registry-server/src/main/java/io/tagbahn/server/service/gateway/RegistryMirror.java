@@ -6,8 +6,8 @@ import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.Availability;
 import io.tagbahn.model.CallContext;
-import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
@@ -355,19 +355,13 @@ public final class RegistryMirror implements AutoCloseable {
          * Unconfirmed copies count only if no candidate has another available instance.
          *
          * @param candidates one for each namespace of the {@link #lookupOrder}
-         * @param available returns a candidate's available instances
+         * @param available returns a candidate's available instances, with their effective weights
          */
         public static <T> T answering(List<T> candidates, Function<T, Stream<Instance>> available) {
             if (candidates.size() == 1) {
                 return candidates.get(0);
             }
-            return candidates.stream()
-                    .filter(each -> !available.apply(each).allMatch(ImportMetadata::isUnconfirmed))
-                    .findFirst()
-                    .or(() -> candidates.stream()
-                            .filter(each -> available.apply(each).findAny().isPresent())
-                            .findFirst())
-                    .orElse(candidates.get(0));
+            return Availability.firstBest(candidates, each -> Availability.ofBest(available.apply(each)));
         }
 
         /** Returns the id of the token if it is limited. All other readers see the same. */

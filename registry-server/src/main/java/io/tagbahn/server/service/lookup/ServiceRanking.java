@@ -21,6 +21,9 @@ import java.util.function.ToIntFunction;
 /** Searches, sorts and pages service summaries. A cursor holds the last summary of its page, so any node can continue. */
 final class ServiceRanking {
 
+    /** This count follows the name in a cursor, so that nodes of earlier releases still accept the cursor. */
+    private static final String ZERO_WEIGHT_SEPARATOR = "\t";
+
     private static final int LIMIT_DEFAULT = 1_000;
     private static final int LIMIT_MAX = 10_000;
 
@@ -114,7 +117,7 @@ final class ServiceRanking {
     private static String encode(ServiceSummary last) {
         InstanceCounts counts = last.counts();
         String text = counts.up() + "," + counts.failing() + "," + counts.draining() + "," + counts.outOfService() + ","
-                + last.name();
+                + last.name() + (counts.zeroWeight() == 0 ? "" : ZERO_WEIGHT_SEPARATOR + counts.zeroWeight());
         return Base64.getUrlEncoder().withoutPadding().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -124,7 +127,10 @@ final class ServiceRanking {
             int[] counts =
                     Arrays.stream(parts).limit(4).mapToInt(Integer::parseInt).toArray();
             if (parts.length == 5) {
-                return new ServiceSummary(parts[4], new InstanceCounts(counts[0], counts[1], counts[2], counts[3]));
+                String[] tail = parts[4].split(ZERO_WEIGHT_SEPARATOR, 2);
+                int zeroWeight = tail.length == 2 ? Integer.parseInt(tail[1]) : 0;
+                return new ServiceSummary(
+                        tail[0], new InstanceCounts(counts[0], counts[1], counts[2], counts[3], zeroWeight));
             }
         } catch (IllegalArgumentException | InvalidArgument e) {
             throw badCursor();

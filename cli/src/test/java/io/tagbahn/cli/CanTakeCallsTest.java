@@ -1,0 +1,263 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.sun.net.httpserver.HttpServer;
+import io.tagbahn.cli.TestingRun.Outcome;
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.model.ImportMetadata;
+import io.tagbahn.semantics.MatchQuery;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.naming.NamingException;
+import javax.naming.directory.InitialDirContext;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Crosses the ways in which an instance cannot take calls with every interface and decision. Each way has a service and a concept of its own. */
+final class CanTakeCallsTest {
+
+    enum Way {
+        DRAINED("", "set-status draining", "is draining"),
+        DISABLED("", "set-status out-of-service", "is out of service"),
+        FAILING(" --check tcp", "", "health check"),
+        WEIGHTLESS(" --weight 0", "", "has weight 0"),
+        REVERTED("", "set-weight 0", "has weight 0");
+
+        private final String options;
+        private final String command;
+        private final String explanation;
+
+        Way(String options, String command, String explanation) {
+            this.options = options;
+            this.command = command;
+            this.explanation = explanation;
+        }
+
+        String service() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Returns a text that has the ports of the instances that a caller gets. */
+    private interface Interface {
+        Object ask(String service) throws Exception;
+    }
+
+    @TempDir
+    private static Path folder;
+
+    private static TestingShop shop;
+    private static RegistryClient client;
+    private static String router;
+    private static HttpServer healthy;
+
+    /** Reserves a port at which nothing listens. */
+    private static Socket dead;
+
+    @BeforeAll
+    static void start() throws IOException {
+        InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        dead = new Socket();
+        dead.bind(anyPort);
+        healthy = HttpServer.create(anyPort, 0);
+        healthy.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(healthyPort().getBytes(StandardCharsets.UTF_8));
+            exchange.close();
+        });
+        healthy.start();
+        shop = new TestingShop(
+                folder,
+                Map.of(
+                        "admission.mode",
+                        "observe",
+                        "access.anonymous",
+                        "read",
+                        "dns.listen",
+                        "127.0.0.1:0",
+                        "compat.consul",
+                        "true",
+                        "compat.eureka",
+                        "true",
+                        "compat.eureka-warm-up",
+                        "0s"));
+        shop.succeed("namespace create spare");
+        shop.succeed("namespace set default --fallback spare");
+        shop.put("shop", forEachWay("""
+                any-NAME: {services: [NAME-substitute]}
+                pay-NAME: {is-a: any-NAME, services: [NAME]}
+                narrow-NAME: {is-a: pay-NAME, services: [NAME-neighbour]}
+                """));
+        router = shop.route(
+                        shop.root(),
+                        "routes:\n" + forEachWay("  - {match: {prefix: /NAME}, to: {concept: pay-NAME}}\n"))
+                .http();
+        client = shop.client(shop.root(), TestingShop.PATIENCE);
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        shop.close();
+        healthy.stop(0);
+        dead.close();
+    }
+
+    private static String forEachWay(String template) {
+        return Stream.of(Way.values())
+                .map(way -> template.replace("NAME", way.service()))
+                .collect(Collectors.joining());
+    }
+
+    private static String healthyPort() {
+        return Integer.toString(healthy.getAddress().getPort());
+    }
+
+    private static Map<String, Interface> byName() {
+        Map<String, Interface> all = new LinkedHashMap<>();
+        Stream.of(
+                        "/v1/services/%s/instances",
+                        "/v1/lookups?tag=%s", "/v1/watch?tag=%s", "/v1/health/service/%s?passing", "/eureka/apps/%s")
+                .forEach(path -> all.put(path, service -> get(path.formatted(service))));
+        Stream.of("%s.service.tagbahn", "%s.service.consul")
+                .forEach(name -> all.put(name, service -> dig(name.formatted(service))));
+        all.put("discover", service -> run("discover --name " + service).out());
+        return all;
+    }
+
+    private static Map<String, Interface> byConcept() {
+        Map<String, Interface> all = new LinkedHashMap<>();
+        Stream.of(
+                        "/v1/matches?concept=pay-%s",
+                        "/v1/matches?concept=pay-%s&limit=1",
+                        "/v1/query?all=pay-%s&limit=1",
+                        "/v1/query?all=pay-%1$s&prefer=%1$s&limit=1",
+                        "/v1/watch?concept=pay-%s",
+                        "/v1/watch?all=pay-%s",
+                        "/v1/health/service/pay-%s?passing",
+                        "/eureka/vips/pay-%s")
+                .forEach(path -> all.put(path, service -> get(path.formatted(service))));
+        Stream.of("pay-%s.concept.tagbahn", "pay-%s.service.consul")
+                .forEach(name -> all.put(name, service -> dig(name.formatted(service))));
+        all.put(
+                "Java client",
+                service -> client.semanticDiscover(MatchQuery.parse("pay-" + service))
+                        .instances());
+
+        all.put("router", service -> shop.get(router + "/" + service));
+        return all;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void callersGetAnInstanceThatCanTakeCallsOrEverythingSaysThatThereIsNone(Way way) throws Exception {
+        String service = way.service();
+        shop.succeed("register --persistent --name %1$s --id %1$s --address 127.0.0.1:%2$d%3$s"
+                .formatted(service, dead.getLocalPort(), way.options));
+        if (!way.command.isEmpty()) {
+            shop.succeed(way.command, "--id", service);
+        }
+
+        registerHealthy(service + "-substitute", "default");
+        assertAllAnswer(service, Map.of("substitutes", name -> get("/v1/query?substitutes=true&all=pay-" + name)));
+        shop.succeed("deregister healthy");
+
+        registerHealthy(service + "-neighbour", "default");
+        assertAllAnswer(service, byConcept());
+        assertThat(withdrawIfSafe("default")).startsWith("409");
+
+        registerHealthy(service, "spare");
+        assertThat(withdrawIfSafe("default")).startsWith("20");
+        assertAllAnswer(service, byName());
+        assertAllAnswer(service, byConcept());
+        assertThat(get("/v1/lookups?explain=true&tag=" + service))
+                .contains("its fallback 'spare' answered", way.explanation);
+        assertThat(get("/metrics/services")).doesNotContain(unmetSeries(service));
+        assertThat(withdrawIfSafe("spare")).startsWith("409");
+
+        shop.succeed("deregister healthy -n spare");
+        assertEverythingSaysDown(way);
+    }
+
+    private static void assertEverythingSaysDown(Way way) throws Exception {
+        String service = way.service();
+        assertThat(run("services " + service).out()).containsPattern(service + " +down");
+        assertThat(get("/v1/summary?search=" + service)).contains("\"health\":\"DOWN\"");
+        assertThat(get("/v1/matches?explain=true&concept=pay-" + service)).contains(way.explanation);
+        assertThat(get("/v1/query?explain=true&all=pay-" + service)).contains(way.explanation);
+        await().untilAsserted(() -> assertThat(get("/metrics/services"))
+                .contains(unmetSeries(service))
+                .containsPattern("tagbahn_concept_unavailable.*pay-" + service));
+    }
+
+    @Test
+    void aSilentImportIsTheLastResortAndNoChangeReliesOnIt() throws Exception {
+        registerHealthy("ledger", "default");
+        assertThat(get("/v1/lookups?tag=ledger")).contains(healthyPort());
+        shop.succeed("register --once --ttl 1h -n spare --name ledger --id copy --address 127.0.0.1:"
+                + dead.getLocalPort() + " --meta tagbahn.import=east --meta tagbahn.import.trust-millis=100");
+        await().untilAsserted(
+                        () -> assertThat(get("/v1/lookups?tag=ledger&ns=spare")).contains(ImportMetadata.UNCONFIRMED));
+
+        assertThat(withdrawIfSafe("default")).startsWith("409");
+
+        shop.succeed("set-weight healthy 0");
+        assertThat(get("/v1/lookups?tag=ledger")).contains(ImportMetadata.UNCONFIRMED);
+        shop.succeed("set-weight healthy --clear");
+        shop.succeed("deregister healthy");
+    }
+
+    private static void assertAllAnswer(String service, Map<String, Interface> interfaces) {
+        interfaces.forEach((name, each) -> await(name)
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptions()
+                .untilAsserted(
+                        () -> assertThat(each.ask(service).toString()).containsPattern("\\b" + healthyPort() + "\\b")));
+    }
+
+    private static void registerHealthy(String service, String namespace) {
+        shop.succeed("register --persistent --id healthy --name %s -n %s --address 127.0.0.1:%s"
+                .formatted(service, namespace, healthyPort()));
+    }
+
+    private static String withdrawIfSafe(String namespace) throws Exception {
+        return shop.delete("/v1/instances/healthy?ifSafe&allowIncomplete&ns=" + namespace, shop.root());
+    }
+
+    private static String unmetSeries(String service) {
+        return "tagbahn_service_unmet_callers{namespace=\"default\",service=\"" + service + "\"}";
+    }
+
+    private static Outcome run(String command, String... more) {
+        return TestingShop.run(shop.node(), shop.root(), command, more);
+    }
+
+    private static String get(String path) throws Exception {
+        return shop.get("http://127.0.0.1:" + shop.node().httpPort() + path);
+    }
+
+    private static Object dig(String name) throws NamingException {
+        InitialDirContext dns = new InitialDirContext();
+        try {
+            return dns.getAttributes("dns://127.0.0.1:" + shop.node().dnsPort() + "/" + name, new String[] {"SRV"});
+        } finally {
+            dns.close();
+        }
+    }
+}
