@@ -72,7 +72,7 @@ public record RecordedLookup(
     }
 
     /** Traefik, for example, polls a drained service whether or not anybody uses it. A waiver ends when the query finds instances again. */
-    private boolean isWaived() {
+    public boolean isWaived() {
         return waivedMillis > 0 && foundMillis <= waivedMillis + WAIVER_LAG_MILLIS;
     }
 }

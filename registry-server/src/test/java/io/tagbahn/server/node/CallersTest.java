@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -215,6 +217,35 @@ final class CallersTest {
         assertThat(incomplete(restarted, "")).isEqualTo("[]");
         register(restarted, "cards");
         assertThat(unmetSeries(restarted)).isEmpty();
+    }
+
+    @Test
+    @Tag("slow") // not every system has several loopback addresses
+    void missesFromSeveralNewAddressesAreDemandIfTheirQueryHasFoundInstances() throws IOException {
+        TestingWeb web = shop();
+        askFrom("127.0.0.21", "cards");
+        ok(web.put("/v1/instances/cards-1/status", "{'status':'draining'}"));
+        ok(web.put("/v1/instances/wallet-1/status", "{'status':'draining'}"));
+
+        askFrom("127.0.0.22", "cards");
+        askFrom("127.0.0.22", "cards");
+        askFrom("127.0.0.22", "wallet");
+        askFrom("127.0.0.23", "wallet");
+        assertThat(unmetSeries(web)).isEmpty();
+
+        askFrom("127.0.0.23", "cards");
+        assertThat(rows(web, "unmet=true")).containsExactly("127.0.0.22: cards", "127.0.0.23: cards");
+        assertThat(unmetSeries(web)).contains("tagbahn_unmet_callers{namespace=\"default\",query=\"cards\"} 2");
+    }
+
+    private void askFrom(String address, String service) throws IOException {
+        InetSocketAddress node = nodes.node("a").httpAddress().orElseThrow();
+        try (Socket socket = new Socket(node.getAddress(), node.getPort(), InetAddress.getByName(address), 0)) {
+            String request = "GET /v1/services/" + service
+                    + "/instances HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            assertThat(socket.getInputStream().readAllBytes()).isNotEmpty();
+        }
     }
 
     @Test

@@ -37,6 +37,7 @@ import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.store.Utf8;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -77,10 +78,13 @@ final class CallerReport {
     private record RowKey(
             String caller, String query, Origin.Api api, Namespace namespace, boolean interactive, boolean monitor) {}
 
-    private record Line(RowKey key, Answer answer, RecordedLookup lookup) {
+    /** @param isNewcomerDemand see {@link NewcomerDemand} */
+    private record Line(RowKey key, Answer answer, RecordedLookup lookup, boolean isNewcomerDemand) {
 
         boolean isUnmet() {
-            return answer.unmet() && !key.monitor() && lookup.showsDemand();
+            return answer.unmet()
+                    && !key.monitor()
+                    && (lookup.showsDemand() || (isNewcomerDemand && !lookup.isWaived()));
         }
 
         Line merge(Line other) {
@@ -91,7 +95,7 @@ final class CallerReport {
                             union(answer.services(), other.answer.services()),
                             union(answer.unavailable(), other.answer.unavailable()),
                             answer.unmet() || other.answer.unmet());
-            return new Line(key, both, lookup.merge(other.lookup));
+            return new Line(key, both, lookup.merge(other.lookup), isNewcomerDemand || other.isNewcomerDemand);
         }
     }
 
@@ -207,6 +211,7 @@ final class CallerReport {
         Map<Asked, Optional<Answer>> answers = new HashMap<>();
         Map<RowKey, Line> lines = new HashMap<>();
         Set<String> uncertain = new TreeSet<>();
+        Set<RecordedLookup> newcomers = newcomerDemand();
 
         for (RecordedLookup lookup : recorded.lookups()) {
             checkDeadline.run();
@@ -220,7 +225,7 @@ final class CallerReport {
             answers.computeIfAbsent(replay.asked(lookup), this::answer).ifPresent(answer -> {
                 RowKey key = key(replay.caller(lookup), answer.query());
                 if (isListed) {
-                    lines.merge(key, new Line(key, answer, lookup), Line::merge);
+                    lines.merge(key, new Line(key, answer, lookup, newcomers.contains(lookup)), Line::merge);
                 } else if (!key.interactive() && !key.monitor()) {
                     uncertain.add(key.caller());
                 }
@@ -243,6 +248,17 @@ final class CallerReport {
                     + " rows are listed; select a service or raise the limit.");
         }
         return new CallerList(rows, lines.size(), recorded.knownSinceMillis(), incomplete);
+    }
+
+    private Set<RecordedLookup> newcomerDemand() {
+        Predicate<RecordedLookup> isProgram =
+                row -> !row.caller().interactive() && !record.isMonitor(replay.caller(row));
+        Set<RecordedLookup> demand = Collections.newSetFromMap(new IdentityHashMap<>());
+        recorded.lookups().stream()
+                .collect(Collectors.groupingBy(replay::topic))
+                .values()
+                .forEach(rows -> demand.addAll(NewcomerDemand.among(rows, isProgram)));
+        return demand;
     }
 
     private static String uncertainty(Set<String> callers) {
