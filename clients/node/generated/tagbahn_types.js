@@ -7200,6 +7200,7 @@ const CatalogQuery = module.exports.CatalogQuery = class {
     this.token = null;
     this.limit = null;
     this.waitMillis = null;
+    this.allowPartial = null;
     this.context = null;
     if (args) {
       if (args.token !== undefined && args.token !== null) {
@@ -7210,6 +7211,9 @@ const CatalogQuery = module.exports.CatalogQuery = class {
       }
       if (args.waitMillis !== undefined && args.waitMillis !== null) {
         this.waitMillis = args.waitMillis;
+      }
+      if (args.allowPartial !== undefined && args.allowPartial !== null) {
+        this.allowPartial = args.allowPartial;
       }
       if (args.context !== undefined && args.context !== null) {
         this.context = new ttypes.CallContext(args.context);
@@ -7248,6 +7252,13 @@ const CatalogQuery = module.exports.CatalogQuery = class {
           input.skip(ftype);
         }
         break;
+        case 4:
+        if (ftype == Thrift.Type.BOOL) {
+          this.allowPartial = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         case 10:
         if (ftype == Thrift.Type.STRUCT) {
           this.context = new ttypes.CallContext();
@@ -7282,6 +7293,11 @@ const CatalogQuery = module.exports.CatalogQuery = class {
       output.writeI64(this.waitMillis);
       output.writeFieldEnd();
     }
+    if (this.allowPartial !== null && this.allowPartial !== undefined) {
+      output.writeFieldBegin('allowPartial', Thrift.Type.BOOL, 4);
+      output.writeBool(this.allowPartial);
+      output.writeFieldEnd();
+    }
     if (this.context !== null && this.context !== undefined) {
       output.writeFieldBegin('context', Thrift.Type.STRUCT, 10);
       this.context[Symbol.for("write")](output);
@@ -7300,6 +7316,7 @@ const CatalogPage = module.exports.CatalogPage = class {
     this.token = null;
     this.more = null;
     this.reset = null;
+    this.incomplete = null;
     if (args) {
       if (args.added !== undefined && args.added !== null) {
         this.added = Thrift.copyList(args.added, [null]);
@@ -7325,6 +7342,9 @@ const CatalogPage = module.exports.CatalogPage = class {
         this.reset = args.reset;
       } else {
         throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field reset is unset!');
+      }
+      if (args.incomplete !== undefined && args.incomplete !== null) {
+        this.incomplete = args.incomplete;
       }
     }
   }
@@ -7390,6 +7410,13 @@ const CatalogPage = module.exports.CatalogPage = class {
           input.skip(ftype);
         }
         break;
+        case 6:
+        if (ftype == Thrift.Type.BOOL) {
+          this.incomplete = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         default:
           input.skip(ftype);
       }
@@ -7438,6 +7465,11 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.reset !== null && this.reset !== undefined) {
       output.writeFieldBegin('reset', Thrift.Type.BOOL, 5);
       output.writeBool(this.reset);
+      output.writeFieldEnd();
+    }
+    if (this.incomplete !== null && this.incomplete !== undefined) {
+      output.writeFieldBegin('incomplete', Thrift.Type.BOOL, 6);
+      output.writeBool(this.incomplete);
       output.writeFieldEnd();
     }
     output.writeFieldStop();

@@ -6856,16 +6856,19 @@ class CatalogQuery(object):
      - token: The token of the previous page; absent to start over. An unknown token causes a reset.
      - limit
      - waitMillis: How long to wait if there is no change. Default 0, at most 60000.
+     - allowPartial: Take a part of the catalog instead of a refusal: a limited token gets the entries that it may read, and pages are marked
+    `incomplete` while the cluster recovers from a restart. Nodes before 0.3.0 ignore this field and refuse.
      - context
 
     """
     thrift_spec = None
 
 
-    def __init__(self, token = None, limit = None, waitMillis = None, context = None,):
+    def __init__(self, token = None, limit = None, waitMillis = None, allowPartial = None, context = None,):
         self.token = token
         self.limit = limit
         self.waitMillis = waitMillis
+        self.allowPartial = allowPartial
         self.context = context
 
     def read(self, iprot):
@@ -6890,6 +6893,11 @@ class CatalogQuery(object):
             elif fid == 3:
                 if ftype == TType.I64:
                     self.waitMillis = iprot.readI64()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 4:
+                if ftype == TType.BOOL:
+                    self.allowPartial = iprot.readBool()
                 else:
                     iprot.skip(ftype)
             elif fid == 10:
@@ -6921,6 +6929,10 @@ class CatalogQuery(object):
             oprot.writeFieldBegin('waitMillis', TType.I64, 3)
             oprot.writeI64(self.waitMillis)
             oprot.writeFieldEnd()
+        if self.allowPartial is not None:
+            oprot.writeFieldBegin('allowPartial', TType.BOOL, 4)
+            oprot.writeBool(self.allowPartial)
+            oprot.writeFieldEnd()
         if self.context is not None:
             oprot.writeFieldBegin('context', TType.STRUCT, 10)
             self.context.write(oprot)
@@ -6951,17 +6963,19 @@ class CatalogPage(object):
      - token
      - more: More pages are available immediately.
      - reset: True on every first page: discard the local copy and start a new one from this page.
+     - incomplete: Entries may be missing, and arrive as later changes. Only with `allowPartial`.
 
     """
     thrift_spec = None
 
 
-    def __init__(self, added = None, removed = None, token = None, more = None, reset = None,):
+    def __init__(self, added = None, removed = None, token = None, more = None, reset = None, incomplete = None,):
         self.added = added
         self.removed = removed
         self.token = token
         self.more = more
         self.reset = reset
+        self.incomplete = incomplete
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -7007,6 +7021,11 @@ class CatalogPage(object):
                     self.reset = iprot.readBool()
                 else:
                     iprot.skip(ftype)
+            elif fid == 6:
+                if ftype == TType.BOOL:
+                    self.incomplete = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
             else:
                 iprot.skip(ftype)
             iprot.readFieldEnd()
@@ -7043,6 +7062,10 @@ class CatalogPage(object):
         if self.reset is not None:
             oprot.writeFieldBegin('reset', TType.BOOL, 5)
             oprot.writeBool(self.reset)
+            oprot.writeFieldEnd()
+        if self.incomplete is not None:
+            oprot.writeFieldBegin('incomplete', TType.BOOL, 6)
+            oprot.writeBool(self.incomplete)
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
@@ -11666,7 +11689,7 @@ CatalogQuery.thrift_spec = (
     (1, TType.STRING, 'token', 'UTF8', None, ),  # 1
     (2, TType.I32, 'limit', None, None, ),  # 2
     (3, TType.I64, 'waitMillis', None, None, ),  # 3
-    None,  # 4
+    (4, TType.BOOL, 'allowPartial', None, None, ),  # 4
     None,  # 5
     None,  # 6
     None,  # 7
@@ -11682,6 +11705,7 @@ CatalogPage.thrift_spec = (
     (3, TType.STRING, 'token', 'UTF8', None, ),  # 3
     (4, TType.BOOL, 'more', None, None, ),  # 4
     (5, TType.BOOL, 'reset', None, None, ),  # 5
+    (6, TType.BOOL, 'incomplete', None, None, ),  # 6
 )
 all_structs.append(WatchTarget)
 WatchTarget.thrift_spec = (

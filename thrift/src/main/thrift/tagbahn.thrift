@@ -777,6 +777,11 @@ struct CatalogQuery {
   2: optional i32 limit
   /** How long to wait if there is no change. Default 0, at most 60000. */
   3: optional i64 waitMillis
+  /**
+   * Take a part of the catalog instead of a refusal: a limited token gets the entries that it may read, and pages are marked
+   * `incomplete` while the cluster recovers from a restart. Nodes before 0.3.0 ignore this field and refuse.
+   */
+  4: optional bool allowPartial
   10: optional CallContext context
 }
 
@@ -788,6 +793,8 @@ struct CatalogPage {
   4: required bool more
   /** True on every first page: discard the local copy and start a new one from this page. */
   5: required bool reset
+  /** Entries may be missing, and arrive as later changes. Only with `allowPartial`. */
+  6: optional bool incomplete
 }
 
 union WatchTarget {

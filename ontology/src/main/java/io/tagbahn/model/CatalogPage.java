@@ -10,14 +10,20 @@ import java.util.List;
  * @param token the position from which to request the next page
  * @param more whether another page is available immediately
  * @param reset whether the reader must discard its copy and start over from this page
+ * @param incomplete whether entries may be missing, because the cluster is recovering from a restart
  * @hidden
  */
 @Internal
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
-public record CatalogPage(List<String> added, List<String> removed, String token, boolean more, boolean reset) {
+public record CatalogPage(
+        List<String> added, List<String> removed, String token, boolean more, boolean reset, boolean incomplete) {
 
     public CatalogPage {
         added = List.copyOf(added);
         removed = List.copyOf(removed);
+    }
+
+    public CatalogPage(List<String> added, List<String> removed, String token, boolean more, boolean reset) {
+        this(added, removed, token, more, reset, false);
     }
 }

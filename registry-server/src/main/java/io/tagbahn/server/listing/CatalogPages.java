@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -33,25 +34,31 @@ public record CatalogPages(
         ServiceLimits limits,
         LongSupplier ticker,
         Optional<Namespace> scope,
+        CatalogView view,
         long deadlineNanos) {
 
     private static final int TEXT_BYTES = 8;
     private static final int CHANGES_PER_PAGE = 10_000;
 
+    /** The fewest entries that are read at once for a limited token, however small its page. */
+    private static final int FILTERED_BATCH_MIN = 1_000;
+
     /** @param token the token of the previous page; an unknown token restarts the snapshot */
     public CompletionStage<CatalogPage> next(Optional<String> token, int limit, Duration wait) {
-        Optional<CatalogToken> known = token.flatMap(CatalogToken::parse);
+        Optional<CatalogToken> known = token.flatMap(view::parse);
         if (known.isEmpty()) {
             return begin(limit);
         }
         return known.get().after().isPresent()
                 ? page(known.get().position(), known.get().after(), limit)
-                : changes(known.get().position(), limit, wait);
+                : changes(known.get().position(), limit, view.limitWait(wait));
     }
 
     /** The keys of all namespaces are for this node's index of names, which lookups also need while results are marked. */
     private CatalogReader reader() {
-        return scope.isPresent() ? cluster.catalog() : cluster.catalog().bestKnown();
+        return scope.isPresent() && !view.allowsPartial()
+                ? cluster.catalog()
+                : cluster.catalog().bestKnown();
     }
 
     private String entry(String key) {
@@ -72,7 +79,39 @@ public record CatalogPages(
                         : begin(limit));
     }
 
+    /** Reads past hidden entries, because a token contains the last entry of its page and must not reveal a hidden one. */
     private CompletionStage<Optional<CatalogReader.Page>> read(
+            CatalogReader.Position position, Optional<String> after, int limit) {
+        if (!view.isFiltered()) {
+            return readAll(position, after, limit);
+        }
+        return readAll(position, after, Math.max(limit, FILTERED_BATCH_MIN))
+                .thenComposeAsync(
+                        found -> {
+                            if (found.isEmpty()) {
+                                return CompletableFuture.completedFuture(found);
+                            }
+                            CatalogReader.Page page = found.get();
+                            List<String> visible = page.entries().stream()
+                                    .filter(view.isVisible())
+                                    .limit(limit)
+                                    .toList();
+                            if (visible.isEmpty() && page.last().isPresent()) {
+                                if (ticker.getAsLong() - deadlineNanos > 0) {
+                                    throw ReadGap.NO_RESPONSE.error();
+                                }
+                                return read(position, page.last(), limit);
+                            }
+                            Optional<String> last = page.last().isPresent() || visible.size() == limit
+                                    ? Optional.of(visible.get(visible.size() - 1))
+                                    : Optional.empty();
+                            return CompletableFuture.completedFuture(
+                                    Optional.of(new CatalogReader.Page(visible, last, page.coverage())));
+                        },
+                        ForkJoinPool.commonPool());
+    }
+
+    private CompletionStage<Optional<CatalogReader.Page>> readAll(
             CatalogReader.Position position, Optional<String> after, int limit) {
         return reader().page(
                         position,
@@ -82,14 +121,25 @@ public record CatalogPages(
                         deadlineNanos)
                 .thenApply(found -> found.map(page -> new CatalogReader.Page(
                         page.entries().stream().map(this::entry).toList(),
-                        page.last().map(this::entry))));
+                        page.last().map(this::entry),
+                        page.coverage())));
     }
 
     private CatalogPage toPage(CatalogReader.Position position, CatalogReader.Page page, boolean reset) {
         List<String> added = truncateToFit(page.entries());
         Optional<String> last =
                 added.size() < page.entries().size() ? Optional.of(added.get(added.size() - 1)) : page.last();
-        return new CatalogPage(added, List.of(), new CatalogToken(position, last).encode(), last.isPresent(), reset);
+        return new CatalogPage(
+                added,
+                List.of(),
+                view.encode(new CatalogToken(position, last)),
+                last.isPresent(),
+                reset,
+                isMarked(page.coverage()));
+    }
+
+    private boolean isMarked(CatalogReader.Coverage coverage) {
+        return view.allowsPartial() && coverage != CatalogReader.Coverage.COMPLETE;
     }
 
     private List<String> truncateToFit(List<String> entries) {
@@ -109,7 +159,8 @@ public record CatalogPages(
         int pageSize = Math.min(limit, CHANGES_PER_PAGE);
         long version = hub.entriesVersion();
         return reader().since(position, pageSize, deadlineNanos).thenCompose(part -> {
-            if (part.isEmpty()) {
+            // A reader that relies on the mark must not follow a node that has fallen behind.
+            if (part.isEmpty() || (view.allowsPartial() && part.get().coverage() == CatalogReader.Coverage.PARTIAL)) {
                 return begin(limit);
             }
             Duration left = Duration.ofNanos(untilNanos - ticker.getAsLong());
@@ -135,11 +186,17 @@ public record CatalogPages(
         List<String> added = new ArrayList<>();
         List<String> removed = new ArrayList<>();
         part.present().forEach((key, isPresent) -> {
-            if (scope.isEmpty() || StoreKeys.isIn(scope.get(), key)) {
+            if (scope.isEmpty()
+                    || (StoreKeys.isIn(scope.get(), key) && view.isVisible().test(entry(key)))) {
                 (isPresent ? added : removed).add(entry(key));
             }
         });
         return new CatalogPage(
-                added, removed, new CatalogToken(part.next(), Optional.empty()).encode(), part.more(), false);
+                added,
+                removed,
+                view.encode(new CatalogToken(part.next(), Optional.empty())),
+                part.more(),
+                false,
+                isMarked(part.coverage()));
     }
 }

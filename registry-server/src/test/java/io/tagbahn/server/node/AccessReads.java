@@ -143,6 +143,12 @@ final class AccessReads {
                     Discovery.catalog_result::new,
                     Limits.DENY),
             thrift(
+                    "catalog",
+                    context -> new Discovery.catalog_args(
+                            new CatalogQuery().setAllowPartial(true).setContext(context)),
+                    Discovery.catalog_result::new,
+                    Limits.FILTER),
+            thrift(
                     "listPersistent",
                     context -> new Discovery.listPersistent_args(new PageQuery().setContext(context)),
                     Discovery.listPersistent_result::new,

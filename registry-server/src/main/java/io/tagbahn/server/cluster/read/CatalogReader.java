@@ -16,6 +16,7 @@ import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.store.Utf8;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Reads the catalog of entries, and its additions and removals, from the change logs of a set of nodes that covers the
@@ -68,20 +70,28 @@ public final class CatalogReader {
      */
     public record Position(long layout, Map<String, LogPosition> nodes) {}
 
+    /** How much of their data the nodes of a position have, from best to worst. */
+    public enum Coverage {
+        COMPLETE,
+        /** Entries may be missing, but no other node has them either. Only a {@link #bestKnown} reader reports this. */
+        BEST_KNOWN,
+        PARTIAL
+    }
+
     /**
      * The changes since a position.
      *
      * @param present for each changed entry, whether it exists now
      * @param more whether more changes can be read at once
      */
-    public record Part(Map<String, Boolean> present, Position next, boolean more) {}
+    public record Part(Map<String, Boolean> present, Position next, boolean more, Coverage coverage) {}
 
     /**
      * A page of entries, ordered by their UTF-8 bytes.
      *
      * @param last the entry up to which the page is complete; empty on the last page
      */
-    public record Page(List<String> entries, Optional<String> last) {}
+    public record Page(List<String> entries, Optional<String> last, Coverage coverage) {}
 
     /**
      * Returns the current end of the logs. Fails with {@link NotReady} if the reachable, complete nodes do not cover
@@ -116,6 +126,14 @@ public final class CatalogReader {
         return statusOf.apply(node).completeRings().contains(ring.hash());
     }
 
+    private Coverage coverage(ClusterView view, Stream<ReplicaStatus> nodes) {
+        ClusterView.ListableRing ring = view.listableRings().get(0);
+        return nodes.filter(node -> !node.completeRings().contains(ring.hash()))
+                .map(node -> isComplete(node, ring) ? Coverage.BEST_KNOWN : Coverage.PARTIAL)
+                .max(Comparator.naturalOrder())
+                .orElse(Coverage.COMPLETE);
+    }
+
     /**
      * Reads the entries with a prefix, after a given one. They come from the nodes of the position, whose logs supply the later
      * changes. If they came from other owners, an entry that such an owner removes late would stay in the reader's copy
@@ -131,11 +149,12 @@ public final class CatalogReader {
     }
 
     private Page page(ClusterView view, Position position, Map<String, EntryList> lists, int limit) {
+        Coverage coverage = coverage(view, lists.values().stream().map(EntryList::node));
+        if (coverage == Coverage.PARTIAL) {
+            throw ReadGap.PARTIAL_DATA.error();
+        }
         Optional<String> last = Optional.empty();
         for (EntryList list : lists.values()) {
-            if (!isComplete(list.node(), view.listableRings().get(0))) {
-                throw ReadGap.PARTIAL_DATA.error();
-            }
             if (list.more()) {
                 String end = list.entries().get(list.entries().size() - 1);
                 if (last.isEmpty() || Utf8.ORDER.compare(end, last.get()) < 0) {
@@ -155,8 +174,8 @@ public final class CatalogReader {
         }
         entries.sort(Utf8.ORDER);
         return entries.size() <= limit
-                ? new Page(entries, last)
-                : new Page(List.copyOf(entries.subList(0, limit)), Optional.of(entries.get(limit - 1)));
+                ? new Page(entries, last, coverage)
+                : new Page(List.copyOf(entries.subList(0, limit)), Optional.of(entries.get(limit - 1)), coverage);
     }
 
     /** Sends a request to each node of a position. Returns empty if the position is no longer valid. */
@@ -222,17 +241,21 @@ public final class CatalogReader {
             if (changes.reset()) {
                 return Optional.empty();
             }
+            long charsOfNode = 0;
             for (LoggedChange change : changes.changes()) {
+                charsOfNode += change.entry().length();
                 if (isAuthoritative(view, node.getKey(), change.entry(), position)) {
                     present.put(change.entry(), change.kind() == LoggedChange.Kind.ADDED);
                     chars += change.entry().length();
                 }
             }
             // A response may be shorter than requested. Only an empty one is certainly the last.
-            more |= !changes.changes().isEmpty() && changes.changes().size() * 2 >= limit;
+            more |= !changes.changes().isEmpty()
+                    && (changes.changes().size() * 2 >= limit || charsOfNode * 2 >= charsMax);
             next.put(node.getKey(), changes.next());
         }
-        return Optional.of(new Part(present, new Position(position.layout(), next), more));
+        Coverage coverage = coverage(view, responses.values().stream().map(LoggedChanges::node));
+        return Optional.of(new Part(present, new Position(position.layout(), next), more, coverage));
     }
 
     private static boolean isAuthoritative(ClusterView view, String node, String entry, Position position) {

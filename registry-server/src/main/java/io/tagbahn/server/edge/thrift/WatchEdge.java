@@ -60,11 +60,14 @@ final class WatchEdge {
                 Optional.ofNullable(query.getToken()).filter(token -> !token.isEmpty()),
                 query.isSetLimit() ? OptionalInt.of(query.getLimit()) : OptionalInt.empty(),
                 wait(query.isSetWaitMillis(), query.getWaitMillis()),
+                query.isAllowPartial(),
                 context(query.getContext(), call));
     }
 
     private static io.tagbahn.thrift.CatalogPage toWire(CatalogPage page) {
-        return new io.tagbahn.thrift.CatalogPage(page.added(), page.removed(), page.token(), page.more(), page.reset());
+        var wire = new io.tagbahn.thrift.CatalogPage(
+                page.added(), page.removed(), page.token(), page.more(), page.reset());
+        return page.incomplete() ? wire.setIncomplete(true) : wire;
     }
 
     private CompletionStage<WatchResult> watch(WatchQuery query, RpcCall call) {

@@ -17,6 +17,7 @@ import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.inference.Visibility;
 import io.tagbahn.server.limits.ServiceLimits;
 import io.tagbahn.server.listing.CatalogPages;
+import io.tagbahn.server.listing.CatalogView;
 import io.tagbahn.server.namespace.Namespaces;
 import io.tagbahn.server.watch.DeltaRequest;
 import io.tagbahn.server.watch.MeaningTokens;
@@ -167,8 +168,8 @@ public final class Watches {
                 : update;
     }
 
-    /** Returns the next page of the namespace's catalog, which cannot be filtered. */
-    public CompletionStage<CatalogPage> catalog(int limit, ServiceLimits limits, Poll poll) {
+    /** Returns the next page of the namespace's catalog. Only a reader that allows a partial one may have a limited token. */
+    public CompletionStage<CatalogPage> catalog(boolean allowsPartial, int limit, ServiceLimits limits, Poll poll) {
         return guard.callers()
                 .watch(
                         caller,
@@ -176,7 +177,12 @@ public final class Watches {
                         RecordedQuery.Everything.WITH_CONCEPTS,
                         MeaningSince.EVER,
                         poll.token().isEmpty(),
-                        () -> catalog(Optional.of(caller.namespace()), limit, limits, poll),
+                        () -> catalog(
+                                Optional.of(caller.namespace()),
+                                allowsPartial ? partialView() : CatalogView.COMPLETE,
+                                limit,
+                                limits,
+                                poll),
                         page -> Stream.empty());
     }
 
@@ -185,12 +191,22 @@ public final class Watches {
      * authorize each request before it consults the index.
      */
     public CompletionStage<CatalogPage> catalogOfKeys(int limit, ServiceLimits limits, Poll poll) {
-        return catalog(Optional.empty(), limit, limits, poll);
+        return catalog(Optional.empty(), CatalogView.COMPLETE, limit, limits, poll);
+    }
+
+    private CatalogView partialView() {
+        TokenVisibility visibility = guard.visibility(caller);
+        return visibility.isLimited()
+                ? CatalogView.filtered(
+                        visibility::lists,
+                        caller.id(),
+                        guard.ontologies().toRead(caller).get().version())
+                : CatalogView.UNFILTERED;
     }
 
     private CompletionStage<CatalogPage> catalog(
-            Optional<Namespace> scope, int limit, ServiceLimits limits, Poll poll) {
-        guard.check(caller, Permissions.READ_CATALOG);
+            Optional<Namespace> scope, CatalogView view, int limit, ServiceLimits limits, Poll poll) {
+        guard.check(caller, view.isFiltered() ? Permissions.READ : Permissions.READ_CATALOG);
         NodeData data = guard.data();
         CatalogPages pages = new CatalogPages(
                 data.cluster(),
@@ -199,6 +215,7 @@ public final class Watches {
                 limits,
                 guard::nanoTime,
                 scope,
+                view,
                 poll.deadlineNanos());
         return rechecked(guard.whileAllowed(
                 caller, pages.next(poll.token(), limit, patience(poll)).toCompletableFuture()));

@@ -242,15 +242,22 @@ public final class WatchService {
     // ------------------------------------------------------------ catalog
 
     /**
-     * Returns all entries page by page, and then additions and removals.
-     *
-     * <p>Limited tokens are denied instead of getting a filtered catalog: clients maintain it incrementally, and the
-     * tags under a concept change with the ontologies.
+     * Returns all entries page by page, and then additions and removals. Limited tokens are denied.
      *
      * @param token the token of the previous page; an unknown token restarts the snapshot
      */
     public CompletionStage<CatalogPage> catalog(
             Optional<String> token, OptionalInt limit, Optional<Duration> wait, CallContext context) {
+        return catalog(token, limit, wait, /* allowsPartial= */ false, context);
+    }
+
+    /** With {@code allowsPartial}, a limited token gets the entries that it may read, and pages are marked during a recovery. */
+    public CompletionStage<CatalogPage> catalog(
+            Optional<String> token,
+            OptionalInt limit,
+            Optional<Duration> wait,
+            boolean allowsPartial,
+            CallContext context) {
         Duration time = wait(wait, Duration.ZERO);
         int pageSize = limit.orElse(limits.namesPerPageMax());
         if (pageSize < 1 || pageSize > limits.namesPerPageMax()) {
@@ -259,10 +266,10 @@ public final class WatchService {
         }
         return guard.admitted(
                 context,
-                Permissions.READ_CATALOG,
+                allowsPartial ? Permissions.READ : Permissions.READ_CATALOG,
                 time.plus(DEADLINE_MARGIN),
-                (deadlineNanos, gateway) ->
-                        gateway.watches().catalog(pageSize, limits, new Watches.Poll(token, time, deadlineNanos)));
+                (deadlineNanos, gateway) -> gateway.watches()
+                        .catalog(allowsPartial, pageSize, limits, new Watches.Poll(token, time, deadlineNanos)));
     }
 
     /** See {@link Watches#catalogOfKeys}. */
