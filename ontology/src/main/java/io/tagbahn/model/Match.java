@@ -26,6 +26,9 @@ public record Match(String tag, Degree degree, int distance, List<String> explan
     /** The N-Triples comment that ends an explanation step if a reasoner derived it and no ontology states it. */
     public static final String DERIVED = " # derived";
 
+    /** The N-Triples comment that ends an explanation step if it is a tag that a reasoner read as a fact. */
+    public static final String TAG = " # tag";
+
     public Match {
         if (distance < 0) {
             throw new IllegalArgumentException("distance must be at least 0, got " + distance);

@@ -2,8 +2,8 @@
 package io.tagbahn.model;
 
 /**
- * A tag made of a subject, a predicate and an object. It advertises a capability that queries can match; it is never
- * asserted as a fact.
+ * A tag made of a subject, a predicate and an object. It advertises a capability that queries can match. Only a client that
+ * uses {@code Reasoning.withTags()} also reads it as a fact.
  *
  * <p>{@code S a C} advertises the concept C ("C, as a kind of S").
  */

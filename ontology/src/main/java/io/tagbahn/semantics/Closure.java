@@ -51,6 +51,7 @@ public final class Closure {
     private final Set<String> mentioned;
     private final List<Axiom> axioms;
     private final Set<Axiom> derived;
+    private final Optional<TagFacts> facts;
     private final Hierarchy terms;
     private final Hierarchy predicates;
     private final boolean hasSwaps;
@@ -63,7 +64,14 @@ public final class Closure {
     private final Map<String, Set<String>> domains;
     private final Map<String, Set<String>> ranges;
 
-    private Closure(Collection<Ontology> ontologies, OntologyScope scope, List<Axiom> derived, ConceptHistory history) {
+    private Closure(
+            Collection<Ontology> ontologies,
+            OntologyScope scope,
+            List<Axiom> derived,
+            List<Axiom> ofTags,
+            Optional<TagFacts> facts,
+            ConceptHistory history) {
+        this.facts = facts;
         this.history = history;
         this.derived = new HashSet<>(derived);
         this.nodes = new HashMap<>();
@@ -74,6 +82,7 @@ public final class Closure {
         List<Ontology> ordered = byIri(ontologies);
         List<String> allWarnings = new ArrayList<>();
         List<Axiom> allAxioms = new ArrayList<>(derived);
+        allAxioms.addAll(ofTags);
         Set<Iri> seen = new HashSet<>();
         Set<String> shared = new HashSet<>();
         for (Ontology ontology : ordered) {
@@ -135,6 +144,7 @@ public final class Closure {
         this.mentioned = other.mentioned;
         this.axioms = other.axioms;
         this.derived = other.derived;
+        this.facts = other.facts;
         this.terms = other.terms;
         this.predicates = other.predicates;
         this.hasSwaps = other.hasSwaps;
@@ -226,12 +236,27 @@ public final class Closure {
      */
     @Internal
     public static Closure of(Collection<Ontology> ontologies, OntologyScope scope, ConceptHistory history) {
-        return new Closure(ontologies, scope, List.of(), history);
+        return new Closure(ontologies, scope, List.of(), List.of(), Optional.empty(), history);
     }
 
     /** Adds the axioms that a reasoner derived from the ontologies. They do not change the {@link #version}. */
     static Closure withDerived(Collection<Ontology> ontologies, OntologyScope scope, List<Axiom> derived) {
-        return new Closure(ontologies, scope, derived, new ConceptHistory());
+        return new Closure(ontologies, scope, derived, List.of(), Optional.empty(), new ConceptHistory());
+    }
+
+    /** Like {@link #withDerived}, for a reasoner that has also read tags, which state the given types. */
+    static Closure withFacts(
+            Collection<Ontology> ontologies,
+            OntologyScope scope,
+            List<Axiom> derived,
+            List<Axiom> types,
+            TagFacts facts) {
+        return new Closure(ontologies, scope, derived, types, Optional.of(facts), new ConceptHistory());
+    }
+
+    /** Returns the tags that a reasoner has read, or empty if it reads only ontologies. */
+    Optional<TagFacts> facts() {
+        return facts;
     }
 
     /** Returns a closure without ontologies, in which every term matches only itself. */
@@ -549,7 +574,11 @@ public final class Closure {
     /** Formats an axiom as a step of an explanation. */
     String step(int index) {
         Axiom axiom = axioms.get(index);
-        return derived.contains(axiom) ? axiom.ntriples() + Match.DERIVED : axiom.ntriples();
+        String step = axiom.ntriples();
+        if (derived.contains(axiom)) {
+            return step + Match.DERIVED;
+        }
+        return facts.isPresent() && facts.get().contains(step) ? step + Match.TAG : step;
     }
 
     private void number(String name) {

@@ -3,6 +3,7 @@ package io.tagbahn.semantics;
 
 import io.tagbahn.model.Degree;
 import io.tagbahn.model.Iri;
+import io.tagbahn.model.Match;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
@@ -17,6 +18,9 @@ final class Explanation {
     private final Closure closure;
     private final Degree degree;
     private final List<String> axioms = new ArrayList<>();
+
+    /** The subjects of the steps that a reasoner derived. */
+    private final List<String> derivedSubjects = new ArrayList<>();
 
     private Explanation(Closure closure, Degree degree) {
         this.closure = closure;
@@ -39,6 +43,7 @@ final class Explanation {
             }
             shape.object().ifPresent(requested -> explanation.term(requested, object));
         }
+        closure.facts().ifPresent(explanation::appendFacts);
         return explanation.axioms;
     }
 
@@ -99,7 +104,21 @@ final class Explanation {
 
     private void append(List<Integer> path) {
         for (int axiom : path) {
-            axioms.add(closure.step(axiom));
+            String step = closure.step(axiom);
+            axioms.add(step);
+            if (step.endsWith(Match.DERIVED)) {
+                derivedSubjects.add(closure.axioms().get(axiom).subject());
+            }
+        }
+    }
+
+    private void appendFacts(TagFacts facts) {
+        for (String subject : derivedSubjects) {
+            for (String step : facts.stepsAbout(subject)) {
+                if (!axioms.contains(step)) {
+                    axioms.add(step);
+                }
+            }
         }
     }
 }

@@ -14,7 +14,7 @@ import org.apache.jena.graph.NodeFactory;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.rdf.model.ModelFactory;
 
-/** Merges ontologies into the graph that a reasoner reads. Tags are never part of it. */
+/** Merges ontologies into the graph that a reasoner reads. {@link FactInput} adds the tags. */
 final class ReasonerInput {
 
     static final List<Node> ALL_PREDICATES = List.of(Node.ANY);

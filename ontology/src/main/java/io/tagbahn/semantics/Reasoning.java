@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import org.apache.jena.graph.Graph;
+import org.apache.jena.graph.Node;
 import org.apache.jena.rdf.model.Model;
 import org.apache.jena.reasoner.InfGraph;
 import org.apache.jena.reasoner.Reasoner;
@@ -35,11 +36,13 @@ import org.slf4j.LoggerFactory;
  * SemanticIndex.over(registry, Reasoning.owl());                                // the registry's ontologies
  * SemanticIndex.over(registry, Reasoning.of(new GenericRuleReasoner(rules)));
  * SemanticIndex.over(registry, Reasoning.of(infModel));                         // this model instead
+ * SemanticIndex.over(registry, Reasoning.rules(file).withTags());               // and the facts in the tags
  * }</pre>
  *
- * <p>The reasoner runs once per ontology version, over the ontologies only. Its conclusions (subclass, subproperty, type,
+ * <p>The reasoner runs once per ontology version, over the ontologies only, unless you add {@link #withTags}.
+ * Its conclusions (subclass, subproperty, type,
  * equivalence, inverse, sameAs and the SKOS hierarchy) are compiled into a {@link Closure}, so queries never call Jena.
- * Tags are not asserted, domain and range assign no types, and {@code owl:imports} is not followed.
+ * Domain and range assign no types, and {@code owl:imports} is not followed.
  *
  * <p>Jena's types appear here, not in the client's signatures, so that a client that does not infer needs no Jena.
  *
@@ -90,7 +93,15 @@ public final class Reasoning {
     /** Whether the rules are known to be exactly those of RDFS. Other rules may read any triple. */
     private final boolean isRdfs;
 
-    private Reasoning(Optional<RuleSet> rules, Optional<Graph> model, ReasoningLimits limits, boolean isRdfs) {
+    private final boolean readsTags;
+
+    private Reasoning(Optional<RuleSet> rules, Optional<Graph> model, boolean isRdfs) {
+        this(rules, model, ReasoningLimits.DEFAULT, isRdfs, /* readsTags= */ false);
+    }
+
+    private Reasoning(
+            Optional<RuleSet> rules, Optional<Graph> model, ReasoningLimits limits, boolean isRdfs, boolean readsTags) {
+        this.readsTags = readsTags;
         this.isRdfs = isRdfs;
         this.rules = rules;
         this.model = model;
@@ -100,11 +111,7 @@ public final class Reasoning {
     /** Jena's RDFS reasoner. */
     public static Reasoning rdfs() {
         Jena.start();
-        return new Reasoning(
-                Optional.of(RuleSet.of(Reasoners.rdfs())),
-                Optional.empty(),
-                ReasoningLimits.DEFAULT,
-                /* isRdfs= */ true);
+        return new Reasoning(Optional.of(RuleSet.of(Reasoners.rdfs())), Optional.empty(), /* isRdfs= */ true);
     }
 
     /**
@@ -150,8 +157,7 @@ public final class Reasoning {
      */
     public static Reasoning of(Reasoner reasoner) {
         Jena.start();
-        return new Reasoning(
-                Optional.of(RuleSet.of(reasoner)), Optional.empty(), ReasoningLimits.DEFAULT, /* isRdfs= */ false);
+        return new Reasoning(Optional.of(RuleSet.of(reasoner)), Optional.empty(), /* isRdfs= */ false);
     }
 
     /**
@@ -165,12 +171,31 @@ public final class Reasoning {
         Graph graph = model.getGraph();
         Optional<RuleSet> rules =
                 graph instanceof InfGraph inferred ? Optional.of(RuleSet.of(inferred.getReasoner())) : Optional.empty();
-        return new Reasoning(rules, Optional.of(RuleSet.stated(graph)), ReasoningLimits.DEFAULT, /* isRdfs= */ false);
+        return new Reasoning(rules, Optional.of(RuleSet.stated(graph)), /* isRdfs= */ false);
     }
 
     /** Replaces {@link ReasoningLimits#DEFAULT}. */
     public Reasoning withLimits(ReasoningLimits newLimits) {
-        return new Reasoning(rules, model, newLimits, isRdfs);
+        return new Reasoning(rules, model, newLimits, isRdfs, readsTags);
+    }
+
+    /**
+     * Makes the reasoner also read the statement tags of the client's namespace as facts. It runs again whenever they change.
+     *
+     * <p>If the reasoner places a term under a concept, the hosts that have that term as a tag, or as the subject of a tag
+     * {@code S a C}, match the concept. Tags whose subject, predicate or class belongs to RDF, RDFS, OWL or SKOS are left out, and so
+     * are those with a literal that is ill-typed, NaN or infinite.
+     *
+     * <p>A fact is about its subject, whoever registered it, and ends with its last registration. The application thus trusts
+     * everybody who may register in the namespace.
+     */
+    public Reasoning withTags() {
+        return new Reasoning(rules, model, limits, isRdfs, /* readsTags= */ true);
+    }
+
+    /** Whether the reasoner {@linkplain #withTags reads the tags}. */
+    public boolean readsTags() {
+        return readsTags;
     }
 
     /** Whether this was created from a model, and so needs no other ontology. */
@@ -189,6 +214,7 @@ public final class Reasoning {
      * @param ontologies must not be {@linkplain Ontology#condensed condensed}
      * @throws InvalidArgument if a limit is exceeded (the field is {@link ReasoningLimits#TIME} or {@link
      *     ReasoningLimits#SIZE}), or a rule fails
+     * @throws IllegalStateException after {@link #withTags}, because only an index or a copy has the tags
      */
     public Closure compile(Collection<Ontology> ontologies, OntologyScope scope) {
         return compile(ontologies, scope, MemoryBudget.UNLIMITED);
@@ -202,22 +228,36 @@ public final class Reasoning {
     @Internal
     @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
     public Closure compile(Collection<Ontology> ontologies, OntologyScope scope, MemoryBudget memory) {
+        if (readsTags) {
+            throw new IllegalStateException(
+                    "compile() cannot read tags; pass this reasoning to SemanticIndex.over or SemanticCopy.of");
+        }
+        List<Ontology> all = documents(ontologies);
+        return rules.isEmpty()
+                ? Closure.of(all, scope)
+                : Closure.withDerived(all, scope, derive(all, scope, new FactInput(List.of()), memory));
+    }
+
+    /** Returns the ontologies, the model and the reasoner's own schema. */
+    List<Ontology> documents(Collection<Ontology> ontologies) {
         List<Ontology> all = new ArrayList<>(ontologies);
         // Copied on the calling thread, which may be in a transaction or hold the model's lock.
         model.ifPresent(graph -> all.add(copy("urn:tagbahn:model", graph)));
-        if (rules.isEmpty()) {
-            return Closure.of(all, scope);
+        if (rules.isPresent() && !rules.get().schema().isEmpty()) {
+            all.add(copy("urn:tagbahn:schema", rules.get().schema()).owningAllTerms());
         }
-        RuleSet ruleSet = rules.get();
-        if (!ruleSet.schema().isEmpty()) {
-            all.add(copy("urn:tagbahn:schema", ruleSet.schema()).owningAllTerms());
-        }
+        return all;
+    }
+
+    /** Runs the reasoner over the {@link #documents} and the facts, and returns the conclusions that they do not state. */
+    List<Axiom> derive(List<Ontology> all, OntologyScope scope, FactInput facts, MemoryBudget memory) {
         DerivedAxioms derived = ReasoningBudget.run(limits, memory, budget -> {
             boolean axiomsSuffice = isRdfs && ReasonerInput.hasNoAxiomAliases(all);
-            Graph data = ReasonerInput.merge(
-                    all, axiomsSuffice ? ReasonerInput.AXIOM_PREDICATES : ReasonerInput.ALL_PREDICATES, scope, budget);
-            RuleSet needed = axiomsSuffice ? ruleSet.withoutAxiomAliases() : ruleSet;
-            return new DerivedAxioms(data, needed.bind(data, budget), budget);
+            List<Node> predicates = axiomsSuffice ? ReasonerInput.AXIOM_PREDICATES : ReasonerInput.ALL_PREDICATES;
+            Graph data = ReasonerInput.merge(all, predicates, scope, budget);
+            facts.addTo(data, predicates, budget);
+            Optional<RuleSet> needed = axiomsSuffice ? rules.map(RuleSet::withoutAxiomAliases) : rules;
+            return new DerivedAxioms(data, needed.isPresent() ? needed.get().bind(data, budget) : data, budget);
         });
         if (!derived.unsatisfiable().isEmpty()) {
             log.warn(
@@ -225,7 +265,7 @@ public final class Reasoning {
                     derived.unsatisfiable().size(),
                     derived.unsatisfiable().stream().limit(CLASSES_LOGGED_MAX).toList());
         }
-        return Closure.withDerived(all, scope, derived.axioms());
+        return derived.axioms();
     }
 
     /** A class of its own, so that {@link Reasoning} loads without Jena and can say that it is missing. */

@@ -24,7 +24,7 @@ final class ReasoningBudget {
     /** Longest wait for a cancelled run to reach its next check. */
     private static final long STOP_MILLIS_MAX = 10_000;
 
-    private static final long FACT_BYTES = 200;
+    static final long FACT_BYTES = 200;
 
     private final int factsMax;
     private final MemoryBudget memory;

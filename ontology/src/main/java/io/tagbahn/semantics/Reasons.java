@@ -83,6 +83,9 @@ public final class Reasons {
     }
 
     private static String inRdf(String axiom, UnaryOperator<String> abbreviate) {
+        if (axiom.endsWith(Match.TAG)) {
+            return abbreviate.apply(axiom.substring(0, axiom.length() - Match.TAG.length())) + " (a registered tag)";
+        }
         return axiom.endsWith(Match.DERIVED)
                 ? abbreviate.apply(axiom.substring(0, axiom.length() - Match.DERIVED.length()))
                         + " (derived by the reasoner)"

@@ -2,16 +2,24 @@
 package io.tagbahn.semantics;
 
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.text.Causes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.NodeFactory;
 import org.apache.jena.reasoner.rulesys.Builtin;
 import org.apache.jena.reasoner.rulesys.BuiltinException;
+import org.apache.jena.reasoner.rulesys.Rule;
 import org.apache.jena.reasoner.rulesys.RuleContext;
 import org.apache.jena.reasoner.rulesys.builtins.BaseBuiltin;
 import org.apache.jena.reasoner.rulesys.builtins.Regex;
+import org.apache.jena.reasoner.rulesys.impl.BindingVector;
+import org.apache.jena.shared.JenaException;
 
 /** The allowlist of rule builtins, and metered versions of those that could escape the limits. */
 final class SafeBuiltins {
@@ -47,6 +55,23 @@ final class SafeBuiltins {
         budget.charge(chars / CHARS_PER_FACT);
     }
 
+    /** Names the rule and the values of its variables, by which the user finds the fact that it fails on. */
+    private static InvalidArgument failure(RuleContext context, RuntimeException cause) {
+        Rule rule = context.getRule();
+        List<String> matched = new ArrayList<>();
+        // The backward engine does not keep the values by variable.
+        if (context.getEnv() instanceof BindingVector bindings) {
+            Stream.of(bindings.getEnvironment())
+                    .filter(Objects::nonNull)
+                    .forEach(value -> matched.add(Warnings.shown(value.toString())));
+        }
+        return new InvalidArgument(
+                "reasoner",
+                (rule == null ? "a rule" : "rule " + rule.toShortString()) + " failed"
+                        + (matched.isEmpty() ? "" : " on " + String.join(", ", matched)) + ": "
+                        + Causes.describe(cause));
+    }
+
     private static final class Metered extends BaseBuiltin {
 
         private final Builtin builtin;
@@ -80,7 +105,11 @@ final class SafeBuiltins {
                 }
                 chargeText(chars, budget);
             }
-            return builtin.bodyCall(args, length, context);
+            try {
+                return builtin.bodyCall(args, length, context);
+            } catch (ArithmeticException | IllegalArgumentException | JenaException e) {
+                throw failure(context, e);
+            }
         }
 
         @Override

@@ -10,6 +10,7 @@ import io.tagbahn.model.Term;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.IntPredicate;
 
 /**
  * An immutable part of a {@link TagIndex}: tags sorted by spelling, with postings for each position. Removing tags
@@ -109,9 +110,20 @@ final class Segment {
         BestScores scores = new BestScores(limit);
         if (query.pattern() instanceof TagPattern.Concept concept) {
             PositionFilter filter = filter(concept.concept(), query.mode(), work);
-            scan(filter, concepts, query.mode(), false, scores, work);
+            scan(filter, concepts, query.mode(), false, tag -> true, scores, work);
             if (query.subjects()) {
-                scan(filter, subjects, query.mode(), true, scores, work);
+                scan(filter, subjects, query.mode(), true, tag -> true, scores, work);
+            } else if (closure.facts().isPresent() && query.mode() != MatchMode.COVER) {
+                // Read as a fact, "S a C" names the provider S, so it matches every concept that S is under.
+                PositionFilter under = filter(concept.concept(), MatchMode.SPECIALISE, work);
+                scan(
+                        under,
+                        subjects,
+                        MatchMode.SPECIALISE,
+                        true,
+                        tag -> columns.concept[tag] != NO_CLASS,
+                        scores,
+                        work);
             }
         } else if (query.pattern() instanceof TagPattern.Shape shape) {
             matchShape(shape, query.mode(), scores, work);
@@ -124,6 +136,7 @@ final class Segment {
             Postings postings,
             MatchMode mode,
             boolean otherWay,
+            IntPredicate isCandidate,
             BestScores scores,
             WorkLimit work) {
         for (int slot : filter.slots(postings, work)) {
@@ -135,7 +148,7 @@ final class Segment {
             for (int i = 0; i < postings.count(slot); i++) {
                 int tag = postings.tag(slot, i);
                 work.spend(1);
-                if (!deleted.get(tag) && !scores.add(Score.ofTag(score, tag))) {
+                if (!deleted.get(tag) && isCandidate.test(tag) && !scores.add(Score.ofTag(score, tag))) {
                     break; // the slot's further tags have higher ids, and so rank lower
                 }
             }
