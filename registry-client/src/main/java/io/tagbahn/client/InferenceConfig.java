@@ -7,8 +7,8 @@ import java.time.Duration;
  * Limits of client-side inference ({@link SemanticIndex}) and of {@link RegistryClient#allNames}. A value outside its
  * range causes an {@link IllegalArgumentException}.
  *
- * @param tagsMaxAge how long fetched entries are reused; 0 to 24 h, default 0, which fetches them for every query, as
- *     the thesis does
+ * @param tagsMaxAge how long an index uses its tags without asking for changes; 0 to 24 h, default 0, which asks for
+ *     every query
  * @param entriesMax maximum number of entries to fetch; 1 to 100,000,000, default 1,000,000
  * @param tagsPerCallMax matching tags whose instances are looked up in one call; 1 to 1,000,000, default 10,000
  * @param callTimeout deadline of each call, which may carry up to 16 MB; 1 ms to 10 min, default 5 s

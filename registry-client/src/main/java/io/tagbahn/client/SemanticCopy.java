@@ -3,12 +3,16 @@ package io.tagbahn.client;
 
 import io.tagbahn.client.internal.cache.DiscoveryCache;
 import io.tagbahn.client.internal.inference.LiveQuery;
+import io.tagbahn.client.internal.inference.NamespaceTags;
 import io.tagbahn.client.internal.inference.OntologyMirror;
 import io.tagbahn.client.internal.inference.OntologySource;
 import io.tagbahn.client.internal.inference.QueryReports;
 import io.tagbahn.client.internal.inference.RegistryCopy;
+import io.tagbahn.client.internal.inference.RegistryIndex;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.transport.QueryDeadline;
+import io.tagbahn.client.internal.watches.Poll;
+import io.tagbahn.client.internal.watches.WatchDelivery;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
@@ -32,6 +36,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Semantic discovery from a local replica. It mirrors all tags of the registry, matches queries against them in memory,
@@ -52,10 +58,13 @@ import java.util.concurrent.TimeoutException;
  * <p>If the registry's ontologies need more than a quarter of the heap, the registry runs the queries instead. A reasoner may
  * use half of the heap, and fails beyond that.
  *
- * <p>Results lag the registry by the time that a change takes to arrive. Matching runs on the thread {@code
+ * <p>Results lag the registry by the time that a change takes to arrive. They are marked stale while they have lacked a known
+ * change of the tags for more than half a second. Matching runs on the thread {@code
  * tagbahn-client-copy}. Thread-safe; one copy per process is enough. It ends when its client is closed.
  */
 public final class SemanticCopy implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(SemanticCopy.class);
 
     /** The most queries whose hosts are watched. Beyond it, the least recently used query is evicted. */
     static final int LIVE_QUERIES_MAX = 1_000;
@@ -63,16 +72,20 @@ public final class SemanticCopy implements AutoCloseable {
     /** Queue capacity of the thread: a few tasks per query and per namespace. */
     private static final int WAITING_MAX = 10 * LIVE_QUERIES_MAX;
 
+    /** How often a followed query counts as asked, so that it stays in the record of callers. */
+    private static final Duration FOLLOWER_USE_INTERVAL = Duration.ofSeconds(10);
+
     private final ClientRuntime runtime;
     private final OntologySource ontologies;
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
             0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), Threads.daemon("tagbahn-client-copy"));
 
     private final QueryReports reports;
+    private final NamespaceTags tags;
     private final RegistryCopy data;
     private final DiscoveryCache cache;
     /** Runs the queries that have no result in memory because the copy is failing. The registry may be back already. */
-    private final SemanticIndex direct;
+    private final RegistryIndex direct;
 
     private final Map<MatchQuery, LiveQuery> liveQueries = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> ready;
@@ -83,14 +96,15 @@ public final class SemanticCopy implements AutoCloseable {
         this.runtime = runtime;
         this.ontologies = ontologies;
         this.reports = new QueryReports(runtime, ontologies);
+        this.tags = new NamespaceTags(reports.reader(), ontologies, thread);
         this.data = new RegistryCopy(
                 reports.reader(),
                 ontologies,
-                thread,
+                tags,
                 this::refresh,
                 () -> liveQueries.values().forEach(LiveQuery::refreshSoon));
         this.cache = runtime.newCache();
-        this.direct = new SemanticIndex(runtime, ontologies, cache);
+        this.direct = new RegistryIndex(reports.reader(), ontologies, tags, cache);
         this.ready = data.start();
         runtime.addCloseAction(closing);
     }
@@ -107,7 +121,7 @@ public final class SemanticCopy implements AutoCloseable {
 
     /** Creates a copy that uses the given ontologies instead of the registry's. */
     public static SemanticCopy of(RegistryClient client, Collection<Ontology> ontologies) {
-        return fixed(client, Closure.of(ontologies));
+        return new SemanticCopy(client.runtime(), new OntologySource.Fixed(Closure.of(ontologies)));
     }
 
     /**
@@ -116,6 +130,8 @@ public final class SemanticCopy implements AutoCloseable {
      * <p>A reasoner runs in the background, once per version of the registry's ontologies. Queries use the previous version
      * until it finishes; see {@link #reasoningFailure} for what happens if it fails. A model replaces the registry's
      * ontologies, and is compiled before this method returns.
+     *
+     * <p>A reasoner that {@linkplain Reasoning#withTags reads the tags} always runs in the background, and also runs when the facts change.
      *
      * @throws InvalidArgument if reasoning over a model exceeds a limit or a rule fails
      */
@@ -126,16 +142,13 @@ public final class SemanticCopy implements AutoCloseable {
     }
 
     /**
-     * Creates a copy that runs a Jena reasoner over the given ontologies. Blocks until reasoning has finished.
+     * Creates a copy that runs a Jena reasoner over the given ontologies. Blocks until reasoning has finished, unless the reasoner
+     * {@linkplain Reasoning#withTags reads the tags}.
      *
      * @throws InvalidArgument if reasoning exceeds a limit or a rule fails
      */
     public static SemanticCopy of(RegistryClient client, Collection<Ontology> ontologies, Reasoning reasoning) {
-        return fixed(client, reasoning.compile(ontologies));
-    }
-
-    private static SemanticCopy fixed(RegistryClient client, Closure closure) {
-        return new SemanticCopy(client.runtime(), new OntologySource.Fixed(closure));
+        return new SemanticCopy(client.runtime(), new OntologySource.Fixed(ontologies, reasoning));
     }
 
     // ------------------------------------------------------------ queries
@@ -165,13 +178,13 @@ public final class SemanticCopy implements AutoCloseable {
     }
 
     /**
-     * The reason why the reasoner failed on the registry's current ontologies, if it did.
+     * The reason why the reasoner failed on the registry's current ontologies or facts, if it did.
      *
      * <p>Until a later run succeeds, results come from the last version that worked, are {@linkplain
      * SemanticAnswer#degraded degraded}, and carry this reason as a diagnostic. If no version has worked, queries throw it.
      */
     public Optional<InvalidArgument> reasoningFailure() {
-        return ontologies.latest().failure();
+        return tags.reasoningFailure();
     }
 
     private CompletableFuture<SemanticAnswer> resolve(MatchQuery query) {
@@ -197,19 +210,44 @@ public final class SemanticCopy implements AutoCloseable {
         if (closed) {
             return CompletableFuture.failedFuture(closedFailure());
         }
-        Optional<SemanticAnswer> answer = live.answer();
-        OntologySource.Compiled compiled = ontologies.latest();
+        Optional<SemanticAnswer> answer = live.answer(reasoningFailure());
         if (answer.isPresent()) {
-            return CompletableFuture.completedFuture(compiled.flagIfOutdated(answer.get()));
+            return CompletableFuture.completedFuture(answer.get());
         }
         try {
-            compiled.closure()
+            ontologies
+                    .latest()
+                    .closure()
                     .ifPresent(
                             closure -> closure.concepts().resolve(live.query().pattern()));
         } catch (InvalidArgument e) {
             return CompletableFuture.failedFuture(e); // an unknown name needs no call
         }
-        return direct.answer(live.query());
+        return runtime.whileOpen(() -> direct.answer(live.query()));
+    }
+
+    ClientRuntime runtime() {
+        return runtime;
+    }
+
+    /** Delivers a query's result and its changes until the watch is closed. The query is not evicted meanwhile. */
+    Watch follow(MatchQuery query, WatchDelivery<SemanticAnswer> follower) {
+        if (closed) {
+            throw closedFailure();
+        }
+        LiveQuery live;
+        synchronized (liveQueries) {
+            live = liveQuery(query);
+            live.addFollower(follower);
+        }
+        Poll<SemanticAnswer> use =
+                new Poll<>(runtime.polling(), FOLLOWER_USE_INTERVAL, () -> resolve(query), thread, () -> {});
+        use.start();
+        return new Watch(() -> {
+            use.close();
+            live.removeFollower(follower);
+            follower.closed();
+        });
     }
 
     private LiveQuery liveQuery(MatchQuery query) {
@@ -218,17 +256,20 @@ public final class SemanticCopy implements AutoCloseable {
             return known;
         }
         makeRoom();
-        LiveQuery live =
-                liveQueries.computeIfAbsent(query, first -> new LiveQuery(runtime, query, data, cache, thread));
+        LiveQuery live = liveQueries.computeIfAbsent(
+                query, first -> new LiveQuery(runtime, query, data, cache, reports, thread));
         live.refreshSoon();
         return live;
     }
 
     private void makeRoom() {
         if (liveQueries.size() >= LIVE_QUERIES_MAX) {
-            liveQueries.values().stream()
-                    .min(Comparator.comparingLong(LiveQuery::usedNanos))
-                    .ifPresent(this::evict);
+            synchronized (liveQueries) {
+                liveQueries.values().stream()
+                        .filter(live -> !live.hasFollowers())
+                        .min(Comparator.comparingLong(LiveQuery::usedNanos))
+                        .ifPresent(this::evict);
+            }
         }
     }
 
@@ -267,6 +308,7 @@ public final class SemanticCopy implements AutoCloseable {
                 throw closedFailure();
             }
             ontologies.latest().requireVersion();
+            tags.requireConclusions();
             return true;
         } catch (TimeoutException e) {
             return false;
@@ -277,7 +319,7 @@ public final class SemanticCopy implements AutoCloseable {
 
     /** The number of mirrored tags in the client's namespace, not counting service names. */
     public int size() {
-        return data.size();
+        return tags.size();
     }
 
     /** Identifies the set of ontologies. */
@@ -294,6 +336,10 @@ public final class SemanticCopy implements AutoCloseable {
         ready.complete(null);
         runtime.removeCloseAction(closing);
         ontologies.close();
+        tags.close();
+        if (!runtime.isClosed() && liveQueries.values().stream().anyMatch(LiveQuery::hasFollowers)) {
+            log.warn("a semantic copy was closed before its callers, which keep their last hosts from now on");
+        }
         liveQueries.values().forEach(LiveQuery::close);
         runOnThread(data::close);
     }

@@ -1,19 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import io.tagbahn.client.internal.cache.DiscoveryCache;
-import io.tagbahn.client.internal.inference.Fallbacks;
+import io.tagbahn.client.internal.inference.NamespaceTags;
 import io.tagbahn.client.internal.inference.OntologyMirror;
 import io.tagbahn.client.internal.inference.OntologySource;
 import io.tagbahn.client.internal.inference.QueryReports;
-import io.tagbahn.client.internal.inference.TagListing;
+import io.tagbahn.client.internal.inference.RegistryIndex;
 import io.tagbahn.client.internal.transport.Failures;
-import io.tagbahn.client.internal.transport.LookupQuery;
-import io.tagbahn.client.internal.transport.QueryDeadline;
-import io.tagbahn.client.internal.watches.ClientContext;
-import io.tagbahn.model.Criticality;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.model.Namespace;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Jena;
@@ -23,12 +17,9 @@ import io.tagbahn.semantics.Reasoning;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 
 /**
  * Semantic discovery with inference in the client: lists all tags, selects those that match a query, and fetches their
@@ -48,9 +39,10 @@ import java.util.function.Supplier;
  * <p>If the registry's ontologies need more than a quarter of the heap, the registry runs the queries instead. A reasoner may
  * use half of the heap, and fails beyond that.
  *
- * <p>Compiling ontologies needs Jena on the class path. Tags are fetched for each query, or reused for up to {@code
- * inference.tagsMaxAge}, and only changed tags are indexed again. Matching runs on the thread {@code
- * tagbahn-client-inference}. Thread-safe.
+ * <p>Compiling ontologies needs Jena on the class path. The tags are listed once, and each later query reads only their changes. A query thus sees
+ * every registration that was acknowledged before it, unless you set {@code inference.tagsMaxAge}. If changed ontologies or facts take more than
+ * half a second to process, results come from the last conclusions and are marked stale. Matching runs on the thread {@code
+ * tagbahn-client-inference}. Thread-safe; keep one index for all queries.
  */
 public final class SemanticIndex {
 
@@ -58,20 +50,16 @@ public final class SemanticIndex {
     private static final Duration LOADING_MAX = Duration.ofDays(365);
 
     private final ClientRuntime client;
-    private final ClientContext runtime;
     private final OntologySource ontologies;
-    private final DiscoveryCache cache;
     private final QueryReports reports;
-    private final TagListing own;
-    private final Map<Namespace, TagListing> fallbacks = new ConcurrentHashMap<>();
+    private final RegistryIndex lookups;
 
-    SemanticIndex(ClientRuntime client, OntologySource ontologies, DiscoveryCache cache) {
+    private SemanticIndex(ClientRuntime client, OntologySource ontologies) {
         this.client = client;
-        this.reports = new QueryReports(client, ontologies);
-        this.runtime = reports.reader();
         this.ontologies = ontologies;
-        this.cache = cache;
-        this.own = new TagListing(runtime);
+        this.reports = new QueryReports(client, ontologies);
+        NamespaceTags tags = new NamespaceTags(reports.reader(), ontologies, client.inference());
+        this.lookups = new RegistryIndex(reports.reader(), ontologies, tags, client.newCache());
     }
 
     /** Creates an index over the given ontologies. Compiling them takes from milliseconds to a second. */
@@ -90,10 +78,7 @@ public final class SemanticIndex {
 
     /** Creates an index over ontologies that are already compiled. */
     public static SemanticIndex over(RegistryClient client, Closure closure) {
-        return new SemanticIndex(
-                client.runtime(),
-                new OntologySource.Fixed(closure),
-                client.runtime().newCache());
+        return new SemanticIndex(client.runtime(), new OntologySource.Fixed(closure));
     }
 
     /**
@@ -110,7 +95,8 @@ public final class SemanticIndex {
      * Creates an index that infers with a Jena reasoner or model. Blocks until reasoning has finished.
      *
      * <p>A model replaces the registry's ontologies. A reasoner runs over them, and runs again when a query finds that they
-     * have changed. If a later run fails, results come from the last version that worked, and are degraded.
+     * have changed, or that the facts in {@linkplain Reasoning#withTags the tags} have.
+     * If a later run fails, results come from the last version that worked, and are degraded.
      *
      * @throws InvalidArgument if reasoning exceeds a limit or a rule fails
      * @throws RegistryException if the ontologies cannot be fetched
@@ -125,20 +111,24 @@ public final class SemanticIndex {
      * @throws InvalidArgument if reasoning exceeds a limit or a rule fails
      */
     public static SemanticIndex over(RegistryClient client, Collection<Ontology> ontologies, Reasoning reasoning) {
-        return over(client, reasoning.compile(ontologies));
+        return load(client, new OntologySource.Fixed(ontologies, reasoning));
     }
 
     private static SemanticIndex following(RegistryClient client, Optional<Reasoning> reasoning) {
         Jena.require();
-        OntologyMirror mirror = new OntologyMirror(client.runtime(), reasoning);
+        return load(client, new OntologyMirror(client.runtime(), reasoning));
+    }
+
+    private static SemanticIndex load(RegistryClient client, OntologySource ontologies) {
+        SemanticIndex index = new SemanticIndex(client.runtime(), ontologies);
         try {
-            Failures.await(client.runtime().whileOpen(mirror::current), LOADING_MAX)
-                    .requireVersion();
+            Failures.await(
+                    client.runtime().whileOpen(() -> index.lookups.load().thenApply(done -> index)), LOADING_MAX);
         } catch (RegistryException e) {
-            mirror.close();
+            ontologies.close();
             throw e;
         }
-        return new SemanticIndex(client.runtime(), mirror, client.runtime().newCache());
+        return index;
     }
 
     /**
@@ -157,12 +147,12 @@ public final class SemanticIndex {
      * @throws RegistryException if the registry call fails and the query has no cached result
      */
     public SemanticAnswer discover(MatchQuery query) {
-        return client.awaitQuery(reports.asked(query, answer(query)));
+        return client.awaitQuery(answer(query));
     }
 
     /** The asynchronous form of {@link #discover(MatchQuery)}. */
     public CompletionStage<SemanticAnswer> discoverAsync(MatchQuery query) {
-        return client.callbacks().on(reports.asked(query, answer(query)));
+        return client.callbacks().on(answer(query));
     }
 
     /** Identifies the set of ontologies that the last query used. */
@@ -170,65 +160,11 @@ public final class SemanticIndex {
         return ontologies.latest().requireVersion();
     }
 
-    CompletableFuture<SemanticAnswer> answer(MatchQuery query) {
-        return client.whileOpen(() -> infer(query));
-    }
-
-    private CompletableFuture<SemanticAnswer> infer(MatchQuery query) {
-        QueryDeadline deadline =
-                new QueryDeadline(runtime.nanos(), runtime.config().inference());
-        CompletableFuture<OntologySource.Compiled> compiled = ontologies.current();
-        Supplier<CompletableFuture<SemanticAnswer>> matching =
-                () -> own.answer(query, compiled.thenApply(OntologySource.Compiled::require), deadline);
-        // The tags are listed while the version is checked, unless the registry will probably run the query.
-        Optional<CompletableFuture<SemanticAnswer>> started =
-                ontologies.latest().isDelegated() ? Optional.empty() : Optional.of(matching.get());
-        CompletableFuture<SemanticAnswer> answer = compiled.thenCompose(known -> known.isDelegated()
-                ? fromRegistry(query, deadline)
-                : started.orElseGet(matching)
-                        .thenCompose(found -> orFallback(found, query, known.require(), deadline))
-                        .thenApply(last -> known.flagIfOutdated(Fallbacks.last(last, query, known.require()))));
-        return cache.resolve(
-                new LookupQuery.Semantic(query, Optional.empty()), deadline.limit(answer, runtime.timer()));
-    }
-
-    private CompletableFuture<SemanticAnswer> orFallback(
-            SemanticAnswer found, MatchQuery query, Closure closure, QueryDeadline deadline) {
-        if (!Fallbacks.continues(found) || !runtime.config().fallback()) {
-            return CompletableFuture.completedFuture(found);
-        }
-        if (ontologies.infersLikeTheRegistry()) {
-            return fromRegistry(query, deadline); // one call, and it needs no permission in the fallbacks
-        }
-        Supplier<CompletableFuture<SemanticAnswer>> delegated = () -> fromRegistry(
-                        Fallbacks.forRegistry(query, closure), deadline)
-                .thenApplyAsync(other -> Fallbacks.rematched(found, other, query, closure), runtime.inference());
-        return Fallbacks.fetch(runtime)
-                .thenCompose(list -> list.isEmpty()
-                        ? delegated.get()
-                        : inFallbacks(found, list.get(), query, closure, deadline)
-                                .exceptionallyCompose(error -> Failures.isNotAllowed(Failures.of(error))
-                                        ? delegated.get()
-                                        : CompletableFuture.failedFuture(error)));
-    }
-
-    private CompletableFuture<SemanticAnswer> inFallbacks(
-            SemanticAnswer empty, List<Namespace> list, MatchQuery query, Closure closure, QueryDeadline deadline) {
-        fallbacks.keySet().retainAll(list);
-        CompletableFuture<SemanticAnswer> answer = CompletableFuture.completedFuture(empty);
-        for (Namespace namespace : list) {
-            answer = answer.thenCompose(before -> Fallbacks.continues(before)
-                    ? fallbacks
-                            .computeIfAbsent(namespace, name -> new TagListing(runtime.inNamespace(name)))
-                            .answer(query, CompletableFuture.completedFuture(closure), deadline)
-                            .thenApply(next -> Fallbacks.after(before, next))
-                    : CompletableFuture.completedFuture(before));
-        }
-        return answer;
-    }
-
-    private CompletableFuture<SemanticAnswer> fromRegistry(MatchQuery query, QueryDeadline deadline) {
-        return runtime.calls()
-                .call(deadline.ofCall(), Criticality.NORMAL, new LookupQuery.Semantic(query, Optional.empty())::send);
+    private CompletableFuture<SemanticAnswer> answer(MatchQuery query) {
+        return reports.asked(query, client.whileOpen(() -> lookups.answer(query)))
+                .thenApply(answer -> {
+                    reports.selected(query, answer);
+                    return answer;
+                });
     }
 }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import io.tagbahn.client.internal.watches.WatchLoop;
-
 /**
  * A subscription to a discovery result, active until it is closed.
  *
@@ -12,15 +10,15 @@ import io.tagbahn.client.internal.watches.WatchLoop;
  */
 public final class Watch implements AutoCloseable {
 
-    private final WatchLoop loop;
+    private final Runnable stop;
 
-    Watch(WatchLoop loop) {
-        this.loop = loop;
+    Watch(Runnable stop) {
+        this.stop = stop;
     }
 
     /** Stops the watch and gives up the poll in flight. Idempotent. */
     @Override
     public void close() {
-        loop.close();
+        stop.run();
     }
 }

@@ -74,6 +74,20 @@ public final class Watches {
         return start(new WatchedTarget.Query(query), new LookupQuery.Ranked(query), WatchUpdate::query, listener);
     }
 
+    /** Returns the client of a copy. Do not close it. */
+    public static RegistryClient clientOf(SemanticCopy copy) {
+        return new RegistryClient(copy.runtime());
+    }
+
+    /** Watches a query that a copy answers. */
+    public Watch watch(SemanticCopy copy, MatchQuery query, WatchListener<SemanticAnswer> listener) {
+        WatchDelivery<SemanticAnswer> delivery =
+                new WatchDelivery<>(runtime.callbacks(), runtime.timer(), WatchUpdate::semantic, listener);
+        Watch watch = copy.follow(query, delivery);
+        delivery.finishWith(runtime);
+        return watch;
+    }
+
     private <A> Watch start(
             WatchedTarget target,
             LookupQuery<A> query,
@@ -84,6 +98,6 @@ public final class Watches {
         delivery.finishWith(runtime);
         WatchLoop watch = new WatchLoop(runtime.polling(), target, observer);
         runtime.reporting().onWatch().accept(watch);
-        return new Watch(watch.start());
+        return new Watch(watch.start()::close);
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
@@ -20,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -120,6 +122,55 @@ class InferenceFaultsTest {
     }
 
     @Test
+    void copyFollowsChangesDuringTheRecoveryOfTheOnlyNode() throws IOException {
+        Map<String, String> settings = Map.of("lease.checkpoint", "true", "lease.default", "5m");
+        try (TestCluster single = new TestCluster(folder.resolve("recovering"), 1, settings);
+                RegistryClient reader = RegistryClient.connect(single.direct())) {
+            Registration first = reader.register("cards", "10.0.0.1:1", NS + "p0");
+            SemanticCopy copy = SemanticCopy.of(reader, ownPayments(3));
+            assertThat(ports(copy.discover(PAYMENT))).containsExactly(1);
+
+            single.restart(List.of(0));
+            TestNodes.await().ignoreExceptions().untilAsserted(() -> first.updateTags(NS + "p0"));
+            reader.register(
+                    SimulatedClient.instance("cards", 3).withStatus(InstanceStatus.DRAINING),
+                    SimulatedClient.tags(NS + "p2"));
+            eventually(() -> assertThat(copy.size()).isEqualTo(2));
+            reader.register("cards", "10.0.0.1:2", NS + "p1");
+            first.deregister();
+
+            eventually(() -> assertThat(ports(copy.discover(PAYMENT))).containsExactly(2));
+            assertThat(reader.discover("cards").mayBeIncomplete())
+                    .as("the recovery lasts")
+                    .isTrue();
+            assertThat(copy.discover(PAYMENT).mayBeIncomplete()).isTrue();
+            assertThat(SemanticIndex.over(reader, List.of()).discover(NS + "p0").mayBeIncomplete())
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void indexStopsCallingASilentRegistry() throws IOException {
+        putPayments(1);
+        advertise(0);
+        try (TcpProxy link = new TcpProxy(node.address());
+                RegistryClient reader = RegistryClient.connect(TestNodes.patient(link.address()))) {
+            SemanticIndex index = SemanticIndex.over(reader);
+            index.discover(PAYMENT);
+            link.cut();
+            assertThat(index.discover(PAYMENT).freshness().stale()).isTrue();
+
+            long before = reader.counters().calls();
+            IntStream.range(0, 100)
+                    .forEach(i -> assertThat(ports(index.discover(PAYMENT))).containsExactly(1000));
+            assertThat(reader.counters().calls() - before).isLessThan(100);
+
+            link.restore();
+            eventually(() -> assertThat(index.discover(PAYMENT).degraded()).isFalse());
+        }
+    }
+
+    @Test
     void copyDropsRetainedInstancesWhenTheGracePeriodEnds() throws IOException {
         Registration gone = client.register("cards", "10.0.0.1:1", NS + "p0");
         try (TcpProxy link = new TcpProxy(node.address());
@@ -205,7 +256,9 @@ class InferenceFaultsTest {
 
         putPayments(2);
 
-        assertThat(ports(index.discover(PAYMENT))).containsExactly(1000, 1001);
+        SemanticAnswer firstUnmarked =
+                TestNodes.await().until(() -> index.discover(PAYMENT), answer -> !answer.degraded());
+        assertThat(ports(firstUnmarked)).containsExactly(1000, 1001);
         assertThat(index.ontologyVersion()).isEqualTo(client.status().ontologyVersion());
     }
 

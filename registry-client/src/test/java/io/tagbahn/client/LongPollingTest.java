@@ -212,8 +212,8 @@ class LongPollingTest {
 
     @Test
     void changesOfEntriesArePaced() {
-        CatalogMirror copy =
-                new CatalogMirror(loops, 1_000, (added, removed) -> CompletableFuture.completedFuture(null));
+        CatalogMirror copy = new CatalogMirror(
+                loops, InferenceConfig.defaults(), (added, removed) -> CompletableFuture.completedFuture(null));
         copy.start();
         client.timer.run(Duration.ofSeconds(1));
         assertThat(calls()).isBetween(18, 22);
@@ -224,7 +224,7 @@ class LongPollingTest {
     void failedUpdateIsRedeliveredBeforeTheNextOne() {
         List<String> taken = new ArrayList<>();
         AtomicInteger refusals = new AtomicInteger();
-        CatalogMirror copy = new CatalogMirror(loops, 1_000, (added, removed) -> {
+        CatalogMirror copy = new CatalogMirror(loops, InferenceConfig.defaults(), (added, removed) -> {
             if (refusals.incrementAndGet() % 3 == 1) {
                 throw new RejectedExecutionException("no room");
             }

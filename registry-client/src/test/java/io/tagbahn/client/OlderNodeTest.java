@@ -8,24 +8,31 @@ import static org.awaitility.Awaitility.await;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.Unauthorized;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.rpc.RpcLimits;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.thrift.Discovery;
+import io.tagbahn.thrift.ServiceNamesResult;
+import io.tagbahn.wire.WireErrors;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A namespace is never sent to a node that would ignore it. */
+/** A namespace is never sent to a node that would ignore it, and inference does without a catalog that a node refuses. */
 class OlderNodeTest {
 
     private static final LeaseRef LEASE = new LeaseRef(new InstanceId("cards-1"), 0);
@@ -124,6 +131,38 @@ class OlderNodeTest {
                 assertThat(older.stats().connectionsOpen()).isEqualTo(1);
                 assertThat(writes).containsExactly("newer");
             }
+        }
+    }
+
+    /** Release 0.2.0 denies the catalog to a limited token, and refuses it during a recovery. */
+    @ParameterizedTest(name = "denied: {0}")
+    @ValueSource(booleans = {true, false})
+    void copyListsTheTagsIfTheCatalogIsRefused(boolean isDenied) {
+        List<String> tags = new CopyOnWriteArrayList<>(List.of("urn:card"));
+        RegistryException refusal =
+                isDenied ? new Unauthorized("may not read the catalog") : new NotReady("recovering", Optional.empty());
+        RpcService.Builder service = RpcService.builder()
+                .<Discovery.catalog_args, Discovery.catalog_result>method(
+                        "catalog", Discovery.catalog_args::new, (arguments, call) -> {
+                            probes.incrementAndGet();
+                            return CompletableFuture.completedFuture(
+                                    WireErrors.fail(new Discovery.catalog_result(), refusal)
+                                            .orElseThrow());
+                        })
+                .<Discovery.serviceNames_args, Discovery.serviceNames_result>method(
+                        "serviceNames",
+                        Discovery.serviceNames_args::new,
+                        (arguments, call) -> CompletableFuture.completedFuture(new Discovery.serviceNames_result()
+                                .setSuccess(new ServiceNamesResult(List.copyOf(tags)))));
+        try (RpcServer older = start(service, 0);
+                RegistryClient client = RegistryClient.connect(
+                        TestNodes.patient("127.0.0.1:" + older.address().getPort()))) {
+            SemanticCopy copy = SemanticCopy.of(client, List.of());
+            TestNodes.await().until(() -> copy.size() == 1);
+            tags.add("urn:wallet");
+            TestNodes.await().until(() -> copy.size() == 2);
+
+            assertThat(probes.get() == 1).as("only a denial is remembered").isEqualTo(isDenied);
         }
     }
 }

@@ -227,7 +227,7 @@ class SemanticIndexTest {
             SemanticIndex index = SemanticIndex.over(batching, books);
             long callsBefore = node.rpcStats().calls();
             List<SemanticMatch> matches = index.discover(NS + "Obra").matches();
-            assertThat(node.rpcStats().calls() - callsBefore).isEqualTo(8);
+            assertThat(node.rpcStats().calls() - callsBefore).isEqualTo(9); // the tags, 7 batches, new tags
             assertThat(matches).hasSize(25).extracting(SemanticMatch::tag).isSortedAccordingTo(Tag.SPELLING_ORDER);
             assertThat(index.discover(
                                     MatchQuery.of(TagPattern.parse(NS + "Obra")).limitedTo(3))

@@ -25,6 +25,10 @@ import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.disk.TokenInbox;
+import io.tagbahn.thrift.CallContext;
+import io.tagbahn.thrift.CatalogPage;
+import io.tagbahn.thrift.CatalogQuery;
+import io.tagbahn.thrift.Discovery;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -32,12 +36,19 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.apache.thrift.TException;
+import org.apache.thrift.protocol.TBinaryProtocol;
+import org.apache.thrift.transport.TSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -119,6 +130,70 @@ class TokenNamespaceTest {
                                         ports(copy.discover("urn:payment").instances()))
                                 .containsExactly(near.instance().port()));
             }
+        }
+    }
+
+    @Test
+    void limitedTokenFollowsOnlyTheTagsAndFactsThatItMayRead() {
+        InferenceAgreementTest.define(operator, "team", List.of());
+        RegistryClient team = operator.inNamespace("team");
+        operator.ontologies().put(TestShop.ontology(""));
+        team.register("cards", "10.0.0.1:1", TestShop.NS + "card", TestShop.fact(":card :settlementDays 1"));
+        team.register("wallet", "10.0.0.1:2", TestShop.NS + "wallet", TestShop.fact(":wallet :settlementDays 1"));
+        NewToken token = reader(
+                "team", new TokenLimits(List.of(), List.of(), List.of(), List.of(new Iri(TestShop.NS + "payment"))));
+        try (RegistryClient client =
+                RegistryClient.connect(TestNodes.patient(node).withToken(token.token()))) {
+            SemanticIndex index = SemanticIndex.over(client, TestShop.rules("").withTags());
+            SemanticCopy copy = SemanticCopy.of(client, TestShop.rules("").withTags());
+            Consumer<List<Integer>> awaitPorts =
+                    ports -> TestNodes.await().ignoreExceptions().untilAsserted(() -> {
+                        assertThat(TestShop.ports(index.discover(TestShop.FAST_PAYMENT)))
+                                .isEqualTo(ports);
+                        assertThat(TestShop.ports(copy.discover(TestShop.FAST_PAYMENT)))
+                                .isEqualTo(ports);
+                        assertThat(copy.size()).isEqualTo(2 * ports.size());
+                    });
+            awaitPorts.accept(List.of(1));
+
+            operator.ontologies().put(TestShop.ontology(":wallet rdfs:subClassOf :payment ."));
+            awaitPorts.accept(List.of(1, 2));
+            operator.ontologies().put(TestShop.ontology(":wallet rdfs:subClassOf :shipping ."));
+            team.register("ledger", "10.0.0.1:3", TestShop.provider("ledger", 1));
+            awaitPorts.accept(List.of(1));
+        }
+    }
+
+    @Test
+    void pagesOfAFilteredCatalogRevealNoHiddenEntry() throws TException {
+        InferenceAgreementTest.define(operator, "paged", List.of());
+        RegistryClient paged = operator.inNamespace("paged");
+        paged.register(
+                "hidden",
+                "10.0.0.1:1",
+                IntStream.range(0, 2_500).mapToObj(i -> "urn:hidden:" + i).toArray(String[]::new));
+        paged.register("shown", "10.0.0.1:2", "urn:a:1", "urn:a:2", "urn:a:3", "urn:z:1");
+        NewToken token = reader("paged", new TokenLimits(List.of(), List.of(), List.of("urn:a:", "urn:z:"), List.of()));
+        CatalogQuery query = new CatalogQuery()
+                .setAllowPartial(true)
+                .setLimit(2)
+                .setContext(new CallContext().setToken(token.token()));
+        List<String> listed = new ArrayList<>();
+        try (TSocket socket = new TSocket("127.0.0.1", node.address().getPort())) {
+            socket.open();
+            Discovery.Client stock = new Discovery.Client(new TBinaryProtocol(socket));
+            CatalogPage page;
+            do {
+                page = stock.catalog(query);
+                listed.addAll(page.getAdded());
+                assertThat(new String(Base64.getUrlDecoder().decode(page.getToken()), StandardCharsets.ISO_8859_1))
+                        .doesNotContain("hidden");
+                query.setToken(page.getToken());
+            } while (page.isMore());
+            paged.register("later", "10.0.0.1:3", "urn:hidden:new", "urn:z:2");
+
+            assertThat(listed).containsExactly("urn:a:1", "urn:a:2", "urn:a:3", "urn:z:1");
+            assertThat(stock.catalog(query.setLimit(10)).getAdded()).containsExactly("urn:z:2");
         }
     }
 

@@ -8,6 +8,7 @@ import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.LocalLimit;
 import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.PollingContext;
+import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.client.internal.transport.RetryAfterWindows;
 import io.tagbahn.client.internal.transport.ScopedQuery;
 import io.tagbahn.model.Backoff;
@@ -32,6 +33,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -154,28 +156,32 @@ public final class DiscoveryCache {
 
     /** Resolves a query. The future fails only with a {@link RegistryException}. */
     public <A> CompletableFuture<A> lookup(LookupQuery<A> query) {
+        return config.entriesMax() == 0 || config.refreshEvery().isZero()
+                ? lookup(query, query::send, () -> fetch(query))
+                : fromMemory(query);
+    }
+
+    /**
+     * Fetches and caches a result, or substitutes the cached one. While the registry is silent, that is served at once.
+     *
+     * @param ping is repeated in the background until a silent registry responds again
+     */
+    public <A, P> CompletableFuture<A> lookup(
+            LookupQuery<A> query, RegistryCalls.NodeCall<P> ping, Supplier<CompletableFuture<A>> fetch) {
         if (config.entriesMax() == 0) {
-            return fetch(query);
+            return fetch.get();
         }
-        if (config.refreshEvery().isZero()) {
-            Optional<Outcome<A>> stale = probe.isSilent() ? lastGood(query) : Optional.empty();
-            return stale.map(this::toFuture).orElseGet(() -> resolve(query, probe.observe(query, fetch(query))));
-        }
-        return fromMemory(query);
+        Optional<Outcome<A>> stale = probe.isSilent() ? lastGood(query) : Optional.empty();
+        return stale.map(this::toFuture)
+                .orElseGet(() -> probe.observe(ping, fetch.get())
+                        .handle((result, error) -> applyResponse(query, result, error))
+                        .thenCompose(this::toFuture));
     }
 
     private synchronized <A> Optional<Outcome<A>> lastGood(LookupQuery<A> query) {
         return entries.containsKey(query) && entry(query).good.isPresent()
                 ? Optional.of(serveStale(entry(query), polling.nanos().getAsLong()))
                 : Optional.empty();
-    }
-
-    /** Caches a response to a query, or substitutes the cached result for it. */
-    public <A> CompletableFuture<A> resolve(LookupQuery<A> query, CompletableFuture<A> response) {
-        return config.entriesMax() == 0
-                ? response
-                : response.handle((result, error) -> applyResponse(query, result, error))
-                        .thenCompose(this::toFuture);
     }
 
     private <A> CompletableFuture<A> toFuture(Outcome<A> outcome) {

@@ -3,8 +3,8 @@ package io.tagbahn.client.internal.cache;
 
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.LocalLimit;
-import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.PollingContext;
+import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unreachable;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Knows whether the registry is silent, so that lookups need not wait for it. After a lookup that no node responded to,
- * it repeats that lookup in the background until a node does. Thread-safe.
+ * it repeats a call in the background until a node does. Thread-safe.
  */
 final class OutageProbe {
 
@@ -40,27 +40,27 @@ final class OutageProbe {
     }
 
     /** Returns the outcome of a lookup, after noting whether a node responded to it. */
-    <A> CompletableFuture<A> observe(LookupQuery<A> query, CompletableFuture<A> response) {
+    <A> CompletableFuture<A> observe(RegistryCalls.NodeCall<?> ping, CompletableFuture<A> response) {
         return response.whenComplete((result, error) -> {
             silent = isSilence(error);
-            probeLater(query, 0);
+            probeLater(ping, 0);
         });
     }
 
-    private void probeLater(LookupQuery<?> query, int failures) {
+    private void probeLater(RegistryCalls.NodeCall<?> ping, int failures) {
         if (isSilent() && probing.compareAndSet(false, true)) {
-            polling.after(polling.pauseAfter(failures), () -> probe(query, failures));
+            polling.after(polling.pauseAfter(failures), () -> probe(ping, failures));
         }
     }
 
-    private <A> void probe(LookupQuery<A> query, int failures) {
-        CompletionStage<A> response = polling.calls().refresh(query::send);
+    private <A> void probe(RegistryCalls.NodeCall<A> ping, int failures) {
+        CompletionStage<A> response = polling.calls().refresh(ping);
         response.whenComplete((result, error) -> {
             if (!isSilence(error)) {
                 responded();
             }
             probing.set(false);
-            probeLater(query, Math.min(failures + 1, DOUBLINGS_MAX));
+            probeLater(ping, Math.min(failures + 1, DOUBLINGS_MAX));
         });
     }
 

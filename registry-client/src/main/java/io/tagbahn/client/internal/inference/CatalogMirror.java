@@ -1,179 +1,365 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.tagbahn.client.InferenceConfig;
 import io.tagbahn.client.internal.transport.EntryPages;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.PollingContext;
+import io.tagbahn.client.internal.transport.QueryDeadline;
 import io.tagbahn.client.internal.transport.RegistryCalls;
+import io.tagbahn.client.internal.transport.RegistryNode;
+import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
+import io.tagbahn.model.Criticality;
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.model.RegistryFault;
+import io.tagbahn.model.Unreachable;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Mirrors all entries of the registry: loads a snapshot page by page, then long-polls for changes.
+ * Mirrors the entries of one namespace: it lists them once, and then reads only the changes. An index reads them on demand, and a
+ * copy follows them with long polls. One read runs at a time. Thread-safe.
  *
- * <p>If the registry restarts the snapshot, the old one stays in use until the new one is complete.
+ * <p>If the registry restarts the snapshot, the old one stays in use until the new one is complete. While a node refuses the catalog
+ * but still serves {@code serviceNames}, each read lists all entries instead. That happens after the loss of a node. Nodes of
+ * release 0.2.0 also refuse it during a recovery, and to limited tokens.
  */
 public final class CatalogMirror {
 
     /** Receives the differences. */
     public interface Listener {
+
         /** Returns a stage that completes when the listener is ready for the next change. */
         CompletionStage<Void> changed(List<String> added, List<String> removed);
 
-        /** Called after {@link CatalogMirror#failure} has changed. Must not block. */
-        default void failureChanged() {}
+        /** Called after {@link CatalogMirror#failure} or {@link CatalogMirror#degradedReason} has changed. Must not block. */
+        default void statusChanged() {}
     }
 
     private static final Duration WAIT = Duration.ofSeconds(30);
+
+    /** The end of a recovery does not end a poll. */
+    private static final Duration WAIT_WHILE_INCOMPLETE = Duration.ofSeconds(1);
+
     private static final Duration PAGE = Duration.ofSeconds(10);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
-    /** The pause after the token was denied the catalog. Nodes log and count each denial. */
+
+    /** The pause after a failure that does not pass by itself. Nodes log and count each denial. */
     private static final Duration DENIED_PAUSE = Duration.ofMinutes(5);
 
-    private static final CompletionStage<Void> NOTHING = CompletableFuture.completedFuture(null);
+    private static final Duration LISTING_PAUSE_MIN = Duration.ofMillis(500);
+
+    /** A follower rests this long for each entry that it has listed, which is five seconds for 100,000. */
+    private static final Duration LISTING_PAUSE_PER_ENTRY = Duration.ofNanos(50_000);
+
     private static final Logger log = LoggerFactory.getLogger(CatalogMirror.class);
 
+    /** @param accessToken decides the namespace and which entries are visible, so the position is valid only with it */
+    private record Position(String token, Optional<String> accessToken) {}
+
+    private record Response(CatalogPage page, Position next) {}
+
     private final PollingContext polling;
-    private final int entriesMax;
+    private final InferenceConfig config;
     private final Listener listener;
-    private volatile Set<String> entries = ConcurrentHashMap.newKeySet();
+
+    private final Set<String> entries = ConcurrentHashMap.newKeySet();
+    private volatile Optional<RegistryException> failure = Optional.empty();
+    private volatile boolean incomplete;
+    private volatile boolean following;
+    private volatile boolean closed;
+
+    /** Empty if the next read starts over. */
+    private volatile Optional<Position> position = Optional.empty();
+
+    // Accessed by one read at a time.
     /** A new snapshot that is still loading. */
     private Optional<Set<String>> loading = Optional.empty();
 
-    private Optional<String> token = Optional.empty();
-    private volatile Optional<RegistryException> failure = Optional.empty();
+    private OptionalLong deniedNanos = OptionalLong.empty();
+    private boolean isTooLarge;
     private int failures;
     private long respondedNanos;
-    private volatile boolean closed;
 
-    /** @param entriesMax the mirror stops if a snapshot has more entries than this */
-    public CatalogMirror(PollingContext polling, int entriesMax, Listener listener) {
+    @GuardedBy("this")
+    private boolean isReading;
+
+    /** Counts the reads, so that a scheduled one is dropped if another has taken its place. */
+    @GuardedBy("this")
+    private long reads;
+
+    /** When the last read began, if it succeeded. */
+    @GuardedBy("this")
+    private OptionalLong currentAtNanos = OptionalLong.empty();
+
+    /** The next read, which all lookups share that arrived during the running one. */
+    @GuardedBy("this")
+    private @Nullable CompletableFuture<Void> requested;
+
+    public CatalogMirror(PollingContext polling, InferenceConfig config, Listener listener) {
         this.polling = polling;
-        this.entriesMax = entriesMax;
+        this.config = config;
         this.listener = listener;
     }
 
+    /** Starts to follow the changes. */
     public void start() {
-        read(Duration.ZERO);
+        following = true;
+        read(0);
     }
 
-    /** Returns whether an entry is registered. The listener may not have been notified yet. Thread-safe. */
+    /**
+     * Completes once the listener has every change that was acknowledged before this call. A mirror that follows the changes, or is younger
+     * than {@code inference.tagsMaxAge}, counts as current.
+     */
+    CompletableFuture<Void> refresh() {
+        CompletableFuture<Void> result;
+        long turn;
+        synchronized (this) {
+            if (currentAtNanos.isPresent() && (following || isWithin(currentAtNanos, config.tagsMaxAge()))) {
+                return CompletableFuture.completedFuture(null);
+            }
+            if (requested == null) {
+                requested = new CompletableFuture<>();
+            }
+            result = requested;
+            turn = reads;
+        }
+        read(turn);
+        return result;
+    }
+
+    private boolean isWithin(OptionalLong sinceNanos, Duration time) {
+        return sinceNanos.isPresent() && polling.nanos().getAsLong() - sinceNanos.getAsLong() < time.toNanos();
+    }
+
+    /** Returns whether an entry is registered. The listener may not have been notified yet. */
     boolean contains(String entry) {
         return entries.contains(entry);
     }
 
-    /** Returns why the entries are not being kept current, if they are not. Thread-safe. */
+    /** Returns whether the next read is expected to fetch only changes. */
+    boolean isIncremental() {
+        return position.isPresent();
+    }
+
+    /** Returns why the last read failed, if it did. */
     Optional<RegistryException> failure() {
         return failure;
     }
 
-    private void setFailure(Optional<RegistryException> newFailure) {
-        if (failure.isPresent() || newFailure.isPresent()) {
-            failure = newFailure;
-            listener.failureChanged();
-        }
+    DegradedReason degradedReason() {
+        return DegradedReason.assumed(incomplete);
     }
 
-    private void read(Duration wait) {
-        if (closed || polling.isClosed().getAsBoolean()) {
-            return;
-        }
-        CompletionStage<CatalogPage> call = polling.calls()
-                .longPoll(
-                        wait.plus(PAGE).multipliedBy(2),
-                        new RegistryCalls.NodeAffinity(),
-                        (node, context) -> node.semantics().catalog(token, wait, context));
-        call.whenComplete((page, error) -> {
-            if (closed) {
+    // ------------------------------------------------------------ scheduling
+
+    private void read(long turn) {
+        CompletableFuture<Void> result;
+        Duration wait;
+        synchronized (this) {
+            if (isReading || turn != reads) {
                 return;
             }
-            if (error == null) {
-                failures = 0;
-                long nowNanos = polling.nanos().getAsLong();
-                Duration pause = page.more() ? Duration.ZERO : polling.pauseSince(respondedNanos);
-                respondedNanos = nowNanos + pause.toNanos();
-                applyPage(page).whenComplete((done, failed) -> {
-                    if (!page.more() && !closed) {
-                        setFailure(Optional.empty());
+            isReading = true;
+            reads++;
+            Duration usualWait = incomplete ? WAIT_WHILE_INCOMPLETE : WAIT;
+            wait = requested == null && currentAtNanos.isPresent() ? usualWait : Duration.ZERO;
+            result = requested == null ? new CompletableFuture<>() : requested;
+            requested = null;
+        }
+        long beganNanos = polling.nanos().getAsLong();
+        isTooLarge = false;
+        CompletionStage<Void> read = isWithin(deniedNanos, DENIED_PAUSE) ? listAll() : readPages(wait);
+        read.whenComplete((done, error) -> finish(beganNanos, result, error));
+    }
+
+    private void finish(long beganNanos, CompletableFuture<Void> result, @Nullable Throwable error) {
+        Optional<RegistryException> outcome = Optional.ofNullable(error).map(Failures::of);
+        if (failure.isPresent() || outcome.isPresent()) {
+            failure = outcome;
+            listener.statusChanged();
+        }
+        Consumer<Runnable> schedule = outcome.map(this::scheduleAfter).orElseGet(this::scheduleAfterSuccess);
+        boolean isRequested;
+        long turn;
+        synchronized (this) {
+            isReading = false;
+            currentAtNanos = error == null ? OptionalLong.of(beganNanos) : OptionalLong.empty();
+            isRequested = requested != null;
+            turn = reads;
+        }
+        outcome.ifPresentOrElse(result::completeExceptionally, () -> result.complete(null));
+        if (isRequested) {
+            read(turn);
+        } else if (following && !hasEnded()) {
+            schedule.accept(() -> read(turn));
+        }
+    }
+
+    private Consumer<Runnable> scheduleAfterSuccess() {
+        failures = 0;
+        Duration pause = isIncremental()
+                ? polling.pauseSince(respondedNanos)
+                : LISTING_PAUSE_MIN.plus(LISTING_PAUSE_PER_ENTRY.multipliedBy(entries.size()));
+        respondedNanos = polling.nanos().getAsLong() + pause.toNanos();
+        return next -> {
+            polling.calls().restarts().resumePolls();
+            polling.after(pause, next);
+        };
+    }
+
+    private Consumer<Runnable> scheduleAfter(RegistryException error) {
+        if (isTooLarge && following && failures == 0) {
+            log.error("cannot copy the tags: {}", error.getMessage());
+        } else {
+            log.debug("cannot update the copy of the tags: {}", error.getMessage());
+        }
+        int earlier = failures++;
+        return isTooLarge || Failures.isNotAllowed(error)
+                ? next -> polling.after(DENIED_PAUSE, next)
+                : next -> polling.afterBackoff(earlier, next);
+    }
+
+    private boolean hasEnded() {
+        return closed || polling.isClosed().getAsBoolean();
+    }
+
+    // ------------------------------------------------------------ reading
+
+    private CompletionStage<Void> readPages(Duration wait) {
+        if (hasEnded()) {
+            return CompletableFuture.failedFuture(new Unreachable("the copy of the tags is closed"));
+        }
+        RegistryCalls.NodeCall<Optional<Response>> call = (node, context) -> requestPage(node, wait, context);
+        CompletionStage<Optional<Response>> response = following
+                ? polling.calls().longPoll(wait.plus(PAGE).multipliedBy(2), new RegistryCalls.NodeAffinity(), call)
+                : polling.calls().call(config.callTimeout(), Criticality.NORMAL, call);
+        return response.thenCompose(page -> page.isPresent() ? applyPage(page.get()) : listAll());
+    }
+
+    /** Returns empty if the node refuses only the catalog. If it refuses listings too, the call fails over as usual. */
+    private CompletionStage<Optional<Response>> requestPage(RegistryNode node, Duration wait, CallContext context) {
+        Optional<String> token = position.filter(known -> known.accessToken().equals(context.token()))
+                .map(Position::token);
+        return node.semantics()
+                .catalog(token, context.attempt() > 0 ? Duration.ZERO : wait, context)
+                .thenApply(page -> Optional.of(new Response(page, new Position(page.token(), context.token()))))
+                .exceptionallyCompose(error -> {
+                    RegistryException cause = Failures.of(error);
+                    if (!(cause instanceof NotReady) && !Failures.isNotAllowed(cause)) {
+                        return CompletableFuture.failedFuture(error);
                     }
-                    scheduleRead(pause, page.more() ? Duration.ZERO : WAIT);
+                    return node.serviceNames(Optional.empty(), OptionalInt.of(1), Optional.empty(), context)
+                            .thenApply(served -> {
+                                if (Failures.isNotAllowed(cause)) {
+                                    deniedNanos =
+                                            OptionalLong.of(polling.nanos().getAsLong());
+                                }
+                                return Optional.empty();
+                            });
                 });
-            } else {
-                retryAfterFailure(Failures.of(error));
-            }
-        });
     }
 
-    private void retryAfterFailure(RegistryException error) {
-        log.debug("cannot update the catalog mirror: {}", error.getMessage());
-        setFailure(Optional.of(error));
-        scheduleRead(Failures.isNotAllowed(error) ? DENIED_PAUSE : polling.pauseAfter(failures++), Duration.ZERO);
+    private CompletionStage<Void> applyPage(Response response) {
+        CatalogPage page = response.page();
+        position = Optional.of(response.next());
+        if (page.reset()) {
+            loading = Optional.of(new HashSet<>());
+        }
+        checkSize((long) loading.orElse(entries).size()
+                + page.added().size()
+                - page.removed().size());
+        if (loading.isEmpty()) {
+            setIncomplete(incomplete || page.incomplete());
+            List<String> removed =
+                    page.removed().stream().filter(entries::remove).toList();
+            List<String> added = page.added().stream().filter(entries::add).toList();
+            CompletionStage<Void> applied = added.isEmpty() && removed.isEmpty()
+                    ? CompletableFuture.completedFuture(null)
+                    : notifyListener(added, removed);
+            return page.more()
+                    ? applied.thenCompose(done -> readPages(Duration.ZERO))
+                    : applied.thenRun(() -> setIncomplete(page.incomplete()));
+        }
+        Set<String> snapshot = loading.get();
+        snapshot.addAll(page.added());
+        if (page.more()) {
+            return readPages(Duration.ZERO);
+        }
+        loading = Optional.empty();
+        CompletionStage<Void> replaced = replaceBy(snapshot, page.incomplete());
+        // The first pages of a long snapshot may be older than this read.
+        return page.reset() ? replaced : replaced.thenCompose(done -> readPages(Duration.ZERO));
     }
 
-    private void scheduleRead(Duration pause, Duration wait) {
-        closed |= !polling.after(pause, () -> read(wait));
+    private void checkSize(long size) {
+        if (size > config.entriesMax()) {
+            isTooLarge = true;
+            startOver();
+            throw EntryPages.tooMany(config.entriesMax());
+        }
+    }
+
+    private void startOver() {
+        position = Optional.empty();
+        loading = Optional.empty();
+    }
+
+    private CompletionStage<Void> listAll() {
+        startOver();
+        return EntryPages.fetch(
+                        polling.calls(),
+                        Optional.empty(),
+                        config.entriesMax(),
+                        new QueryDeadline(polling.nanos(), config))
+                .thenCompose(page -> polling.calls().restarts().checked().thenApply(done -> page))
+                .thenCompose(page -> replaceBy(new HashSet<>(page.names()), page.mayBeIncomplete()));
+    }
+
+    /** A mark is set before the entries go, and is lifted only after they have returned. */
+    private CompletionStage<Void> replaceBy(Set<String> snapshot, boolean isIncomplete) {
+        setIncomplete(incomplete || isIncomplete);
+        List<String> removed =
+                entries.stream().filter(entry -> !snapshot.contains(entry)).toList();
+        removed.forEach(entries::remove);
+        List<String> added = snapshot.stream().filter(entries::add).toList();
+        return notifyListener(added, removed).thenRun(() -> setIncomplete(isIncomplete));
+    }
+
+    private void setIncomplete(boolean isIncomplete) {
+        if (incomplete != isIncomplete) {
+            incomplete = isIncomplete;
+            listener.statusChanged();
+        }
     }
 
     /** Notifies the listener and retries until it succeeds, because later changes build on this one. */
     private CompletionStage<Void> notifyListener(List<String> added, List<String> removed) {
-        CompletionStage<Void> notified;
-        try {
-            notified = listener.changed(added, removed);
-        } catch (RuntimeException e) {
-            notified = CompletableFuture.failedFuture(e);
-        }
-        return notified.exceptionallyCompose(error -> {
-            log.debug("cannot apply a catalog change; retrying", error);
-            CompletableFuture<Void> done = new CompletableFuture<>();
-            boolean scheduled = !closed
-                    && polling.after(
-                            RETRY_DELAY,
-                            () -> notifyListener(added, removed).whenComplete((ok, failed) -> done.complete(null)));
-            closed |= !scheduled;
-            return scheduled ? done : NOTHING;
-        });
-    }
-
-    private CompletionStage<Void> applyPage(CatalogPage page) {
-        token = Optional.of(page.token());
-        if (page.reset()) {
-            loading = Optional.of(ConcurrentHashMap.newKeySet());
-        }
-        if (loading.isPresent()) {
-            Set<String> snapshot = loading.get();
-            snapshot.addAll(page.added());
-            if (snapshot.size() > entriesMax) {
-                RegistryFault tooMany = EntryPages.tooMany(entriesMax);
-                log.error("stopped mirroring the catalog: {}", tooMany.getMessage());
-                setFailure(Optional.of(tooMany));
-                closed = true;
-            } else if (!page.more()) {
-                loading = Optional.empty();
-                return replaceBy(snapshot);
-            }
-            return NOTHING;
-        }
-        List<String> removed = page.removed().stream().filter(entries::remove).toList();
-        List<String> added = page.added().stream().filter(entries::add).toList();
-        return added.isEmpty() && removed.isEmpty() ? NOTHING : notifyListener(added, removed);
-    }
-
-    private CompletionStage<Void> replaceBy(Set<String> snapshot) {
-        Set<String> before = entries;
-        entries = snapshot;
-        return notifyListener(
-                snapshot.stream().filter(entry -> !before.contains(entry)).toList(),
-                before.stream().filter(entry -> !snapshot.contains(entry)).toList());
+        return CompletableFuture.completedFuture(listener)
+                .thenCompose(each -> each.changed(added, removed))
+                .exceptionallyCompose(error -> {
+                    log.debug("cannot apply a catalog change; retrying", error);
+                    CompletableFuture<Void> paused = new CompletableFuture<>();
+                    return !hasEnded() && polling.after(RETRY_DELAY, () -> paused.complete(null))
+                            ? paused.thenCompose(done -> notifyListener(added, removed))
+                            : CompletableFuture.failedFuture(error);
+                });
     }
 
     public void close() {

@@ -14,11 +14,9 @@ import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.model.NamespaceStatus;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
-import io.tagbahn.model.TagPeers;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.TagIndex;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -111,8 +109,7 @@ public final class Fallbacks {
             SemanticAnswer empty, SemanticAnswer found, MatchQuery query, Closure closure) {
         Map<String, List<Instance>> hosts = new HashMap<>();
         found.matches().forEach(match -> hosts.put(match.tag(), match.instances()));
-        SemanticAnswer own = Matches.of(TagIndex.of(closure, Matches.parse(hosts.keySet())), query, query.limit())
-                .answer(new TagPeers(hosts, false), found.degradedReason());
+        SemanticAnswer own = Matches.among(hosts, query, closure, found.degradedReason());
         return SemanticAnswers.withDiagnostic(
                 after(empty, own),
                 "in fallback namespaces, only the tags that the registry's own inference finds were"

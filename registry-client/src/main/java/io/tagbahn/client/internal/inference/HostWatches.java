@@ -9,11 +9,9 @@ import io.tagbahn.client.internal.transport.WatchedTarget;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.client.internal.watches.LatestResponse;
 import io.tagbahn.model.DegradedReason;
-import io.tagbahn.model.Freshness;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.TagPeers;
-import io.tagbahn.semantics.MatchQuery;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -23,8 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutorService;
-import java.util.function.Consumer;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,24 +29,33 @@ import org.jspecify.annotations.Nullable;
  * thread.
  *
  * <p>Each tag is watched once, however many queries match it. New tags get a watch of their own, so the other watches
- * stay open. Small watches are merged once there are many.
+ * stay open. Small watches are merged once there are many. No watch is large, because each poll sends all of its tags.
  */
 final class HostWatches {
 
-    /** The most watches of at most {@link #SMALL_TAGS_MAX} tags. Beyond it, the smaller half is merged. */
-    static final int SMALL_WATCHES_MAX = 32;
+    /** The most watches that are at most half full. Beyond it, the smaller half of them is merged. */
+    private static final int SMALL_WATCHES_MAX = 32;
 
-    private static final int SMALL_TAGS_MAX = 256;
+    private static final int TAGS_PER_WATCH_MAX = 256;
+
+    /**
+     * What is known about the hosts of one tag.
+     *
+     * @param failure why its watch is failing; the instances are then the last known ones
+     */
+    record Hosts(List<Instance> instances, DegradedReason reason, Optional<RegistryException> failure) {}
+
+    /** Receives the hosts of the tags that it watches. */
+    interface Subscriber {
+        void hostsChanged(String tag, Hosts hosts);
+    }
 
     private static final class WatchedTag {
         private final String spelling;
-        private final Set<MatchQuery> queries = new HashSet<>(2);
+        private final Set<Subscriber> subscribers = new HashSet<>(2);
         private @Nullable Batch batch;
         /** Null until the registry has responded. */
-        private @Nullable List<Instance> instances;
-
-        private DegradedReason reason = DegradedReason.NONE;
-        private @Nullable RegistryException failure;
+        private @Nullable Hosts hosts;
 
         WatchedTag(String spelling) {
             this.spelling = spelling;
@@ -77,61 +83,35 @@ final class HostWatches {
     }
 
     private final ClientContext runtime;
-    private final ExecutorService thread;
-    private final Consumer<MatchQuery> listener;
+    private final Executor thread;
+
     private final CoalescingTask opening;
     private final Map<String, WatchedTag> tags = new HashMap<>();
     private final Set<WatchedTag> unwatched = new LinkedHashSet<>();
     private final Set<Batch> batches = new LinkedHashSet<>();
 
-    /** @param listener called with each query whose instances may have changed */
-    HostWatches(ClientContext runtime, ExecutorService thread, Consumer<MatchQuery> listener) {
+    HostWatches(ClientContext runtime, Executor thread) {
         this.runtime = runtime;
         this.thread = thread;
-        this.listener = listener;
+
         this.opening = new CoalescingTask(thread, runtime.timer(), this::open);
     }
 
-    /** Replaces the tags that are watched for a query. */
-    void replace(MatchQuery query, List<String> before, List<String> now) {
-        for (String spelling : now) {
-            WatchedTag tag = tags.computeIfAbsent(spelling, WatchedTag::new);
-            tag.queries.add(query);
-            if (tag.batch == null) {
-                unwatched.add(tag);
-            }
+    /** Watches a tag, and returns its hosts if they are known already. */
+    Optional<Hosts> subscribe(String spelling, Subscriber subscriber) {
+        WatchedTag tag = tags.computeIfAbsent(spelling, WatchedTag::new);
+        tag.subscribers.add(subscriber);
+        if (tag.batch == null && unwatched.add(tag)) {
+            opening.request();
         }
-        Set<String> kept = new HashSet<>(now);
-        for (String spelling : before) {
-            WatchedTag tag = tags.get(spelling);
-            if (tag != null && !kept.contains(spelling) && tag.queries.remove(query) && tag.queries.isEmpty()) {
-                forget(tag);
-            }
-        }
-        opening.request();
+        return Optional.ofNullable(tag.hosts);
     }
 
-    /**
-     * Returns the instances of watched tags, or empty if the first response for one of them is still awaited.
-     *
-     * @throws RegistryException if the watch on one of them is failing
-     */
-    Optional<TagPeers> of(List<String> spellings) {
-        Map<String, List<Instance>> instances = new HashMap<>();
-        DegradedReason reason = DegradedReason.NONE;
-        for (String spelling : spellings) {
-            WatchedTag tag = tags.get(spelling);
-            if (tag != null && tag.failure != null) {
-                throw tag.failure;
-            }
-            if (tag != null && tag.instances != null) {
-                instances.put(spelling, tag.instances);
-                reason = reason.worst(tag.reason);
-            }
+    void unsubscribe(String spelling, Subscriber subscriber) {
+        WatchedTag tag = tags.get(spelling);
+        if (tag != null && tag.subscribers.remove(subscriber) && tag.subscribers.isEmpty()) {
+            forget(tag);
         }
-        return instances.size() == spellings.size()
-                ? Optional.of(new TagPeers(instances, reason, Freshness.NOW))
-                : Optional.empty();
     }
 
     private void forget(WatchedTag tag) {
@@ -141,9 +121,14 @@ final class HostWatches {
         if (batch != null) {
             batch.members.remove(tag);
             if (2 * batch.members.size() < batch.requested) {
-                unwatched.addAll(dissolve(batch)); // most of its responses would be unused
+                reopen(batch); // most of its responses would be unused
             }
         }
+    }
+
+    private void reopen(Batch batch) {
+        unwatched.addAll(dissolve(batch));
+        opening.request();
     }
 
     /** Ends a batch's watch. Its tags keep their instances until another watch reports them. */
@@ -159,7 +144,10 @@ final class HostWatches {
             return;
         }
         List<Batch> small = batches.stream()
-                .filter(batch -> batch.isMergeable)
+                // Otherwise a stream of new tags could keep a watch from ever getting its first response.
+                .filter(batch -> batch.isMergeable
+                        && (batch.response.result().isPresent()
+                                || batch.response.failure().isPresent()))
                 .sorted(Comparator.comparingInt(batch -> batch.members.size()))
                 .toList();
         if (small.size() >= SMALL_WATCHES_MAX) {
@@ -169,8 +157,10 @@ final class HostWatches {
         unwatched.clear();
         int from = 0;
         for (List<String> part :
-                TagHosts.parts(runtime, all.stream().map(tag -> tag.spelling).toList())) {
-            batches.add(new Batch(all.subList(from, from + part.size()), all.size() <= SMALL_TAGS_MAX));
+                TagHosts.parts(runtime, all.stream().map(tag -> tag.spelling).toList(), TAGS_PER_WATCH_MAX)) {
+            batches.add(new Batch(
+                    all.subList(from, from + part.size()),
+                    part.size() == all.size() && 2 * part.size() <= TAGS_PER_WATCH_MAX));
             from += part.size();
         }
     }
@@ -184,23 +174,23 @@ final class HostWatches {
             batches.add(new Batch(all.subList(all.size() / 2, all.size()), false));
             return;
         }
+        if (failure != null && Failures.isNotAllowed(failure) && batch.members.size() < batch.requested) {
+            reopen(batch); // the tag that the token may no longer read has left the catalog
+            return;
+        }
         Optional<TagPeers> peers = batch.response.result();
-        Set<MatchQuery> affected = new HashSet<>();
+        DegradedReason reason =
+                failure == null && peers.isPresent() ? peers.get().degradedReason() : DegradedReason.INCOMPLETE;
         for (WatchedTag tag : batch.members) {
-            boolean changed = failure != null || tag.failure != null;
-            tag.failure = failure;
-            if (peers.isPresent()) {
-                List<Instance> instances = peers.get().instances().getOrDefault(tag.spelling, List.of());
-                changed |= !instances.equals(tag.instances)
-                        || tag.reason != peers.get().degradedReason();
-                tag.instances = instances;
-                tag.reason = peers.get().degradedReason();
-            }
-            if (changed) {
-                affected.addAll(tag.queries);
+            List<Instance> known = tag.hosts == null ? List.of() : tag.hosts.instances();
+            List<Instance> instances =
+                    peers.isPresent() ? peers.get().instances().getOrDefault(tag.spelling, List.of()) : known;
+            Hosts hosts = new Hosts(instances, reason, Optional.ofNullable(failure));
+            if (!hosts.equals(tag.hosts)) {
+                tag.hosts = hosts;
+                tag.subscribers.forEach(subscriber -> subscriber.hostsChanged(tag.spelling, hosts));
             }
         }
-        affected.forEach(listener);
     }
 
     void close() {

@@ -9,10 +9,15 @@ import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.client.internal.watches.FollowedResult;
+import io.tagbahn.client.internal.watches.WatchDelivery;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.semantics.MatchQuery;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,11 +42,19 @@ public final class LiveQuery {
     private final ClientContext runtime;
     private final LookupQuery.Semantic lookup;
     private final RegistryCopy data;
+    private final QueryReports reports;
     private final FollowedResult<SemanticAnswer> followed;
     private final CoalescingTask refreshing;
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
     private volatile State state = State.LOADING;
     private volatile long usedNanos;
+    private volatile Lag lag = new Lag();
+
+    /** Since when the previous result has been served because data is on its way. */
+    private OptionalLong waitingSinceNanos = OptionalLong.empty();
+
+    /** The callers that follow the result, and whether each has received the current one. */
+    private final Map<WatchDelivery<SemanticAnswer>, Boolean> followers = new ConcurrentHashMap<>();
 
     /** @param outages tracks the outages and grace periods of the whole copy */
     public LiveQuery(
@@ -49,10 +62,12 @@ public final class LiveQuery {
             MatchQuery query,
             RegistryCopy data,
             DiscoveryCache outages,
-            ExecutorService thread) {
+            QueryReports reports,
+            Executor thread) {
         this.runtime = runtime;
         this.lookup = new LookupQuery.Semantic(query, Optional.empty());
         this.data = data;
+        this.reports = reports;
         this.refreshing = new CoalescingTask(thread, runtime.timer(), this::refresh);
         this.followed = new FollowedResult<>(runtime, lookup, outages, refreshing::request);
         this.usedNanos = runtime.nanos().getAsLong();
@@ -73,13 +88,28 @@ public final class LiveQuery {
     }
 
     /** Returns the result, if there is one. */
-    public Optional<SemanticAnswer> answer() {
+    public Optional<SemanticAnswer> answer(Optional<InvalidArgument> reasoningFailure) {
         usedNanos = runtime.nanos().getAsLong();
+        Lag known = lag; // read first, so that an old result never loses its marks
         Optional<SemanticAnswer> answer = state == State.SERVING ? followed.result() : Optional.empty();
         if (answer.isPresent() && answer.get().freshness().stale()) {
             runtime.calls().counters().servedStale(answer.get().freshness().age());
         }
-        return answer;
+        return answer.map(result -> known.mark(result, reasoningFailure, runtime));
+    }
+
+    /** Delivers the result and its changes. They lack the marks of the {@link Lag}, which would make a caller retain departed hosts. */
+    public void addFollower(WatchDelivery<SemanticAnswer> follower) {
+        followers.put(follower, false);
+        refreshSoon();
+    }
+
+    public void removeFollower(WatchDelivery<SemanticAnswer> follower) {
+        followers.remove(follower);
+    }
+
+    public boolean hasFollowers() {
+        return !followers.isEmpty();
     }
 
     /** Schedules a refresh. */
@@ -90,10 +120,22 @@ public final class LiveQuery {
     /** Keeps the previous state while data is on its way. A failure affects only this query. */
     private void refresh() {
         try {
-            data.answer(query()).ifPresent(this::answered);
+            Lag next = new Lag();
+            Optional<SemanticAnswer> answer = data.answer(query(), next);
+            answer.ifPresent(this::answered);
+            waitingSinceNanos = answer.isPresent() || state == State.LOADING
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(waitingSinceNanos.orElseGet(runtime.nanos()));
+            waitingSinceNanos.ifPresent(next::lacksChange);
+            lag = next;
         } catch (RuntimeException e) {
             log.debug("cannot update the result of a semantic query", e);
             state = followed.failed(Failures.of(e)) && followed.isStale() ? State.SERVING : State.FAILED;
+            followers.replaceAll((follower, isCurrent) -> {
+                follower.deliver(
+                        state == State.SERVING ? followed.result() : Optional.empty(), Optional.of(Failures.of(e)));
+                return false;
+            });
         }
         if (state != State.LOADING) {
             loaded.complete(null);
@@ -101,8 +143,17 @@ public final class LiveQuery {
     }
 
     private void answered(SemanticAnswer answer) {
-        followed.answered(answer);
+        boolean hasChanged = followed.answered(answer);
         state = State.SERVING;
+        followers.replaceAll((follower, isCurrent) -> {
+            if (hasChanged || !isCurrent) {
+                follower.deliver(followed.result(), Optional.empty());
+            }
+            return true;
+        });
+        if (hasChanged && runtime.nanos().getAsLong() - usedNanos < QueryReports.INTERVAL.toNanos()) {
+            reports.selected(query(), answer);
+        }
     }
 
     public void close() {

@@ -11,13 +11,15 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPeers;
+import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.MatchResult;
 import io.tagbahn.semantics.TagIndex;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.OptionalInt;
+import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,15 +42,25 @@ record Matches(MatchQuery query, MatchResult result, String ontologyVersion, int
     /** Parses entries of the registry for a {@link TagIndex}. */
     static List<Tag> parse(Collection<String> entries) {
         List<Tag> tags = new ArrayList<>(entries.size());
-        for (String entry : entries) {
-            try {
-                tags.add(Tag.parse(entry));
-            } catch (InvalidArgument e) {
-                // A newer registry may support kinds of tags that this client does not.
-                log.debug("skipping an entry that is not a valid tag", e);
-            }
-        }
+        entries.forEach(entry -> parse(entry).ifPresent(tags::add));
         return tags;
+    }
+
+    static Optional<Tag> parse(String entry) {
+        try {
+            return Optional.of(Tag.parse(entry));
+        } catch (InvalidArgument e) {
+            // A newer registry may support kinds of tags that this client does not.
+            log.debug("skipping an entry that is not a valid tag", e);
+            return Optional.empty();
+        }
+    }
+
+    /** Answers a query from a few entries and their instances. */
+    static SemanticAnswer among(
+            Map<String, List<Instance>> hosts, MatchQuery query, Closure closure, DegradedReason reason) {
+        return of(TagIndex.of(closure, parse(hosts.keySet())), query, query.limit())
+                .answer(new TagPeers(hosts, false), reason);
     }
 
     List<String> tags() {
@@ -67,17 +79,25 @@ record Matches(MatchQuery query, MatchResult result, String ontologyVersion, int
                         match.tag(), match.degree(), match.distance(), match.explanation(), instances));
             }
         }
-        SemanticAnswer answer = new SemanticAnswer(
-                matches, ontologyVersion, ofEntries.worst(hosts.degradedReason()), result.diagnostics(), Freshness.NOW);
+        return answer(matches, ofEntries.worst(hosts.degradedReason()));
+    }
+
+    /** Returns an answer with the given matches, and with the diagnostics of this result. */
+    SemanticAnswer answer(List<SemanticMatch> matches, DegradedReason reason) {
+        SemanticAnswer answer =
+                new SemanticAnswer(matches, ontologyVersion, reason, result.diagnostics(), Freshness.NOW);
         return query.limitDiagnostic(matches.size())
                 .map(text -> SemanticAnswers.withDiagnostic(answer, text))
                 .orElse(answer);
     }
 
-    /** Returns how many tags to request instead, if the answer has room for tags that were not examined. */
-    OptionalInt widened(SemanticAnswer answer) {
-        return answer.matches().size() < query.limit() && result.matches().size() == tagsMax
-                ? OptionalInt.of((int) Math.min(Integer.MAX_VALUE, 4L * tagsMax))
-                : OptionalInt.empty();
+    /** Returns how many tags to request next, if these are too few. */
+    int widerTagsMax() {
+        return (int) Math.min(Integer.MAX_VALUE, 4L * tagsMax);
+    }
+
+    /** Returns whether an answer has room for tags that were not examined. */
+    boolean isTooNarrowFor(SemanticAnswer answer) {
+        return answer.matches().size() < query.limit() && result.matches().size() == tagsMax;
     }
 }

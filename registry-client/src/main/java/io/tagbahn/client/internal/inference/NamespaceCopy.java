@@ -5,75 +5,58 @@ import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.transport.Failures;
-import io.tagbahn.client.internal.watches.ClientContext;
-import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.TagIndex;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 
 /**
  * The part of a {@link SemanticCopy} for one namespace: its tags, and the instances of those that a query matches. Confined
  * to the copy's thread, except where noted.
  */
-final class NamespaceCopy implements CatalogMirror.Listener {
+final class NamespaceCopy implements NamespaceTags.Listener {
 
-    private final ExecutorService thread;
+    /** The pause before the records of hosts that are still held are read again. */
+    private static final Duration RECHECK = Duration.ofMillis(100);
+
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+    private final NamespaceTags tags;
     private final Consumer<MatchQuery> listener;
-    private final CatalogMirror entries;
-    private final HostWatches hosts;
-    private final CoalescingTask notifyingAll;
-    private final CompletableFuture<Void> loaded = new CompletableFuture<>();
+    private final HostWatches watches;
+    private final CoalescingTask checking;
+    private final Map<MatchQuery, Selection> selections = new HashMap<>();
 
-    /** The queries that depend on this namespace. A query has no matches until the tags are loaded. */
-    private final Map<MatchQuery, Optional<Matches>> queries = new HashMap<>();
-    /** The queries whose matches must be inferred again. */
-    private final Set<MatchQuery> outdated = new HashSet<>();
-
-    private volatile TagIndex index;
+    /** Whether records are being read, or the pause after that is running. */
+    private volatile boolean isChecking;
 
     /** @param listener called with each query whose result may have changed */
-    NamespaceCopy(ClientContext runtime, ExecutorService thread, Consumer<MatchQuery> listener) {
-        this.thread = thread;
+    NamespaceCopy(NamespaceTags tags, Consumer<MatchQuery> listener) {
+        this.tags = tags;
         this.listener = listener;
-        this.entries = new CatalogMirror(
-                runtime.unrecorded().polling(), runtime.config().inference().entriesMax(), this);
-        this.hosts = new HostWatches(runtime.withoutFallback(), thread, listener);
-        this.notifyingAll = new CoalescingTask(thread, runtime.timer(), this::notifyQueries);
-        this.index = TagIndex.empty(Closure.empty()).withNames(entries::contains);
+        this.watches = new HostWatches(tags.client(), tags.thread());
+        this.checking = new CoalescingTask(tags.thread(), tags.client().timer(), this::checkDepartures);
     }
 
+    /** Thread-safe. */
     NamespaceCopy start() {
-        entries.start();
+        tags.follow(this);
         return this;
     }
 
-    /** Completes when the tags have arrived. Thread-safe. */
-    CompletableFuture<Void> loaded() {
-        return loaded;
-    }
-
-    /** Returns the number of tags. Thread-safe. */
-    int size() {
-        return index.size();
-    }
-
-    /** Returns whether the token may not read the namespace's catalog. */
+    /** Returns whether the token may not list the namespace's tags. */
     boolean isNotAllowed() {
-        return entries.failure().filter(Failures::isNotAllowed).isPresent();
+        return tags.entries().failure().filter(Failures::isNotAllowed).isPresent();
     }
 
     /**
@@ -82,92 +65,83 @@ final class NamespaceCopy implements CatalogMirror.Listener {
      *
      * @throws RegistryException if the data cannot be kept current
      */
-    Optional<SemanticAnswer> answer(MatchQuery query, Closure closure) {
-        Optional<Matches> known = queries.computeIfAbsent(query, first -> Optional.empty());
-        Optional<RegistryException> failure = entries.failure();
+    Optional<SemanticAnswer> answer(MatchQuery query, Lag lag) {
+        Selection selection = selections.computeIfAbsent(
+                query, first -> new Selection(query, tags, watches, () -> listener.accept(query)));
+        Optional<RegistryException> failure = tags.entries().failure();
         if (failure.isPresent()) {
             throw failure.get();
         }
-        if (!loaded.isDone()) {
-            return Optional.empty();
+        tags.applyOntologies();
+        tags.runs().failure().ifPresent(lag::reasoningFailed);
+        tags.runs().backlog().map(Backlog::sinceNanos).ifPresent(lag::lacksChange);
+        Optional<SemanticAnswer> answer = tags.index()
+                .flatMap(index -> selection.answer(index, tags.entries().degradedReason(), lag));
+        if (!selection.departed().isEmpty()) {
+            checking.request();
         }
-        if (!index.closure().equals(closure)) {
-            index = index.on(closure);
-            outdated.addAll(queries.keySet());
-        }
-        Matches matches = known.isPresent() && !outdated.contains(query)
-                ? known.get()
-                : match(query, known.map(Matches::tagsMax).orElse(query.limit()));
-        while (true) {
-            Matches examined = matches;
-            Optional<SemanticAnswer> answer =
-                    hosts.of(examined.tags()).map(peers -> examined.answer(peers, DegradedReason.NONE));
-            OptionalInt more = answer.map(examined::widened).orElse(OptionalInt.empty());
-            if (more.isEmpty()) {
-                return answer;
-            }
-            matches = match(query, more.getAsInt());
-        }
-    }
-
-    private Matches match(MatchQuery query, int tagsMax) {
-        Matches matches = Matches.of(index, query, tagsMax);
-        hosts.replace(query, watchedTags(query), matches.tags());
-        queries.put(query, Optional.of(matches));
-        outdated.remove(query);
-        return matches;
-    }
-
-    private List<String> watchedTags(MatchQuery query) {
-        return queries.getOrDefault(query, Optional.empty()).map(Matches::tags).orElse(List.of());
+        return answer;
     }
 
     /** Stops following a query. */
     void release(MatchQuery query) {
-        if (queries.containsKey(query)) {
-            hosts.replace(query, watchedTags(query), List.of());
-            queries.remove(query);
-            outdated.remove(query);
+        Optional.ofNullable(selections.remove(query)).ifPresent(Selection::close);
+    }
+
+    @Override
+    public void tagsChanged(Closure closure, List<String> added, List<String> removed) {
+        if (!selections.isEmpty() && !(added.isEmpty() && removed.isEmpty())) {
+            TagIndex index = TagIndex.of(closure, Matches.parse(added));
+            selections.values().forEach(selection -> selection.tagsChanged(index, removed));
         }
     }
 
     @Override
-    public CompletionStage<Void> changed(List<String> added, List<String> removed) {
-        return CompletableFuture.runAsync(() -> apply(added, removed), thread);
+    public void statusChanged() {
+        selections.keySet().forEach(listener);
     }
 
-    @Override
-    public void failureChanged() {
-        notifyingAll.request();
-    }
-
-    private void apply(List<String> added, List<String> removed) {
-        List<Tag> addedTags = Matches.parse(added);
-        List<Tag> removedTags = Matches.parse(removed);
-        index = index.with(addedTags, removedTags);
-        if (loaded.complete(null)) {
-            notifyQueries();
+    /** Reads the records of the departed hosts of all queries together. */
+    private void checkDepartures() {
+        if (isChecking) {
             return;
         }
-        List<Tag> changed = new ArrayList<>(addedTags);
-        changed.addAll(removedTags);
-        TagIndex difference = TagIndex.of(index.closure(), changed);
-        queries.forEach((query, matches) -> {
-            // The diagnostics of a query without matches name the tags that other modes would match.
-            if (matches.isEmpty() || matches.get().result().matches().isEmpty() || difference.hasMatch(query)) {
-                outdated.add(query);
-                listener.accept(query);
-            }
-        });
+        Set<InstanceId> ids = new HashSet<>();
+        selections.values().forEach(selection -> ids.addAll(selection.departed()));
+        if (ids.isEmpty()) {
+            return;
+        }
+        isChecking = true;
+        long askedNanos = tags.client().nanos().getAsLong();
+        CompletionStage<HostRecords> read = HostRecords.read(tags.client(), ids);
+        read.whenCompleteAsync(
+                        (records, error) -> {
+                            if (error == null) {
+                                settle(askedNanos, records, records.undecided(tags));
+                            } else {
+                                settle(askedNanos, new HostRecords(List.of()), ids);
+                            }
+                        },
+                        tags.thread())
+                .whenComplete(
+                        (records, error) -> tags.client().polling().after(error == null ? RECHECK : RETRY_DELAY, () -> {
+                            isChecking = false;
+                            checking.request();
+                        }));
     }
 
-    private void notifyQueries() {
-        queries.keySet().forEach(listener);
+    private void settle(long askedNanos, HostRecords records, Set<InstanceId> undecided) {
+        Closure closure = tags.index().orElseThrow().closure();
+        for (Selection selection : selections.values()) {
+            if (!selection.departed().isEmpty()) {
+                selection.settle(askedNanos, records, undecided, closure);
+            }
+        }
     }
 
     void close() {
-        entries.close();
-        hosts.close();
-        notifyingAll.end();
+        checking.end();
+        tags.close();
+        watches.close();
     }
 }

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -46,7 +47,7 @@ public final class OntologyMirror implements OntologySource {
 
     private static final Logger log = LoggerFactory.getLogger(OntologyMirror.class);
 
-    private static final Duration REASONING_RETRY = Duration.ofMinutes(5);
+    static final Duration REASONING_RETRY = Duration.ofMinutes(5);
     private static final Duration DOWNLOAD_TIMEOUT = Duration.ofSeconds(60);
 
     /** @param bytes what it was charged to its budget */
@@ -76,6 +77,9 @@ public final class OntologyMirror implements OntologySource {
     /** When to run the reasoner again after it reached its time limit; a busy machine may have been the cause. */
     private volatile OptionalLong retryNanos = OptionalLong.empty();
 
+    /** Began with the first of the updates that are running or waiting. */
+    private volatile Optional<Backlog> backlog = Optional.empty();
+
     private volatile Compiled latest = Compiled.NONE;
 
     public OntologyMirror(ClientContext runtime, Optional<Reasoning> reasoning) {
@@ -87,6 +91,21 @@ public final class OntologyMirror implements OntologySource {
     @Override
     public CompletableFuture<Compiled> current() {
         return runtime.calls().read(RegistryNode::status).thenCompose(status -> compiled(status.ontologyVersion()));
+    }
+
+    @Override
+    public CompletableFuture<Compiled> recent(Lag lag) {
+        return runtime.calls().read(RegistryNode::status).thenCompose(status -> {
+            CompletableFuture<Compiled> compiled = compiled(status.ontologyVersion());
+            return compiled.isDone()
+                    ? compiled
+                    : backlog.orElseThrow().await(compiled, lag).thenApply(done -> latest);
+        });
+    }
+
+    @Override
+    public boolean readsTags() {
+        return reasoning.isPresent() && reasoning.get().readsTags();
     }
 
     @Override
@@ -109,10 +128,17 @@ public final class OntologyMirror implements OntologySource {
             if (update.isDone() && documentsVersion.equals(Optional.of(reported)) && !isRetryDue()) {
                 return CompletableFuture.completedFuture(latest);
             }
+            if (update.isDone()) {
+                backlog = Optional.of(new Backlog(runtime.polling()));
+            }
             next = Futures.all(List.of(update, start)).toCompletableFuture().thenCompose(done -> fetch(reported));
             update = next;
             requestedVersion = reported;
         }
+        Runnable closing = this::close;
+        runtime.addCloseAction(closing); // only during the update, because nobody closes an index
+        CompletionStage<Compiled> ended = next;
+        ended.whenComplete((done, error) -> runtime.removeCloseAction(closing));
         start.complete(null); // outside the lock, because a call runs the application's token source
         return next;
     }
@@ -188,10 +214,9 @@ public final class OntologyMirror implements OntologySource {
         documents = fetched;
         if (isRetry || !documentsVersion.equals(Optional.of(version))) {
             try {
-                Closure closure = reasoning.isPresent()
-                        ? reasoning.get().compile(ontologies, scope, budget)
-                        : Closure.of(ontologies, scope);
-                latest = Compiled.of(closure);
+                latest = reasoning.isPresent()
+                        ? Compiled.of(ontologies, scope, reasoning.get(), budget)
+                        : Compiled.of(Closure.of(ontologies, scope));
                 retryNanos = OptionalLong.empty();
             } catch (InvalidArgument e) {
                 failed(e, version);

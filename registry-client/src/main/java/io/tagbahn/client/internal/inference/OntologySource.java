@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import io.tagbahn.client.SemanticAnswer;
-import io.tagbahn.client.internal.transport.SemanticAnswers;
-import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.MemoryBudget;
+import io.tagbahn.semantics.Ontology;
+import io.tagbahn.semantics.OntologyScope;
+import io.tagbahn.semantics.Reasoning;
+import io.tagbahn.semantics.TagReasoner;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -18,22 +22,39 @@ public interface OntologySource {
      * @param closure that of the last version that could be compiled
      * @param failure why the newest version could not be compiled
      * @param delegatedVersion the newest version, if it does not fit the heap, so that the registry runs the queries
+     * @param reasoner present if a reasoner reads the tags; the closure then lacks its conclusions, which differ by namespace
      */
-    record Compiled(Optional<Closure> closure, Optional<InvalidArgument> failure, Optional<String> delegatedVersion) {
+    record Compiled(
+            Optional<Closure> closure,
+            Optional<InvalidArgument> failure,
+            Optional<String> delegatedVersion,
+            Optional<TagReasoner> reasoner) {
 
         /** The state before the first version has arrived. */
-        static final Compiled NONE = new Compiled(Optional.empty(), Optional.empty(), Optional.empty());
+        static final Compiled NONE =
+                new Compiled(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
         static Compiled of(Closure closure) {
-            return new Compiled(Optional.of(closure), Optional.empty(), Optional.empty());
+            return new Compiled(Optional.of(closure), Optional.empty(), Optional.empty(), Optional.empty());
+        }
+
+        /** Runs a reasoner, unless that has to wait for the tags. */
+        static Compiled of(
+                Collection<Ontology> ontologies, OntologyScope scope, Reasoning reasoning, MemoryBudget budget) {
+            if (!reasoning.readsTags()) {
+                return of(reasoning.compile(ontologies, scope, budget));
+            }
+            TagReasoner reasoner = new TagReasoner(reasoning, ontologies, scope);
+            return new Compiled(
+                    Optional.of(reasoner.stated()), Optional.empty(), Optional.empty(), Optional.of(reasoner));
         }
 
         static Compiled delegated(String version) {
-            return new Compiled(Optional.empty(), Optional.empty(), Optional.of(version));
+            return new Compiled(Optional.empty(), Optional.empty(), Optional.of(version), Optional.empty());
         }
 
         Compiled failedWith(InvalidArgument reason) {
-            return new Compiled(closure, Optional.of(reason), Optional.empty());
+            return new Compiled(closure, Optional.of(reason), Optional.empty(), reasoner);
         }
 
         public boolean isDelegated() {
@@ -50,13 +71,17 @@ public interface OntologySource {
             return closure.orElseThrow(failure::orElseThrow);
         }
 
-        /** Marks a result as degraded if it was inferred with outdated ontologies. */
-        public SemanticAnswer flagIfOutdated(SemanticAnswer answer) {
-            return failure.map(reason -> SemanticAnswers.withDiagnostic(
-                            SemanticAnswers.marked(answer, DegradedReason.INCOMPLETE, answer.freshness()),
-                            "using outdated ontologies, because reasoning over the current ones failed: "
-                                    + reason.getMessage()))
-                    .orElse(answer);
+        /** Returns whether there is a closure that knows the names in a query. */
+        boolean resolves(MatchQuery query) {
+            try {
+                return closure.isPresent()
+                        && !closure.get()
+                                .concepts()
+                                .resolveBriefly(query.pattern())
+                                .isEmpty();
+            } catch (InvalidArgument e) {
+                return false;
+            }
         }
     }
 
@@ -65,6 +90,20 @@ public interface OntologySource {
 
         public Fixed(Closure closure) {
             this(Compiled.of(closure));
+        }
+
+        public Fixed(Collection<Ontology> ontologies, Reasoning reasoning) {
+            this(Compiled.of(ontologies, OntologyScope.EVERYTHING, reasoning, MemoryBudget.UNLIMITED));
+        }
+
+        @Override
+        public CompletableFuture<Compiled> recent(Lag lag) {
+            return current();
+        }
+
+        @Override
+        public boolean readsTags() {
+            return latest.reasoner().isPresent();
         }
 
         @Override
@@ -83,6 +122,12 @@ public interface OntologySource {
 
     /** Checks for a new version, and completes once it has been compiled or has failed. */
     CompletableFuture<Compiled> current();
+
+    /** Like {@link #current}, but returns the previous version if the new one takes more than a moment, and notes that in the lag. */
+    CompletableFuture<Compiled> recent(Lag lag);
+
+    /** Returns whether a reasoner reads the tags as facts. */
+    boolean readsTags();
 
     /** Returns the outcome of the last check, without making a call. */
     Compiled latest();

@@ -11,6 +11,7 @@ import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.semantics.MatchQuery;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -19,30 +20,57 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Tells the registry which queries the client answers itself, so that the record of callers has the application's question. A query that
- * is in use is sent once per interval, and nobody waits for the result. Thread-safe.
+ * is in use is sent once per interval, and nobody waits for the result. If a reasoner reads the tags, the query is also sent when it selects
+ * other tags. Thread-safe.
  */
 public final class QueryReports {
 
-    private static final Duration INTERVAL = Duration.ofMinutes(1);
+    static final Duration INTERVAL = Duration.ofMinutes(1);
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
+
+    /** The changes of a selection within this time share one report. */
+    private static final Duration CHANGE_DELAY = Duration.ofMillis(500);
+
+    /** A query has room for these and for the concept. Reporting only some alternatives errs on the side of refusing a drain. */
+    private static final int DERIVED_MAX = InstanceQuery.TERMS_MAX - 1;
     /** Beyond this number of queries, all are forgotten, and are thus sent again at their next use. */
     private static final int QUERIES_MAX = 10_000;
 
-    /** @param derived the tags that only the client's reasoner matched when the query last found instances */
-    private record Report(long dueNanos, List<String> derived) {}
+    /**
+     * What the registry was last told about a query.
+     *
+     * @param derived the tags that only the client's reasoner matched when the query last found instances
+     * @param includesQuery false if the registry's own matches do not count, or the token may not ask for them
+     * @param tagsHash identifies all tags that the query selected
+     */
+    private record Selected(List<String> derived, boolean includesQuery, int tagsHash) {}
+
+    private record Report(long dueNanos, Selected selected) {}
 
     private final ClientContext runtime;
     private final ClientContext reader;
     private final OntologySource ontologies;
     private final Map<MatchQuery, Report> reports = new ConcurrentHashMap<>();
 
+    /** The newest answers that have yet to be compared with their reports. */
+    private final Map<MatchQuery, SemanticAnswer> changes = new ConcurrentHashMap<>();
+
     public QueryReports(ClientContext runtime, OntologySource ontologies) {
         this.runtime = runtime;
         this.ontologies = ontologies;
-        this.reader = ontologies instanceof OntologySource.Fixed ? runtime : runtime.unrecorded();
+        this.reader = reportsQueries() ? runtime.unrecorded() : runtime;
+    }
+
+    private boolean hasOwnOntologies() {
+        return ontologies instanceof OntologySource.Fixed;
+    }
+
+    private boolean reportsQueries() {
+        return !hasOwnOntologies() || ontologies.readsTags();
     }
 
     /** Returns the view that reads tags and hosts. Its reads of hosts are recorded only if the queries cannot be. */
@@ -52,7 +80,7 @@ public final class QueryReports {
 
     /** Reports a query if that is due, and returns its answer unchanged. */
     public CompletableFuture<SemanticAnswer> asked(MatchQuery query, CompletableFuture<SemanticAnswer> answer) {
-        if (ontologies instanceof OntologySource.Fixed) {
+        if (!reportsQueries()) {
             return answer; // the query's names are not the registry's
         }
         long nowNanos = runtime.nanos().getAsLong();
@@ -63,25 +91,45 @@ public final class QueryReports {
         if (last == null && reports.size() >= QUERIES_MAX) {
             reports.clear();
         }
-        Report next = new Report(nowNanos + INTERVAL.toNanos(), last == null ? List.of() : last.derived());
+        Report next = new Report(
+                nowNanos + INTERVAL.toNanos(),
+                last == null ? new Selected(List.of(), !hasOwnOntologies(), 0) : last.selected());
         if (Objects.equals(last, reports.put(query, next))) {
             report(query, answer, next);
         }
         return answer;
     }
 
+    /** Notes a new answer to a query that is in use. The registry cannot run the client's rules, so it needs the tags that they select. */
+    public void selected(MatchQuery query, SemanticAnswer answer) {
+        if (ontologies.readsTags() && changes.put(query, answer) == null) {
+            runtime.polling().after(CHANGE_DELAY, () -> reportChange(query));
+        }
+    }
+
+    private void reportChange(MatchQuery query) {
+        SemanticAnswer answer = changes.remove(query);
+        Report last = reports.get(query);
+        if (answer != null
+                && last != null
+                && tags(answer).hashCode() != last.selected().tagsHash()) {
+            report(query, CompletableFuture.completedFuture(answer), last);
+        }
+    }
+
     private void report(MatchQuery query, CompletionStage<SemanticAnswer> answer, Report report) {
-        CompletionStage<List<String>> derived = ontologies.infersLikeTheRegistry()
-                ? CompletableFuture.completedFuture(List.of())
+        CompletionStage<Selected> selection = ontologies.infersLikeTheRegistry()
+                ? CompletableFuture.completedFuture(report.selected())
                 : answer.thenApply(QueryReports::tags)
                         .exceptionally(error -> List.of())
-                        .thenCompose(matched -> derivedAmong(matched, query, report));
-        derived.thenCompose(tags -> {
-                    reports.replace(query, new Report(report.dueNanos(), tags));
-                    return send(query, tags);
+                        .thenCompose(matched -> compare(matched, query, report.selected()));
+        selection
+                .thenCompose(selected -> {
+                    reports.replace(query, new Report(report.dueNanos(), selected));
+                    return send(query, selected);
                 })
                 .whenComplete((sent, error) -> {
-                    if (error != null && !isInvalid(error)) {
+                    if (error != null && !isInvalid(error) && !Failures.isNotAllowed(Failures.of(error))) {
                         retrySoon(query);
                     }
                 });
@@ -89,41 +137,62 @@ public final class QueryReports {
 
     private void retrySoon(MatchQuery query) {
         long dueNanos = runtime.nanos().getAsLong() + RETRY_PAUSE.toNanos();
-        reports.computeIfPresent(query, (same, report) -> new Report(dueNanos, report.derived()));
+        reports.computeIfPresent(query, (same, report) -> new Report(dueNanos, report.selected()));
     }
 
-    /** Returns the tags that the registry does not match. In an outage the last ones stay, so that it sees the same query fail. */
-    private CompletionStage<List<String>> derivedAmong(List<String> matched, MatchQuery query, Report last) {
+    /** Finds the tags that the registry does not match. In an outage the last ones stay, so that it sees the same query fail. */
+    private CompletionStage<Selected> compare(List<String> matched, MatchQuery query, Selected last) {
         if (matched.isEmpty()) {
-            return CompletableFuture.completedFuture(last.derived());
+            return CompletableFuture.completedFuture(
+                    new Selected(last.derived(), last.includesQuery(), matched.hashCode()));
         }
-        return reader.calls()
-                .read(unexplained(query)::send)
-                .thenApply(answer -> Set.copyOf(tags(answer)))
-                .exceptionallyCompose(error -> isInvalid(error)
-                        ? CompletableFuture.completedFuture(Set.of())
-                        : CompletableFuture.failedFuture(error))
-                .thenApply(known ->
-                        matched.stream().filter(tag -> !known.contains(tag)).toList());
+        if (hasOwnOntologies()) {
+            return CompletableFuture.completedFuture(select(matched, Optional.empty(), last));
+        }
+        return reader.calls().read(unexplained(query)::send).handle((answer, error) -> {
+            if (error == null || isInvalid(error)) {
+                return select(matched, Optional.of(new HashSet<>(error == null ? tags(answer) : List.of())), last);
+            }
+            if (Failures.isNotAllowed(Failures.of(error))) {
+                return select(matched, Optional.empty(), last);
+            }
+            throw Failures.of(error);
+        });
+    }
+
+    /**
+     * Prefers the tags of the last report, because each different list takes a row in the registry's record.
+     *
+     * @param ofRegistry empty if the query itself is not reported
+     */
+    private static Selected select(List<String> matched, Optional<Set<String>> ofRegistry, Selected last) {
+        Set<String> known = ofRegistry.orElse(Set.of());
+        List<String> derived = Stream.concat(last.derived().stream().filter(matched::contains), matched.stream())
+                .filter(tag -> !known.contains(tag))
+                .distinct()
+                .limit(DERIVED_MAX)
+                .sorted()
+                .toList();
+        return new Selected(derived, ofRegistry.isPresent(), matched.hashCode());
     }
 
     /** If a rule makes {@code wallet} a {@code payment}, the report is "any of payment and wallet", so that either can replace the other. */
-    private CompletionStage<?> send(MatchQuery query, List<String> derived) {
+    private CompletionStage<?> send(MatchQuery query, Selected selected) {
         RegistryCalls calls = runtime.calls();
-        if (derived.isEmpty()) {
-            return calls.read(unexplained(query)::send);
-        }
-        if (query.mode() == MatchMode.SPECIALISE && !query.subjects() && derived.size() < InstanceQuery.TERMS_MAX) {
+        if (!selected.derived().isEmpty() && query.mode() == MatchMode.SPECIALISE && !query.subjects()) {
             InstanceQuery any = InstanceQuery.builder()
-                    .any(query.pattern().spelling())
-                    .any(derived)
+                    .any(selected.includesQuery() ? List.of(query.pattern().spelling()) : List.of())
+                    .any(selected.derived())
                     .build();
             return calls.read(new LookupQuery.Ranked(any)::send);
         }
-        // Each of these tags counts as needed. More than a query may have count as a read of the whole registry.
-        List<String> tags = derived.subList(0, Math.min(derived.size(), InstanceQuery.TERMS_MAX + 1));
-        return calls.read(new LookupQuery.Tagged(tags)::send)
-                .runAfterBoth(calls.read(unexplained(query)::send), () -> {});
+        CompletionStage<?> own = selected.includesQuery()
+                ? calls.read(unexplained(query)::send)
+                : CompletableFuture.completedFuture(null);
+        // Each of these tags counts as needed.
+        return selected.derived().isEmpty()
+                ? own
+                : calls.read(new LookupQuery.Tagged(selected.derived())::send).runAfterBoth(own, () -> {});
     }
 
     private static LookupQuery.Semantic unexplained(MatchQuery query) {
@@ -134,9 +203,8 @@ public final class QueryReports {
 
     private static List<String> tags(SemanticAnswer answer) {
         return answer.matches().stream()
-                .filter(match -> !match.instances().isEmpty())
+                .filter(match -> match.instances().stream().anyMatch(instance -> instance.weight() > 0))
                 .map(SemanticMatch::tag)
-                .sorted()
                 .toList();
     }
 

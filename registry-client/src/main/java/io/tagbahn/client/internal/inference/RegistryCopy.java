@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  * the copy's thread, except where noted.
  *
  * <p>The fallback list is fetched, and a fallback is copied, only once a query has found nothing before it. If the token
- * may not read a catalog, or the ontologies do not fit the heap, the registry runs the query, and its result is watched instead.
+ * may not list a fallback, or the ontologies do not fit the heap, the registry runs the query, and its result is watched instead.
  */
 public final class RegistryCopy {
 
@@ -38,8 +38,9 @@ public final class RegistryCopy {
 
     private final ClientContext runtime;
     private final OntologySource source;
-    private final ExecutorService thread;
+    private final Executor thread;
     private final Consumer<MatchQuery> listener;
+    private final NamespaceTags tags;
     private final NamespaceCopy own;
     private final Poll<OntologySource.Compiled> ontologies;
     private final Poll<Optional<List<Namespace>>> fallbackList;
@@ -53,15 +54,19 @@ public final class RegistryCopy {
     public RegistryCopy(
             ClientContext runtime,
             OntologySource source,
-            ExecutorService thread,
+            NamespaceTags tags,
             Consumer<MatchQuery> listener,
             Runnable allChanged) {
         this.runtime = runtime;
         this.source = source;
-        this.thread = thread;
+        this.tags = tags;
+        this.thread = tags.thread();
         this.listener = listener;
-        this.own = new NamespaceCopy(runtime, thread, listener);
-        this.ontologies = new Poll<>(runtime.polling(), POLL_EVERY, source::current, thread, allChanged);
+        this.own = new NamespaceCopy(tags, listener);
+        this.ontologies = new Poll<>(runtime.polling(), POLL_EVERY, source::current, thread, () -> {
+            tags.applyOntologies();
+            allChanged.run();
+        });
         this.fallbackList = new Poll<>(runtime.polling(), POLL_EVERY, () -> Fallbacks.fetch(runtime), thread, () -> {
             dropFormerFallbacks();
             allChanged.run();
@@ -72,12 +77,7 @@ public final class RegistryCopy {
     public CompletableFuture<Void> start() {
         own.start();
         ontologies.start();
-        return CompletableFuture.allOf(own.loaded(), ontologies.first());
-    }
-
-    /** Returns the number of tags in the client's namespace. Thread-safe. */
-    public int size() {
-        return own.size();
+        return CompletableFuture.allOf(tags.loaded(), ontologies.first());
     }
 
     /**
@@ -86,7 +86,7 @@ public final class RegistryCopy {
      *
      * @throws RegistryException if the query is invalid, or if the data cannot be kept current
      */
-    Optional<SemanticAnswer> answer(MatchQuery query) {
+    Optional<SemanticAnswer> answer(MatchQuery query, Lag lag) {
         return ontologies.value().flatMap(compiled -> {
             if (compiled.isDelegated()) {
                 own.release(query);
@@ -94,15 +94,12 @@ public final class RegistryCopy {
             }
             Closure closure = compiled.require();
             closure.concepts().resolve(query.pattern());
-            return inNamespaces(query, closure).map(answer -> Fallbacks.last(answer, query, closure));
+            return inNamespaces(query, closure, lag).map(answer -> Fallbacks.last(answer, query, closure));
         });
     }
 
-    private Optional<SemanticAnswer> inNamespaces(MatchQuery query, Closure closure) {
-        if (own.isNotAllowed() && source.infersLikeTheRegistry()) {
-            return fromRegistry(query, query);
-        }
-        Optional<SemanticAnswer> answer = own.answer(query, closure);
+    private Optional<SemanticAnswer> inNamespaces(MatchQuery query, Closure closure, Lag lag) {
+        Optional<SemanticAnswer> answer = own.answer(query, lag);
         if (answer.isEmpty()) {
             return answer;
         }
@@ -114,21 +111,21 @@ public final class RegistryCopy {
         return fallbackList
                 .value()
                 .flatMap(list -> list.isPresent()
-                        ? inFallbacks(query, closure, answer.get(), list.get())
+                        ? inFallbacks(query, closure, answer.get(), list.get(), lag)
                         : delegated(query, closure, answer.get()));
     }
 
     private Optional<SemanticAnswer> inFallbacks(
-            MatchQuery query, Closure closure, SemanticAnswer empty, List<Namespace> list) {
+            MatchQuery query, Closure closure, SemanticAnswer empty, List<Namespace> list, Lag lag) {
         SemanticAnswer answer = empty;
         int tried = 0;
         while (tried < list.size() && Fallbacks.continues(answer)) {
             NamespaceCopy copy = fallbacks.computeIfAbsent(
-                    list.get(tried++), name -> new NamespaceCopy(runtime.inNamespace(name), thread, listener).start());
+                    list.get(tried++), name -> new NamespaceCopy(tags.inNamespace(name), listener).start());
             if (copy.isNotAllowed()) {
                 return delegated(query, closure, answer);
             }
-            Optional<SemanticAnswer> next = copy.answer(query, closure);
+            Optional<SemanticAnswer> next = copy.answer(query, lag);
             if (next.isEmpty()) {
                 return next;
             }

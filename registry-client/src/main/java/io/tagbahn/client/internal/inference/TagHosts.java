@@ -28,10 +28,10 @@ final class TagHosts {
     }
 
     /** Splits tags into batches that each fit in one call. */
-    static List<List<String>> parts(ClientContext runtime, List<String> tags) {
+    static List<List<String>> parts(ClientContext runtime, List<String> tags, int tagsMax) {
         return TagParts.splitTexts(
                 tags,
-                runtime.config().inference().tagsPerCallMax(),
+                Math.min(tagsMax, runtime.config().inference().tagsPerCallMax()),
                 runtime.config().connection().frameBytesMax());
     }
 
@@ -40,7 +40,7 @@ final class TagHosts {
         if (tags.isEmpty()) {
             return all;
         }
-        for (List<String> batch : parts(runtime, tags)) {
+        for (List<String> batch : parts(runtime, tags, tags.size())) {
             all = all.thenCompose(before -> batch(batch).thenApply(hosts -> union(before, hosts)));
         }
         return all;
@@ -65,7 +65,10 @@ final class TagHosts {
                 });
     }
 
-    private static TagPeers union(TagPeers one, TagPeers other) {
+    static TagPeers union(TagPeers one, TagPeers other) {
+        if (one.instances().isEmpty() && !one.degraded()) {
+            return other;
+        }
         Map<String, List<Instance>> instances = new HashMap<>(one.instances());
         instances.putAll(other.instances());
         return new TagPeers(instances, one.degradedReason().worst(other.degradedReason()), Freshness.NOW);

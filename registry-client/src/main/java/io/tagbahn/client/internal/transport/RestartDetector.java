@@ -68,6 +68,11 @@ public final class RestartDetector {
         return checked;
     }
 
+    /** Returns a future that completes once {@link #lastRestartNanos} applies to all responses so far. */
+    public CompletableFuture<Void> checked() {
+        return checked;
+    }
+
     /** Runs a task, which must not block, whenever a restart is noticed. Adding it again has no effect. */
     public void addListener(Runnable listener) {
         listeners.add(listener);

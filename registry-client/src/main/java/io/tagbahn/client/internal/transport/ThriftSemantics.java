@@ -51,6 +51,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.zip.GZIPOutputStream;
 
 /** {@link SemanticNode} over Thrift. */
@@ -119,18 +120,27 @@ public final class ThriftSemantics implements SemanticNode {
 
     @Override
     public CompletionStage<CatalogPage> catalog(Optional<String> token, Duration wait, CallContext context) {
-        CatalogQuery query = new CatalogQuery().setWaitMillis(wait.toMillis()).setContext(WireContext.toWire(context));
+        CatalogQuery query = new CatalogQuery()
+                .setAllowPartial(true)
+                .setWaitMillis(wait.toMillis())
+                .setContext(WireContext.toWire(context));
         token.ifPresent(query::setToken);
-        return node.longPoll(
-                "catalog",
-                new Discovery.catalog_args(query),
-                Discovery.catalog_result::new,
-                context,
-                result -> fromWire(ThriftNode.present(result.getSuccess())));
+        Discovery.catalog_args arguments = new Discovery.catalog_args(query);
+        Function<Discovery.catalog_result, CatalogPage> page =
+                result -> fromWire(ThriftNode.present(result.getSuccess()));
+        return wait.isZero()
+                ? node.call("catalog", arguments, Discovery.catalog_result::new, context, page)
+                : node.longPoll("catalog", arguments, Discovery.catalog_result::new, context, page);
     }
 
     private static CatalogPage fromWire(io.tagbahn.thrift.CatalogPage wire) {
-        return new CatalogPage(wire.getAdded(), wire.getRemoved(), wire.getToken(), wire.isMore(), wire.isReset());
+        return new CatalogPage(
+                wire.getAdded(),
+                wire.getRemoved(),
+                wire.getToken(),
+                wire.isMore(),
+                wire.isReset(),
+                wire.isIncomplete());
     }
 
     @Override

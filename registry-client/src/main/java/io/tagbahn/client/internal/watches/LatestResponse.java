@@ -7,7 +7,7 @@ import io.tagbahn.client.internal.transport.WatchUpdate;
 import io.tagbahn.client.internal.transport.WatchedTarget;
 import io.tagbahn.model.RegistryException;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /** A watch of a {@link SemanticCopy}. It holds the newest result and failure, and reports changes on the copy's thread. */
@@ -24,7 +24,7 @@ public final class LatestResponse<A> implements WatchLoop.Observer {
             ClientContext runtime,
             WatchedTarget target,
             Function<WatchUpdate, Optional<A>> resultOf,
-            ExecutorService thread,
+            Executor thread,
             Runnable listener) {
         this.resultOf = resultOf;
         this.listener = new CoalescingTask(thread, runtime.timer(), listener);

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ public final class Poll<T> {
             PollingContext polling,
             Duration interval,
             Supplier<CompletableFuture<T>> fetch,
-            ExecutorService thread,
+            Executor thread,
             Runnable listener) {
         this.polling = polling;
         this.interval = interval;

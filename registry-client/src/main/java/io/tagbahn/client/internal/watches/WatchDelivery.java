@@ -67,7 +67,7 @@ public final class WatchDelivery<A> implements WatchLoop.Observer {
     }
 
     /** Queues the outcome of a poll: the result if that has changed, and then the error if the poll has failed. */
-    void deliver(Optional<A> answer, Optional<RegistryException> error) {
+    public void deliver(Optional<A> answer, Optional<RegistryException> error) {
         synchronized (this) {
             if (finished) {
                 return;

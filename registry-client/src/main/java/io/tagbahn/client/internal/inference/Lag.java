@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference;
+
+import io.tagbahn.client.SemanticAnswer;
+import io.tagbahn.client.internal.transport.SemanticAnswers;
+import io.tagbahn.client.internal.watches.ClientContext;
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Freshness;
+import io.tagbahn.model.InvalidArgument;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Collects the reasons why an answer of the client's inference may be out of date. Written by one thread at a time. */
+public final class Lag {
+
+    /** How long an answer waits for a change to be processed. After that, the previous state is served as stale. */
+    static final Duration PATIENCE = Duration.ofMillis(500);
+
+    private OptionalLong sinceNanos = OptionalLong.empty();
+    private Optional<InvalidArgument> failure = Optional.empty();
+
+    /** Notes that the answer lacks a change of which the client learned at this time. */
+    void lacksChange(long learnedNanos) {
+        if (sinceNanos.isEmpty() || learnedNanos - sinceNanos.getAsLong() < 0) {
+            sinceNanos = OptionalLong.of(learnedNanos);
+        }
+    }
+
+    void reasoningFailed(InvalidArgument reason) {
+        failure = Optional.of(reason);
+    }
+
+    /**
+     * Returns the answer with its marks. Call this after the rules for outages, which would retain departed hosts in a marked answer.
+     *
+     * @param otherFailure a failure of inference that has not been noted here
+     */
+    SemanticAnswer mark(SemanticAnswer answer, Optional<InvalidArgument> otherFailure, ClientContext client) {
+        long ageNanos = sinceNanos.isEmpty() ? 0 : client.nanos().getAsLong() - sinceNanos.getAsLong();
+        SemanticAnswer marked = answer;
+        if (ageNanos >= PATIENCE.toNanos() && !answer.freshness().stale()) {
+            marked = SemanticAnswers.marked(
+                    answer, DegradedReason.INCOMPLETE, new Freshness(Duration.ofNanos(ageNanos), true));
+            client.calls().counters().servedStale(marked.freshness().age());
+        }
+        Optional<InvalidArgument> reason = otherFailure.isPresent() ? otherFailure : failure;
+        return reason.isEmpty()
+                ? marked
+                : SemanticAnswers.withDiagnostic(
+                        SemanticAnswers.marked(marked, DegradedReason.INCOMPLETE, marked.freshness()),
+                        "using outdated conclusions, because reasoning over the current data failed: "
+                                + reason.get().getMessage());
+    }
+}

@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.tagbahn.client.SemanticAnswer;
+import io.tagbahn.client.SemanticIndex;
+import io.tagbahn.client.internal.transport.LookupQuery;
+import io.tagbahn.client.internal.transport.QueryDeadline;
+import io.tagbahn.client.internal.transport.SemanticAnswers;
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Freshness;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.TagPeers;
+import io.tagbahn.model.Unreachable;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.TagIndex;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** Answers a {@link SemanticIndex}'s queries in one namespace: it selects the matching tags and fetches their hosts. Thread-safe. */
+final class NamespaceIndex {
+
+    /** The most queries whose last hosts are remembered. Beyond it, the least recently used query is forgotten. */
+    private static final int QUERIES_MAX = 1_000;
+
+    /** How often one lookup checks for tags that have appeared while it was fetching hosts. */
+    private static final int RECHECKS_MAX = 3;
+
+    private final NamespaceTags tags;
+
+    @GuardedBy("this")
+    private final Map<MatchQuery, Set<InstanceId>> lastHosts = new LinkedHashMap<>(16, 0.75f, true);
+
+    NamespaceIndex(NamespaceTags tags) {
+        this.tags = tags;
+    }
+
+    NamespaceTags tags() {
+        return tags;
+    }
+
+    /** Completes when the tags that have been read are indexed under the latest ontologies, or the reasoner is overdue. */
+    CompletableFuture<Void> awaitIndex(CompletableFuture<Void> tagsRead, Lag lag) {
+        return tagsRead.thenComposeAsync(
+                done -> {
+                    tags.applyOntologies();
+                    return tags.runs().await(lag);
+                },
+                tags.thread());
+    }
+
+    /** @param tagsRead a {@linkplain CatalogMirror#refresh refresh} that began after the lookup did */
+    CompletableFuture<SemanticAnswer> answer(
+            MatchQuery query, CompletableFuture<Void> tagsRead, QueryDeadline deadline, Lag lag) {
+        Search search = new Search(query, deadline, lag);
+        return awaitIndex(tagsRead, lag)
+                .thenComposeAsync(done -> search.match(), tags.thread())
+                .thenCompose(search::checkDepartures);
+    }
+
+    private synchronized Set<InstanceId> lastHosts(MatchQuery query) {
+        return lastHosts.getOrDefault(query, Set.of());
+    }
+
+    private synchronized void remember(MatchQuery query, Set<InstanceId> hosts) {
+        lastHosts.put(query, hosts);
+        if (lastHosts.size() > QUERIES_MAX) {
+            lastHosts.remove(lastHosts.keySet().iterator().next());
+        }
+    }
+
+    /** The steps of one lookup. Each starts when the one before has completed, so they need no lock. */
+    private final class Search {
+        private final MatchQuery query;
+        private final QueryDeadline deadline;
+        private final Lag lag;
+        private final Set<InstanceId> expected;
+        private final Set<String> fetched = new HashSet<>();
+        private TagPeers hosts = new TagPeers(Map.of(), false);
+        private int tagsMax;
+        private int rechecks;
+
+        Search(MatchQuery query, QueryDeadline deadline, Lag lag) {
+            this.query = query;
+            this.deadline = deadline;
+            this.lag = lag;
+            this.expected = lastHosts(query);
+            this.tagsMax = query.limit();
+        }
+
+        /** Selects the matching tags, and fetches the hosts of those that are new to this lookup. Runs on the tags' thread. */
+        CompletableFuture<SemanticAnswer> match() {
+            TagIndex index = index();
+            DegradedReason ofEntries = tags.entries().degradedReason();
+            tags.runs().failure().ifPresent(lag::reasoningFailed);
+            Matches matches = Matches.of(index, query, tagsMax);
+            List<String> unknown = matches.tags().stream().filter(fetched::add).toList();
+            return new TagHosts(tags.client(), deadline).of(unknown).thenCompose(found -> {
+                hosts = TagHosts.union(hosts, found);
+                SemanticAnswer answer = matches.answer(hosts, ofEntries);
+                if (matches.isTooNarrowFor(answer)) {
+                    tagsMax = matches.widerTagsMax();
+                    return matchAgain();
+                }
+                return unknown.isEmpty() ? CompletableFuture.completedFuture(answer) : recheck(index, answer);
+            });
+        }
+
+        private TagIndex index() {
+            return tags.index().orElseThrow(() -> new Unreachable("the copy of the tags is closed"));
+        }
+
+        private CompletableFuture<SemanticAnswer> matchAgain() {
+            return CompletableFuture.completedFuture(this).thenComposeAsync(Search::match, tags.thread());
+        }
+
+        /** Finds the hosts that have moved to a new tag between the read of the tags and the read of the hosts. */
+        private CompletableFuture<SemanticAnswer> recheck(TagIndex used, SemanticAnswer answer) {
+            if (rechecks++ >= RECHECKS_MAX || !tags.entries().isIncremental()) {
+                return CompletableFuture.completedFuture(answer);
+            }
+            return tags.entries()
+                    .refresh()
+                    .thenCompose(done -> index().equals(used)
+                            ? CompletableFuture.completedFuture(answer)
+                            : matchAgain().thenApply(later -> merge(later, answer)))
+                    .exceptionally(error -> markIncomplete(answer));
+        }
+
+        /** Judges the hosts that the previous answer had, and that this one lacks, by their {@link HostRecords}. */
+        CompletableFuture<SemanticAnswer> checkDepartures(SemanticAnswer answer) {
+            Set<InstanceId> found = HostRecords.idsOf(answer);
+            List<InstanceId> departed =
+                    expected.stream().filter(id -> !found.contains(id)).toList();
+            if (departed.isEmpty() || answer.matches().size() >= query.limit()) {
+                remember(query, found);
+                return CompletableFuture.completedFuture(answer);
+            }
+            if (answer.mayBeIncomplete()) {
+                return CompletableFuture.completedFuture(answer); // the next complete answer checks them
+            }
+            return HostRecords.read(tags.client(), departed)
+                    .thenApplyAsync(records -> correct(answer, records), tags.thread())
+                    .exceptionally(error -> markIncomplete(answer));
+        }
+
+        private SemanticAnswer correct(SemanticAnswer answer, HostRecords records) {
+            SemanticAnswer corrected = merge(answer, records.answer(query, index().closure()));
+            Set<InstanceId> ids = HostRecords.idsOf(corrected);
+            boolean isUndecided = ids.addAll(records.undecided(tags));
+            remember(query, ids);
+            return isUndecided ? markIncomplete(corrected) : corrected;
+        }
+
+        private SemanticAnswer merge(SemanticAnswer answer, SemanticAnswer other) {
+            return SemanticAnswers.marked(
+                    new LookupQuery.Semantic(query, Optional.empty()).merge(answer, other),
+                    answer.degradedReason().worst(other.degradedReason()),
+                    Freshness.NOW);
+        }
+
+        private static SemanticAnswer markIncomplete(SemanticAnswer answer) {
+            return SemanticAnswers.marked(answer, DegradedReason.INCOMPLETE, Freshness.NOW);
+        }
+    }
+}

@@ -1,0 +1,239 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference;
+
+import io.tagbahn.client.internal.transport.CoalescingTask;
+import io.tagbahn.client.internal.watches.ClientContext;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.ListedInstance;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.semantics.TagReasoner;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tags of one namespace, indexed under the current ontologies or under the reasoner's conclusions. An index and a copy both
+ * answer from it. Confined to its {@link #thread}, except where noted.
+ */
+public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns.Target {
+
+    /** Follows the changes, on the tags' thread. */
+    interface Listener {
+
+        /** Called after entries have been added to the index or removed from it. */
+        void tagsChanged(Closure closure, List<String> added, List<String> removed);
+
+        /** Called if the closure, a failure or a mark may have changed. */
+        void statusChanged();
+    }
+
+    private final ClientContext client;
+    private final OntologySource ontologies;
+    private final Executor thread;
+    private final ReasonerPace pace;
+    private final CatalogMirror entries;
+    private final ReasonerRuns runs;
+    private final CoalescingTask notifying;
+    private final CompletableFuture<Void> loaded = new CompletableFuture<>();
+
+    private volatile Optional<Listener> listener = Optional.empty();
+    private volatile TagIndex index;
+    private boolean isListed;
+
+    /** Whether the index has a closure that may answer queries. */
+    private volatile boolean hasClosure;
+
+    /** During a run of the reasoner, the tags that have changed since it began, and whether each exists now. */
+    private @Nullable Map<String, Boolean> changedDuringRun;
+
+    public NamespaceTags(ClientContext client, OntologySource ontologies, Executor thread) {
+        this(client, ontologies, thread, new ReasonerPace(client.nanos().getAsLong()));
+    }
+
+    private NamespaceTags(ClientContext client, OntologySource ontologies, Executor thread, ReasonerPace pace) {
+        this.client = client.withoutFallback();
+        this.ontologies = ontologies;
+        this.thread = thread;
+        this.pace = pace;
+        // A recorded listing would make this client look as if it depended on every service.
+        this.entries = new CatalogMirror(
+                this.client.unrecorded().polling(), client.config().inference(), this);
+        this.runs = new ReasonerRuns(client, thread, pace, this);
+        this.notifying = new CoalescingTask(thread, client.timer(), () -> listener.ifPresent(Listener::statusChanged));
+        this.index = TagIndex.empty(Closure.empty()).withNames(entries::contains);
+    }
+
+    /** Returns the tags of another namespace, which has its own facts and conclusions. Thread-safe. */
+    NamespaceTags inNamespace(Namespace namespace) {
+        return new NamespaceTags(client.inNamespace(namespace), ontologies, thread, pace);
+    }
+
+    /** Returns the view of the client that reads only this namespace. Thread-safe. */
+    ClientContext client() {
+        return client;
+    }
+
+    /** Thread-safe. */
+    Executor thread() {
+        return thread;
+    }
+
+    /** Thread-safe. */
+    CatalogMirror entries() {
+        return entries;
+    }
+
+    ReasonerRuns runs() {
+        return runs;
+    }
+
+    /** Starts to follow the registry. Thread-safe. */
+    void follow(Listener follower) {
+        listener = Optional.of(follower);
+        entries.start();
+    }
+
+    /** Completes when the tags have arrived, and a reasoner that reads them has ended its first run. Thread-safe. */
+    CompletableFuture<Void> loaded() {
+        return loaded;
+    }
+
+    /** Returns the number of tags. Thread-safe. */
+    public int size() {
+        return index.size();
+    }
+
+    /** Returns why the current ontologies or facts could not be used, if they could not. Thread-safe. */
+    public Optional<InvalidArgument> reasoningFailure() {
+        return ontologies.latest().failure().or(runs::failure);
+    }
+
+    /**
+     * Returns the index, or empty until it is loaded. Thread-safe.
+     *
+     * @throws InvalidArgument if every run of the reasoner has failed
+     */
+    Optional<TagIndex> index() {
+        requireConclusions();
+        return hasClosure ? Optional.of(index) : Optional.empty();
+    }
+
+    /** Throws the reasoner's failure if every run over the tags has failed. Thread-safe. */
+    public void requireConclusions() {
+        Optional<InvalidArgument> failure = runs.failure();
+        if (!hasClosure && failure.isPresent()) {
+            throw failure.get();
+        }
+    }
+
+    /** Applies the latest ontologies: at once, or by a run of the reasoner if that reads the tags. */
+    void applyOntologies() {
+        OntologySource.Compiled compiled = ontologies.latest();
+        if (compiled.reasoner().isPresent()) {
+            if (isListed) {
+                runs.use(compiled.reasoner().get());
+            }
+            return;
+        }
+        compiled.closure().ifPresent(closure -> {
+            if (!index.closure().equals(closure)) {
+                index = index.on(closure);
+            }
+            hasClosure = isListed;
+        });
+        if (isListed && (!ontologies.readsTags() || compiled.failure().isPresent())) {
+            loaded.complete(null);
+        }
+    }
+
+    /** Returns whether a host has a fact that the reasoner has yet to read. */
+    boolean hasUnreadFacts(ListedInstance host) {
+        return ontologies.readsTags()
+                && Matches.parse(host.tags()).stream()
+                        .anyMatch(tag -> TagReasoner.isFact(tag) && !runs.hasRead(tag.spelling()));
+    }
+
+    @Override
+    public CompletionStage<Void> changed(List<String> added, List<String> removed) {
+        return CompletableFuture.runAsync(() -> apply(added, removed), thread);
+    }
+
+    private void apply(List<String> added, List<String> removed) {
+        applyOntologies(); // first, so that the new tags are indexed only once
+        List<String> tags = new ArrayList<>();
+        List<String> facts = new ArrayList<>();
+        for (String entry : added) {
+            Matches.parse(entry).filter(tag -> !(tag instanceof ServiceName)).ifPresent(tag -> {
+                tags.add(entry);
+                if (ontologies.readsTags() && TagReasoner.isFact(tag)) {
+                    facts.add(entry);
+                }
+            });
+        }
+        index = update(index, tags, removed);
+        Map<String, Boolean> changes = changedDuringRun;
+        if (changes != null) {
+            removed.forEach(entry -> changes.put(entry, false));
+            tags.forEach(entry -> changes.put(entry, true));
+        }
+        runs.change(facts, removed);
+        if (isListed) {
+            listener.ifPresent(follower -> follower.tagsChanged(index.closure(), added, removed));
+        } else {
+            isListed = true;
+            applyOntologies();
+            statusChanged();
+        }
+    }
+
+    private static TagIndex update(TagIndex index, List<String> added, List<String> removed) {
+        TagIndex reduced = index.withSpellings(List.of(), removed);
+        return reduced.withSpellings(
+                added.stream().filter(tag -> !reduced.holds(tag)).toList(), List.of());
+    }
+
+    @Override
+    public TagIndex runStarted() {
+        changedDuringRun = new HashMap<>();
+        return index;
+    }
+
+    @Override
+    public void runEnded(Optional<TagIndex> concluded) {
+        List<String> added = new ArrayList<>();
+        List<String> removed = new ArrayList<>();
+        Objects.requireNonNull(changedDuringRun).forEach((tag, exists) -> (exists ? added : removed).add(tag));
+        changedDuringRun = null;
+        if (concluded.isPresent()) {
+            index = update(concluded.get(), added, removed);
+            hasClosure = true;
+        }
+        loaded.complete(null);
+        statusChanged();
+    }
+
+    /** Thread-safe. */
+    @Override
+    public void statusChanged() {
+        if (listener.isPresent()) {
+            notifying.request();
+        }
+    }
+
+    /** Thread-safe. */
+    public void close() {
+        entries.close();
+        runs.close();
+        notifying.end();
+    }
+}

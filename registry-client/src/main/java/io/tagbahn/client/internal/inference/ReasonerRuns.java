@@ -1,0 +1,232 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference;
+
+import io.tagbahn.client.internal.transport.CoalescingTask;
+import io.tagbahn.client.internal.transport.OntologyBudget;
+import io.tagbahn.client.internal.watches.ClientContext;
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.concurrent.Threads;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.semantics.ReasoningLimits;
+import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.semantics.TagReasoner;
+import io.tagbahn.text.Causes;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the reasoner in the background whenever the facts of one namespace or the ontologies have changed. All changes that arrive during a run
+ * share the next one. Confined to the thread of its {@link NamespaceTags}, except where noted.
+ */
+final class ReasonerRuns {
+
+    private static final Logger log = LoggerFactory.getLogger(ReasonerRuns.class);
+
+    /** The index to which the conclusions apply. */
+    interface Target {
+
+        /** Returns the tags at the start of a run, which indexes them under its conclusions. */
+        TagIndex runStarted();
+
+        /** @param concluded empty if the run has failed */
+        void runEnded(Optional<TagIndex> concluded);
+
+        /** Asks for a call of {@link ReasonerRuns#use}, if anybody follows the conclusions. */
+        void statusChanged();
+    }
+
+    /** @param done completes when the run has ended, even if it has failed */
+    private record Run(Backlog backlog, CompletableFuture<Void> done) {}
+
+    private record Result(TagIndex index, List<String> illTyped) {}
+
+    private final ClientContext client;
+    private final Executor thread;
+    private final ReasonerPace pace;
+    private final Target target;
+    private final CoalescingTask starting;
+    private final Runnable closing = this::close;
+
+    /** Its queue holds one task, because runs do not overlap. */
+    private final ThreadPoolExecutor worker = new ThreadPoolExecutor(
+            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.daemon("tagbahn-client-facts"));
+
+    private final Set<String> facts = new HashSet<>();
+    private Set<String> read = Set.of();
+    private List<String> illTyped = List.of();
+    private @Nullable TagReasoner reasoner;
+    private @Nullable Run running;
+    private @Nullable Run queued;
+    private long ended;
+    private volatile Optional<InvalidArgument> failure = Optional.empty();
+
+    /** The number of a run that reached its time limit a while ago. A busy machine may have been the cause. */
+    private volatile long runToRepeat = -1;
+
+    ReasonerRuns(ClientContext client, Executor thread, ReasonerPace pace, Target target) {
+        this.client = client;
+        this.thread = thread;
+        this.pace = pace;
+        this.target = target;
+        this.starting = new CoalescingTask(thread, client.timer(), this::start);
+    }
+
+    /** Sets the reasoner for the current ontologies. No run starts before the first call. */
+    void use(TagReasoner current) {
+        if (!current.equals(reasoner) || runToRepeat == ended) {
+            runToRepeat = -1;
+            reasoner = current;
+            enqueue();
+        }
+    }
+
+    /** @param removed any entries, whether or not they state facts */
+    void change(List<String> addedFacts, List<String> removed) {
+        boolean hasChanged = false;
+        for (String entry : removed) {
+            hasChanged |= facts.remove(entry);
+        }
+        hasChanged |= facts.addAll(addedFacts);
+        if (hasChanged && reasoner != null) {
+            enqueue();
+        }
+    }
+
+    /** Returns why the last run failed, if it did. Thread-safe. */
+    Optional<InvalidArgument> failure() {
+        return failure;
+    }
+
+    /** Returns the number of runs that have ended. */
+    long ended() {
+        return ended;
+    }
+
+    /** Returns whether the last run has read a fact. */
+    boolean hasRead(String fact) {
+        return read.contains(fact);
+    }
+
+    /** Returns the changes that the conclusions lack, if there are any. */
+    Optional<Backlog> backlog() {
+        return Optional.ofNullable(running == null ? queued : running).map(Run::backlog);
+    }
+
+    /** Completes when a run has read all changes so far. Unless that is the first run, it gives up after a moment. */
+    CompletableFuture<Void> await(Lag lag) {
+        Run first = running == null ? queued : running;
+        if (first == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Run last = queued == null ? first : queued;
+        return ended == 0
+                ? first.done().thenCompose(done -> last.backlog().await(last.done(), lag))
+                : first.backlog().await(last.done(), lag);
+    }
+
+    private void enqueue() {
+        if (queued == null) {
+            queued = new Run(new Backlog(client.polling()), new CompletableFuture<>());
+            starting.request();
+            target.statusChanged();
+        }
+    }
+
+    private void start() {
+        Run run = queued;
+        TagReasoner current = reasoner;
+        if (running != null || run == null || current == null || worker.isShutdown()) {
+            return;
+        }
+        long beganNanos = client.nanos().getAsLong();
+        Duration delay = pace.delay(beganNanos);
+        if (ended > 0 && !delay.isZero()) {
+            client.polling().after(delay, starting::request);
+            return;
+        }
+        running = run;
+        queued = null;
+        Set<String> input = new HashSet<>(facts);
+        TagIndex tags = target.runStarted();
+        CompletionStage<Result> work = CompletableFuture.supplyAsync(() -> conclude(current, input, tags), worker);
+        client.addCloseAction(closing); // only during the run, because nobody closes an index
+        work.whenComplete((result, error) -> {
+            client.removeCloseAction(closing);
+            new CoalescingTask(thread, client.timer(), () -> {
+                        read = input;
+                        finish(beganNanos, result, error);
+                        run.done().complete(null);
+                    })
+                    .request();
+        });
+    }
+
+    private static Result conclude(TagReasoner reasoner, Set<String> facts, TagIndex tags) {
+        TagReasoner.Conclusions conclusions = reasoner.conclude(facts, OntologyBudget.forReasoner());
+        return new Result(tags.on(conclusions.closure()), conclusions.illTyped());
+    }
+
+    private void finish(long beganNanos, @Nullable Result result, @Nullable Throwable error) {
+        if (worker.isShutdown()) {
+            return;
+        }
+        running = null;
+        if (ended++ > 0) { // the first run also loads Jena's classes
+            pace.charge(beganNanos, client.nanos().getAsLong());
+        }
+        if (result != null) {
+            failure = Optional.empty();
+            warnAbout(result.illTyped());
+        } else if (error != null) {
+            fail(Futures.cause(error));
+        }
+        target.runEnded(Optional.ofNullable(result).map(Result::index));
+        starting.request();
+    }
+
+    private void warnAbout(List<String> leftOut) {
+        if (!new HashSet<>(illTyped).containsAll(leftOut)) {
+            log.warn(
+                    "the reasoner leaves out tags whose literals are ill-typed, NaN or infinite, {} in all, such as {}",
+                    leftOut.size(),
+                    leftOut.get(0));
+        }
+        illTyped = leftOut;
+    }
+
+    private void fail(Throwable cause) {
+        InvalidArgument reason = cause instanceof InvalidArgument invalid
+                ? invalid
+                : new InvalidArgument("reasoner", Causes.describe(cause));
+        if (failure.filter(last -> last.field().equals(reason.field())).isEmpty()) {
+            log.warn("cannot infer from the current tags: {}", reason.getMessage());
+        }
+        failure = Optional.of(reason);
+        if (reason.field().equals(ReasoningLimits.TIME)) {
+            long number = ended;
+            client.polling().after(OntologyMirror.REASONING_RETRY, () -> {
+                runToRepeat = number;
+                target.statusChanged();
+            });
+        }
+    }
+
+    /** Cancels a running reasoner. Thread-safe. */
+    void close() {
+        starting.end();
+        worker.shutdownNow();
+        client.removeCloseAction(closing);
+    }
+}

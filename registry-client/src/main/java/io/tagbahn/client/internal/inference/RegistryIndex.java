@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference;
+
+import io.tagbahn.client.SemanticAnswer;
+import io.tagbahn.client.SemanticIndex;
+import io.tagbahn.client.internal.cache.DiscoveryCache;
+import io.tagbahn.client.internal.transport.Failures;
+import io.tagbahn.client.internal.transport.LookupQuery;
+import io.tagbahn.client.internal.transport.QueryDeadline;
+import io.tagbahn.client.internal.transport.RegistryNode;
+import io.tagbahn.client.internal.watches.ClientContext;
+import io.tagbahn.model.Criticality;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.MatchQuery;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/** Runs the lookups of a {@link SemanticIndex}, in the client's namespace and then in its fallbacks. Thread-safe. */
+public final class RegistryIndex {
+
+    private final ClientContext runtime;
+    private final OntologySource ontologies;
+    private final DiscoveryCache cache;
+    private final NamespaceIndex own;
+    private final Map<Namespace, NamespaceIndex> fallbacks = new ConcurrentHashMap<>();
+
+    public RegistryIndex(ClientContext runtime, OntologySource ontologies, NamespaceTags tags, DiscoveryCache cache) {
+        this.runtime = runtime;
+        this.ontologies = ontologies;
+        this.cache = cache;
+        this.own = new NamespaceIndex(tags);
+    }
+
+    /** Completes when the ontologies are compiled and a reasoner has ended its first run. Fails if that run does. */
+    public CompletableFuture<?> load() {
+        CompletableFuture<String> version = ontologies.current().thenApply(OntologySource.Compiled::requireVersion);
+        return ontologies.readsTags()
+                ? version.thenCompose(
+                                known -> own.awaitIndex(own.tags().entries().refresh(), new Lag()))
+                        .thenRun(own.tags()::requireConclusions)
+                : version;
+    }
+
+    public CompletableFuture<SemanticAnswer> answer(MatchQuery query) {
+        Lag lag = new Lag();
+        return cache.lookup(
+                        new LookupQuery.Semantic(query, Optional.empty()),
+                        RegistryNode::status,
+                        () -> infer(query, lag))
+                .thenApply(answer -> lag.mark(answer, Optional.empty(), runtime));
+    }
+
+    private CompletableFuture<SemanticAnswer> infer(MatchQuery query, Lag lag) {
+        QueryDeadline deadline =
+                new QueryDeadline(runtime.nanos(), runtime.config().inference());
+        OntologySource.Compiled last = ontologies.latest();
+        CompletableFuture<OntologySource.Compiled> compiled =
+                last.resolves(query) ? ontologies.recent(lag) : ontologies.current();
+        // The tags are read while the version is checked, unless the registry will probably run the query.
+        CatalogMirror entries = own.tags().entries();
+        Optional<CompletableFuture<Void>> tagsRead =
+                last.isDelegated() ? Optional.empty() : Optional.of(entries.refresh());
+        CompletableFuture<SemanticAnswer> answer = compiled.thenCompose(known -> {
+            if (known.isDelegated()) {
+                return fromRegistry(query, deadline);
+            }
+            Closure closure = known.require();
+            known.failure().ifPresent(lag::reasoningFailed);
+            return own.answer(query, tagsRead.orElseGet(entries::refresh), deadline, lag)
+                    .thenCompose(found -> orFallback(found, query, closure, deadline, lag))
+                    .thenApply(found -> Fallbacks.last(found, query, closure));
+        });
+        return deadline.limit(
+                answer.thenCompose(found -> runtime.calls().restarts().checked().thenApply(done -> found)),
+                runtime.timer());
+    }
+
+    private CompletableFuture<SemanticAnswer> orFallback(
+            SemanticAnswer found, MatchQuery query, Closure closure, QueryDeadline deadline, Lag lag) {
+        if (!Fallbacks.continues(found) || !runtime.config().fallback()) {
+            return CompletableFuture.completedFuture(found);
+        }
+        if (ontologies.infersLikeTheRegistry()) {
+            return fromRegistry(query, deadline); // one call, and it needs no permission in the fallbacks
+        }
+        Supplier<CompletableFuture<SemanticAnswer>> delegated = () -> fromRegistry(
+                        Fallbacks.forRegistry(query, closure), deadline)
+                .thenApplyAsync(other -> Fallbacks.rematched(found, other, query, closure), runtime.inference());
+        return Fallbacks.fetch(runtime)
+                .thenCompose(list -> list.isEmpty()
+                        ? delegated.get()
+                        : inFallbacks(found, list.get(), query, deadline, lag)
+                                .exceptionallyCompose(error -> Failures.isNotAllowed(Failures.of(error))
+                                        ? delegated.get()
+                                        : CompletableFuture.failedFuture(error)));
+    }
+
+    private CompletableFuture<SemanticAnswer> inFallbacks(
+            SemanticAnswer empty, List<Namespace> list, MatchQuery query, QueryDeadline deadline, Lag lag) {
+        fallbacks.keySet().retainAll(list);
+        CompletableFuture<SemanticAnswer> answer = CompletableFuture.completedFuture(empty);
+        for (Namespace namespace : list) {
+            answer = answer.thenCompose(before -> Fallbacks.continues(before)
+                    ? inFallback(namespace, query, deadline, lag).thenApply(next -> Fallbacks.after(before, next))
+                    : CompletableFuture.completedFuture(before));
+        }
+        return answer;
+    }
+
+    private CompletableFuture<SemanticAnswer> inFallback(
+            Namespace namespace, MatchQuery query, QueryDeadline deadline, Lag lag) {
+        NamespaceIndex index = fallbacks.computeIfAbsent(
+                namespace, name -> new NamespaceIndex(own.tags().inNamespace(name)));
+        return index.answer(query, index.tags().entries().refresh(), deadline, lag);
+    }
+
+    private CompletableFuture<SemanticAnswer> fromRegistry(MatchQuery query, QueryDeadline deadline) {
+        return runtime.calls()
+                .call(deadline.ofCall(), Criticality.NORMAL, new LookupQuery.Semantic(query, Optional.empty())::send);
+    }
+}

@@ -1,0 +1,237 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference;
+
+import io.tagbahn.client.SemanticAnswer;
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Match;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.MatchResult;
+import io.tagbahn.semantics.TagIndex;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tags of one namespace that match one query of a copy, and their hosts. Only new tags are matched and explained, unless the closure has
+ * changed or more tags match than the query's limit. Confined to the copy's thread.
+ */
+final class Selection implements HostWatches.Subscriber {
+
+    /** @param isService whether the tag is a name that stands for a service, and not for a tag of the same spelling */
+    private record Row(Match match, boolean isService) {
+
+        boolean admits(Instance instance) {
+            return !isService || instance.serviceName().value().equals(match.tag());
+        }
+    }
+
+    /** The last search of the whole index. */
+    private record Search(Matches matches, Closure closure) {}
+
+    private final MatchQuery query;
+    private final LongSupplier nanos;
+    private final HostWatches watches;
+    private final Runnable listener;
+    private final SelectedHosts hosts;
+    private final Map<String, Row> rows = new HashMap<>();
+
+    /** The tags whose hosts are on their way, with the time at which they matched, oldest first. */
+    private final Map<String, Long> pendingSinceNanos = new LinkedHashMap<>();
+
+    /** The pending tags that the first answer waits for. A later answer waits for them only if it would be empty. */
+    private final Set<String> awaited = new HashSet<>();
+
+    /** The tags whose watches are failing or marked. */
+    private final Map<String, HostWatches.Hosts> degraded = new HashMap<>();
+
+    private @Nullable Search search;
+    private boolean needsSearch;
+    private @Nullable SemanticAnswer lastAnswer;
+    private boolean hasChanged;
+
+    /** @param listener called if the answer may have changed */
+    Selection(MatchQuery query, NamespaceTags tags, HostWatches watches, Runnable listener) {
+        this.query = query;
+        this.nanos = tags.client().nanos();
+        this.watches = watches;
+        this.listener = listener;
+        this.hosts = new SelectedHosts(nanos, tags.runs());
+    }
+
+    /**
+     * Returns the answer, or empty if data is still on its way.
+     *
+     * @throws RegistryException if the hosts cannot be kept current
+     */
+    Optional<SemanticAnswer> answer(TagIndex index, DegradedReason ofEntries, Lag lag) {
+        Matches matches = currentMatches(index);
+        DegradedReason reason = ofEntries.worst(reasonOfWatches());
+        pendingSinceNanos.values().stream().findFirst().ifPresent(lag::lacksChange);
+        if (!awaited.isEmpty() && (lastAnswer == null || hosts.isEmpty())) {
+            return Optional.empty();
+        }
+        if (lastAnswer == null || hasChanged || lastAnswer.degradedReason() != reason) {
+            lastAnswer = matches.answer(hosts.best(query.limit(), this::currentRank), reason);
+            hasChanged = false;
+        }
+        hosts.firstDepartureNanos().ifPresent(lag::lacksChange);
+        return Optional.of(lastAnswer);
+    }
+
+    private Match currentRank(Match former) {
+        Row row = rows.get(former.tag());
+        return row == null ? former : row.match();
+    }
+
+    /** A recovering node refuses a watch that finds nothing, which must not hold up the other tags. */
+    private DegradedReason reasonOfWatches() {
+        DegradedReason reason = DegradedReason.NONE;
+        for (HostWatches.Hosts each : degraded.values()) {
+            if (each.failure().isPresent()
+                    && (hosts.isEmpty() || !(each.failure().get() instanceof NotReady))) {
+                throw each.failure().get();
+            }
+            reason = reason.worst(each.reason());
+        }
+        return reason;
+    }
+
+    private Matches currentMatches(TagIndex index) {
+        Search last = search;
+        Matches matches = last == null ? searchAndAwait(index, query.limit()) : last.matches();
+        if (last != null && (needsSearch || !last.closure().equals(index.closure()))) {
+            // A new closure may replace all matches at once. New tags alone never delay an answer.
+            boolean mayWait = !last.closure().equals(index.closure()) && lastAnswer != null && !hosts.isEmpty();
+            matches = mayWait ? searchAndAwait(index, matches.tagsMax()) : search(index, matches.tagsMax());
+        }
+        while (rows.size() >= matches.tagsMax() && hosts.tags() + pendingSinceNanos.size() < query.limit()) {
+            matches = searchAndAwait(index, matches.widerTagsMax());
+        }
+        return matches;
+    }
+
+    private Matches searchAndAwait(TagIndex index, int tagsMax) {
+        Matches matches = search(index, tagsMax);
+        awaited.addAll(pendingSinceNanos.keySet());
+        return matches;
+    }
+
+    private Matches search(TagIndex index, int tagsMax) {
+        Matches matches = Matches.of(index, query, tagsMax);
+        add(matches.result());
+        Set<String> matching = new HashSet<>(matches.tags());
+        rows.keySet().stream().filter(tag -> !matching.contains(tag)).toList().forEach(this::remove);
+        search = new Search(matches, index.closure());
+        needsSearch = false;
+        hasChanged = true;
+        return matches;
+    }
+
+    /** @param added an index of only the new entries */
+    void tagsChanged(TagIndex added, List<String> removed) {
+        Search last = search;
+        // The diagnostics of a query without matches name the tags that other modes would match.
+        if (last == null || rows.isEmpty() || !last.closure().equals(added.closure())) {
+            searchAgain();
+            return;
+        }
+        List<String> gone = removed.stream().filter(rows::containsKey).toList();
+        if (gone.isEmpty() && !added.hasMatch(query)) {
+            return;
+        }
+        int room = last.matches().tagsMax() - rows.size();
+        MatchResult fresh =
+                added.tryMatch(query, Math.max(1, room), Integer.MAX_VALUE).orElseThrow();
+        if (fresh.matches().size() >= room || gone.size() == rows.size()) {
+            searchAgain();
+        } else {
+            gone.forEach(this::remove);
+            add(fresh);
+            listener.run();
+        }
+    }
+
+    private void searchAgain() {
+        needsSearch = true;
+        listener.run();
+    }
+
+    private void add(MatchResult result) {
+        for (Match match : result.matches()) {
+            Row row = new Row(match, result.serviceNames().contains(match.tag()));
+            Row before = rows.put(match.tag(), row);
+            if (row.equals(before)) {
+                continue;
+            }
+            if (before != null) {
+                hosts.put(before.match(), List.of());
+            }
+            watches.subscribe(match.tag(), this)
+                    .ifPresentOrElse(
+                            known -> setHosts(row, known),
+                            () -> pendingSinceNanos.putIfAbsent(match.tag(), nanos.getAsLong()));
+        }
+    }
+
+    private void remove(String tag) {
+        setHosts(
+                Objects.requireNonNull(rows.remove(tag)),
+                new HostWatches.Hosts(List.of(), DegradedReason.NONE, Optional.empty()));
+        watches.unsubscribe(tag, this);
+    }
+
+    @Override
+    public void hostsChanged(String tag, HostWatches.Hosts found) {
+        setHosts(Objects.requireNonNull(rows.get(tag)), found);
+        listener.run();
+    }
+
+    private void setHosts(Row row, HostWatches.Hosts found) {
+        String tag = row.match().tag();
+        hosts.put(row.match(), found.instances().stream().filter(row::admits).toList());
+        pendingSinceNanos.remove(tag);
+        awaited.remove(tag);
+        if (found.reason().isDegraded()) {
+            degraded.put(tag, found);
+        } else {
+            degraded.remove(tag);
+        }
+        hasChanged = true;
+    }
+
+    /** Returns the hosts that have left their last matching tag, and stay until {@link #settle} drops them. */
+    Set<InstanceId> departed() {
+        return hosts.departed();
+    }
+
+    /** Judges the departed hosts by their records. See {@link SelectedHosts#settle}. */
+    void settle(long askedNanos, HostRecords records, Set<InstanceId> undecided, Closure closure) {
+        Set<InstanceId> matching;
+        try {
+            matching = HostRecords.idsOf(records.answer(query, closure));
+        } catch (InvalidArgument e) {
+            matching = Set.of(); // the query's name no longer resolves
+        }
+        if (hosts.settle(askedNanos, matching, undecided)) {
+            hasChanged = true;
+            listener.run();
+        }
+    }
+
+    void close() {
+        rows.keySet().forEach(tag -> watches.unsubscribe(tag, this));
+    }
+}
