@@ -2,6 +2,7 @@
 package io.tagbahn.client.calls;
 
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.concurrent.ElasticExecutor;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.ThreadScheduler;
@@ -12,6 +13,7 @@ import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unreachable;
+import io.tagbahn.semantics.MatchQuery;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -96,6 +98,30 @@ public final class Caller implements AutoCloseable {
             CallListener listener) {
         Objects.requireNonNull(registry, "registry");
         return of(new RegistryFeed(registry, target), target, config, kinds, listener);
+    }
+
+    /**
+     * Creates a caller with {@link CallerConfig#defaults} for the hosts that inference in the client selects. Calls wait, within their deadline,
+     * for the first host list, so call {@link SemanticCopy#awaitReady} first. Close the caller before the copy.
+     */
+    public static Caller of(SemanticCopy copy, MatchQuery query) {
+        return of(copy, query, CallerConfig.defaults());
+    }
+
+    /** Like {@link #of(SemanticCopy, MatchQuery)}, with the given configuration. */
+    public static Caller of(SemanticCopy copy, MatchQuery query, CallerConfig config) {
+        return of(copy, query, config, FailureKind::of, CallListener.NONE);
+    }
+
+    /** Like {@link #of(RegistryClient, CallTarget, CallerConfig, Function, CallListener)}, for the hosts that a copy selects. */
+    public static Caller of(
+            SemanticCopy copy,
+            MatchQuery query,
+            CallerConfig config,
+            Function<Throwable, FailureKind> kinds,
+            CallListener listener) {
+        CallTarget.Meant target = new CallTarget.Meant(Objects.requireNonNull(query, "query"));
+        return of(new RegistryFeed(Objects.requireNonNull(copy, "copy"), target), target, config, kinds, listener);
     }
 
     /** Creates a caller for a fixed list of hosts, without a registry. */

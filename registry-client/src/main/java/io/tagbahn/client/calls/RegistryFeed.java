@@ -3,6 +3,7 @@ package io.tagbahn.client.calls;
 
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticAnswer;
+import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.Watch;
 import io.tagbahn.client.WatchListener;
 import io.tagbahn.client.Watches;
@@ -10,6 +11,7 @@ import io.tagbahn.concurrent.SerialExecutor;
 import io.tagbahn.model.Degradable;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
@@ -22,6 +24,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
@@ -41,6 +44,10 @@ final class RegistryFeed implements HostFeed {
 
     private final RegistryClient registry;
     private final CallTarget target;
+
+    /** Present if it answers the query instead of the registry. */
+    private final Optional<SemanticCopy> copy;
+
     private final WatchFailureLog failureLog = new WatchFailureLog();
     private final Set<String> logged = ConcurrentHashMap.newKeySet();
     private volatile boolean received;
@@ -49,6 +56,15 @@ final class RegistryFeed implements HostFeed {
     private @Nullable ServiceFilter filter;
 
     RegistryFeed(RegistryClient registry, CallTarget target) {
+        this(registry, target, Optional.empty());
+    }
+
+    RegistryFeed(SemanticCopy copy, CallTarget.Meant target) {
+        this(Watches.clientOf(copy), target, Optional.of(copy));
+    }
+
+    private RegistryFeed(RegistryClient registry, CallTarget target, Optional<SemanticCopy> copy) {
+        this.copy = copy;
         RegistryClient serial = registry.withCallbackExecutor(new SerialExecutor(Runnable::run));
         if (target instanceof CallTarget.Namespaced namespaced) {
             this.registry = serial.inNamespace(namespaced.namespace());
@@ -138,17 +154,16 @@ final class RegistryFeed implements HostFeed {
     }
 
     private Watch semantic(MatchQuery query, Sink sink) {
-        return Watches.raw(registry)
-                .watch(
-                        query,
-                        Optional.empty(),
-                        listener(
-                                sink,
-                                (answer, complete) -> {
-                                    report(answer.diagnostics(), sink);
-                                    sink.listed(instancesOf(answer), complete);
-                                },
-                                () -> registry.semanticDiscoverAsync(query)));
+        BiConsumer<SemanticAnswer, Boolean> deliver = (answer, complete) -> {
+            report(answer.diagnostics(), sink);
+            sink.listed(instancesOf(answer), complete);
+        };
+        Watches watches = Watches.raw(registry);
+        return copy.isPresent()
+                // A copy delivers its last result by itself, so there is no cache to fall back on.
+                ? watches.watch(copy.get(), query, listener(sink, deliver, CompletableFuture::new))
+                : watches.watch(
+                        query, Optional.empty(), listener(sink, deliver, () -> registry.semanticDiscoverAsync(query)));
     }
 
     private Watch query(InstanceQuery query, Sink sink) {
@@ -206,11 +221,11 @@ final class RegistryFeed implements HostFeed {
                     return;
                 }
                 // Warn: unlike an outage, this does not end by itself, and the retained list would hide it.
-                if ((error instanceof Unauthorized || error instanceof NotFound)
+                if ((error instanceof Unauthorized || error instanceof NotFound || error instanceof InvalidArgument)
                         && failureLog.refused(registry.nanos().getAsLong())) {
                     log.warn(
                             "{} watch the hosts of {}: {}",
-                            error instanceof NotFound ? "cannot" : "not authorized to",
+                            error instanceof Unauthorized ? "not authorized to" : "cannot",
                             target,
                             error.getMessage());
                 } else {
