@@ -7,6 +7,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.cli.command.CaseStudy;
+import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -199,5 +200,25 @@ final class ReasonerOptionTest {
                 .toList();
         assertThat(blocks).isNotEmpty();
         return blocks;
+    }
+
+    @Test
+    void withTagsSelectsAProviderByItsOwnFacts() {
+        String options = SHOP_FILES + " --concept :fast-payment --explain";
+        String rules = " --reasoner " + EXAMPLES + "fast.rules";
+        try (Registration acme = client.register(
+                "acme",
+                "10.0.0.9:8080",
+                "<%1$sacme-pay> a <%1$spayment>".formatted(SHOP),
+                "<%1$sacme-pay> <%1$ssettlementDays> \"1\"^^<http://www.w3.org/2001/XMLSchema#integer>"
+                        .formatted(SHOP))) {
+            assertThat(discover(options + rules).out()).doesNotContain("acme");
+            assertThat(discover(options + rules + " --with-tags").out())
+                    .contains(
+                            acme.id().value(),
+                            "because :acme-pay rdfs:subClassOf :fast-payment (derived by the reasoner)",
+                            "because :acme-pay a :payment (a registered tag)");
+        }
+        assertThat(discover(options + " --with-tags").err()).contains("--with-tags needs --reasoner");
     }
 }

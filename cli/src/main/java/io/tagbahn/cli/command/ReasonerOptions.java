@@ -20,6 +20,7 @@ import picocli.CommandLine.Option;
 final class ReasonerOptions {
 
     private static final String REASONER = "--reasoner";
+    private static final String WITH_TAGS = "--with-tags";
     private static final String TIMEOUT = "--reasoner-timeout";
     private static final String FACTS = "--reasoner-facts";
 
@@ -28,6 +29,9 @@ final class ReasonerOptions {
             paramLabel = "NAME",
             description = "Infer with a Jena reasoner: rdfs, owl, or FILE.rules. Implies --infer client.")
     private @Nullable String reasoner;
+
+    @Option(names = WITH_TAGS, description = "Let the reasoner also read the namespace's statement tags as facts.")
+    private boolean withTags;
 
     @Option(names = TIMEOUT, paramLabel = "DURATION", description = "Stop the reasoner after this time (default: 60s).")
     private @Nullable Duration timeout;
@@ -39,19 +43,23 @@ final class ReasonerOptions {
     private @Nullable Integer facts;
 
     boolean isGiven() {
-        return reasoner != null;
+        return reasoner != null || withTags;
     }
 
     /** The selected reasoner; reads its rules file. */
     Optional<Reasoning> reasoning() {
         if (reasoner == null) {
+            if (withTags) {
+                throw new UsageError(WITH_TAGS + " needs " + REASONER);
+            }
             if (timeout != null || facts != null) {
                 throw new UsageError((timeout != null ? TIMEOUT : FACTS) + " needs " + REASONER);
             }
             return Optional.empty();
         }
         ReasoningLimits limits = limits();
-        return Optional.of(named(reasoner).withLimits(limits));
+        Reasoning reasoning = named(reasoner).withLimits(limits);
+        return Optional.of(withTags ? reasoning.withTags() : reasoning);
     }
 
     private ReasoningLimits limits() {
