@@ -8,11 +8,13 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
+import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.cache.ReadMode;
 import io.tagbahn.server.inference.SemanticLookupResult;
@@ -22,6 +24,7 @@ import io.tagbahn.server.protocol.OntologyHead;
 import io.tagbahn.server.protocol.RegisterCommand;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -222,6 +225,103 @@ class DroppedTagsTest {
         assertThat(cluster.recordReads).isEqualTo(before);
     }
 
+    /** During a recovery, an incomplete read of the excluded tag is no error, so only the record can exclude an instance. */
+    @Test
+    void localExclusionReadsTheRecordDuringARecovery() {
+        cluster.checkpoints.enable();
+        cluster.startAll(3);
+        String wanted = tagOwnedBy("n0", "urn:x:card-");
+        String unwanted = tagOwnedBy("n1", "urn:x:canary-");
+        await(register("n0", "canary", wanted, unwanted));
+        await(register("n0", "stable", wanted));
+        cluster.run(Duration.ofSeconds(2));
+        cluster.running().forEach(node -> cluster.kill(node.id));
+        cluster.startAll(3);
+        cluster.run(Duration.ofSeconds(10));
+        cluster.refused.addAll(List.of("n1", "n2"));
+
+        QueryResult found = await(exclude("n0", wanted, unwanted));
+
+        assertThat(found.instances())
+                .extracting(each -> each.instance().id().value())
+                .containsExactly("stable");
+    }
+
+    @Test
+    void instanceThatCannotBeCheckedBeforeTheDeadlineMarksTheResult() {
+        start(5, 1);
+        String wanted = tagOwnedBy("n1");
+        // So many instances are joined on a matching thread, which stalls while their postings are read.
+        IntStream.range(0, 300)
+                .mapToObj(i -> register("n0", "pay-" + i, wanted))
+                .toList()
+                .forEach(this::await);
+        CompletionStage<QueryResult> query = exclude("n0", wanted, tagOwnedBy("n0"));
+        cluster.node("n0").threads.stall(SimulatedThreads.Job.MATCHER, Duration.ofSeconds(3));
+
+        QueryResult found = await(query);
+
+        assertThat(found.instances()).isEmpty();
+        assertThat(found.degradedReason()).isEqualTo(DegradedReason.INCOMPLETE);
+    }
+
+    @Test
+    void homesThatHaveJustRestartedCannotVouchThatAnInstanceIsGone() {
+        start(5, 1);
+        String wanted = tagOwnedBy("n1");
+        String id = idWithHomes(homes -> !homes.contains("n0") && !homes.contains("n1"));
+        await(register("n0", id, wanted));
+        String unwanted = tagOwnedBy("n0");
+        List<String> homes = homesOf(id);
+        // The reader does not notice the restarts, and the homes do not finish their state transfer.
+        cluster.node("n0").threads.stall(SimulatedThreads.Job.TIMER, Duration.ofSeconds(5));
+        cluster.node("n1").threads.stall(SimulatedThreads.Job.TIMER, Duration.ofSeconds(5));
+        for (String home : homes) {
+            int number = cluster.node(home).number;
+            cluster.kill(home);
+            cluster.start(number);
+            assertThat(cluster.runUntil(() -> cluster.nodes.containsKey(home), Duration.ofSeconds(1)))
+                    .isTrue();
+            cluster.node(home).threads.stall(SimulatedThreads.Job.TIMER, Duration.ofSeconds(5));
+        }
+
+        QueryResult found = await(exclude("n0", wanted, unwanted));
+
+        assertThat(found.instances()).isEmpty();
+        assertThat(found.degradedReason()).isEqualTo(DegradedReason.INCOMPLETE);
+    }
+
+    @Test
+    void failedReadOfARequiredTagMarksALookupByConcept() {
+        start(2, 1);
+        String required = tagOwnedBy("n1");
+        await(register("n0", "pay", CARD, required));
+        Selector selector = new Selector(Where.NONE, List.of(Tag.parse(required)));
+        cluster.loss = 0.1;
+
+        List<SemanticLookupResult> results = new ArrayList<>();
+        for (int i = 0; i < 50; i++) {
+            cluster.node("n0")
+                    .inference
+                    .match(MatchQuery.parse(PAYMENT), selector, Visibility.ALL, cluster.deadline())
+                    .thenAccept(results::add);
+            cluster.run(Duration.ofSeconds(1));
+        }
+
+        assertThat(results)
+                .filteredOn(result -> result.found().isEmpty())
+                .extracting(SemanticLookupResult::degradedReason)
+                .containsOnly(DegradedReason.INCOMPLETE);
+    }
+
+    private CompletionStage<QueryResult> exclude(String node, String wanted, String unwanted) {
+        InstanceQuery query = InstanceQuery.builder().all(wanted).not(unwanted).build();
+        return cluster.node(node)
+                .inference
+                .query(query, Visibility.ALL, cluster.deadline())
+                .thenApply(found -> found.result());
+    }
+
     /** A watch would keep the instance for good, because no posting changes when the home catches up. */
     @Test
     void lateHomeDoesNotBringBackTheDroppedTag() {
@@ -281,8 +381,12 @@ class DroppedTagsTest {
     }
 
     private String tagOwnedBy(String node) {
+        return tagOwnedBy(node, "tag-");
+    }
+
+    private String tagOwnedBy(String node, String prefix) {
         return IntStream.range(0, 1_000)
-                .mapToObj(i -> "tag-" + i)
+                .mapToObj(i -> prefix + i)
                 .filter(tag -> ownerOf(tag).equals(node))
                 .findFirst()
                 .orElseThrow();
