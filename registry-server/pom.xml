@@ -129,7 +129,8 @@
             </goals>
             <configuration>
               <target>
-                <exec executable="git" dir="${project.basedir}/.." failifexecutionfails="false"
+                <available property="git.installed" file="git" type="file" filepath="${env.PATH}"/>
+                <exec executable="git" dir="${project.basedir}/.." failifexecutionfails="false" if:set="git.installed" xmlns:if="ant:if"
                       outputproperty="git.commit" errorproperty="git.error">
                   <arg line="--git-dir=.git describe --always --dirty --abbrev=7 --exclude=*"/>
                 </exec>

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,6 +109,7 @@ final class CompletionTest {
     }
 
     @Test
+    @Tag("slow") // needs bash
     void bashReadsACompletedIdBackUnchanged() throws Exception {
         Files.writeString(folder.resolve("script"), TestingRun.of("completion").out());
         Files.writeString(

@@ -432,7 +432,7 @@ final class KubernetesSourceTest {
         plugin("""
                 echo "$KUBERNETES_EXEC_INFO" >>runs
                 echo 'an update is available' >&2
-                echo '{"status": {"token": "'$1-$PART-$(grep -c . runs)'"}}'
+                echo '{"status": {"token": "'$1-$PART-$(sed -n '$=' runs)'"}}'
                 """);
 
         imported(
