@@ -17,7 +17,7 @@ ARG BUILD_IMAGE=eclipse-temurin:17-jdk
 ARG BASE_IMAGE=debian:bookworm-slim
 
 FROM ${BUILD_IMAGE} AS build
-# Extra Maven arguments, such as --offline if the build image has a populated repository.
+# Extra Maven arguments. A build image with a populated repository needs neither a network nor --offline.
 ARG TAGBAHN_MAVEN_ARGS=
 # The commit that `tagbahn --version` and `tagbahn members` show. The build cannot ask git, because .git is not copied.
 ARG TAGBAHN_COMMIT=
@@ -25,6 +25,8 @@ WORKDIR /src
 COPY . .
 # The profile adds the licences and the bill of materials.
 RUN TAGBAHN_CDS=off TAGBAHN_MAVEN_ARGS="${TAGBAHN_MAVEN_ARGS} -Parchive -Dgit.commit=${TAGBAHN_COMMIT}" ./tagbahn --version
+RUN [ -s cli/target/tagbahn/sbom.cdx.json ] \
+    || echo "WARNING: this image has no bill of materials. Remove --offline from TAGBAHN_MAVEN_ARGS to include it." >&2
 # Link a runtime with the modules that jdeps finds, plus elliptic curves for TLS and jcmd for diagnostics
 # (docker exec NODE jcmd 1 Thread.print). jdeps prints its warnings before the list.
 RUN set -eu; lib=cli/target/tagbahn/lib; \

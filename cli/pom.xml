@@ -219,6 +219,47 @@
               </execution>
             </executions>
           </plugin>
+          <!-- The jars of dexx and protobuf-java lack their licence texts, which head their source files. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <dependencies>
+              <dependency>
+                <groupId>com.github.andrewoma.dexx</groupId>
+                <artifactId>collection</artifactId>
+                <version>0.7</version>
+                <classifier>sources</classifier>
+              </dependency>
+            </dependencies>
+            <executions>
+              <execution>
+                <id>licence-texts</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <property name="texts" value="${project.build.directory}/third-party/licenses"/>
+                    <filterchain id="header">
+                      <tokenfilter>
+                        <filetokenizer/>
+                        <replaceregex pattern="\n(package|syntax) .*" replace="" flags="s"/>
+                      </tokenfilter>
+                    </filterchain>
+                    <concat destfile="${texts}/com.github.andrewoma.dexx.collection.txt">
+                      <javaresource name="com/github/andrewoma/dexx/collection/Vector.java" classpathref="maven.plugin.classpath"/>
+                      <filterchain refid="header"/>
+                    </concat>
+                    <concat destfile="${texts}/com.google.protobuf.protobuf-java.txt">
+                      <javaresource name="google/protobuf/any.proto" classpathref="maven.runtime.classpath"/>
+                      <filterchain refid="header"/>
+                    </concat>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>

@@ -45,6 +45,7 @@
       <fileMode>0644</fileMode>
       <includes>
         <include>THIRD-PARTY.txt</include>
+        <include>licenses/*</include>
         <include>sbom.cdx.json</include>
       </includes>
     </fileSet>
