@@ -13,6 +13,7 @@ import io.tagbahn.client.internal.transport.RestartDetector;
 import io.tagbahn.client.internal.transport.ThriftConnection;
 import io.tagbahn.client.internal.transport.ThriftNode;
 import io.tagbahn.client.internal.transport.ThriftPolls;
+import io.tagbahn.client.internal.transport.ThriftWarmUp;
 import io.tagbahn.concurrent.ElasticExecutor;
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.concurrent.Threads;
@@ -84,6 +85,7 @@ final class SharedResources implements AutoCloseable {
         this.timer = new ThreadScheduler(NAME + "-timer", ThreadScheduler.OnClose.REJECT);
         this.inference = inferenceThread();
         this.loops = EventLoops.start(NAME + "-io", 1, nanos);
+        ThriftWarmUp.run(config, rpc(config.connection()), loops);
         Map<HostPort, Integer> given = new LinkedHashMap<>();
         config.registries()
                 .forEach(address -> given.put(address, config.nodes().here().distanceTo(Locality.UNKNOWN)));

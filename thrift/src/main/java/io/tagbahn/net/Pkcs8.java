@@ -47,7 +47,7 @@ final class Pkcs8 {
         return length;
     }
 
-    private static byte[] element(byte tag, byte[]... parts) {
+    static byte[] element(byte tag, byte[]... parts) {
         int length = Arrays.stream(parts).mapToInt(part -> part.length).sum();
         int lengthBytes = length < 0x80 ? 0 : Integer.BYTES - Integer.numberOfLeadingZeros(length) / 8;
         ByteBuffer der = ByteBuffer.allocate(2 + lengthBytes + length).put(tag);

@@ -260,7 +260,7 @@ public final class ThriftNode implements RegistryNode {
         });
     }
 
-    private static <F extends TFieldIdEnum, R extends TBase<R, F>> void throwError(R result) {
+    static <F extends TFieldIdEnum, R extends TBase<R, F>> void throwError(R result) {
         Optional<RegistryException> error = WireErrors.error(result);
         if (error.isPresent()) {
             throw unknownNamespace(error.get()).orElse(error.get());

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.rpc;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.tagbahn.net.EventLoops;
+import io.tagbahn.net.ThrowawayTls;
+import io.tagbahn.rpc.codec.BufferProtocol;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import org.apache.thrift.TBase;
+import org.apache.thrift.TException;
+
+/** Runs the steps of a call without a peer, so that the JVM loads their code before any deadline runs. Nothing is sent. */
+public final class RpcWarmUp {
+
+    private RpcWarmUp() {}
+
+    /** Creates a socket channel and closes it unconnected. */
+    public static void createChannel(EventLoops loops) {
+        loops.hostLookup().getResolver(loops.group().next());
+        new Bootstrap()
+                .group(loops.group())
+                .channel(NioSocketChannel.class)
+                .handler(new ChannelInboundHandlerAdapter())
+                .register()
+                .addListener(ChannelFutureListener.CLOSE);
+    }
+
+    /** Encodes a struct, and decodes it into itself. */
+    public static void encodeAndDecode(TBase<?, ?> struct, RpcClientConfig config) throws TException {
+        BufferProtocol protocol = BufferProtocol.of(config.form().compact(), config.message());
+        ByteBuf buffer = ByteBufAllocator.DEFAULT.directBuffer();
+        try {
+            protocol.writeTo(buffer);
+            struct.write(protocol);
+            protocol.writeMessageEnd();
+            protocol.readFrom(buffer);
+            struct.read(protocol);
+        } finally {
+            protocol.done();
+            buffer.release();
+        }
+    }
+
+    /** Completes a TLS handshake between two channels in memory. */
+    public static void handshake() throws GeneralSecurityException, IOException {
+        SSLContext context = ThrowawayTls.newContext();
+        SSLEngine connecting = context.createSSLEngine(ThrowawayTls.HOST, 0);
+        connecting.setUseClientMode(true);
+        // The first check of a host name parses all of the JDK's root certificates.
+        SSLParameters parameters = connecting.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        connecting.setSSLParameters(parameters);
+        SSLEngine accepting = context.createSSLEngine();
+        accepting.setUseClientMode(false);
+        SslHandler handler = new SslHandler(connecting);
+        EmbeddedChannel client = new EmbeddedChannel(handler);
+        EmbeddedChannel server = new EmbeddedChannel(new SslHandler(accepting));
+        try {
+            while (!client.outboundMessages().isEmpty()) {
+                deliver(client, server);
+                deliver(server, client);
+            }
+            if (!handler.handshakeFuture().isSuccess()) {
+                throw new SSLException("the handshake did not finish");
+            }
+        } finally {
+            client.finishAndReleaseAll();
+            server.finishAndReleaseAll();
+        }
+    }
+
+    private static void deliver(EmbeddedChannel from, EmbeddedChannel to) {
+        for (Object bytes = from.readOutbound(); bytes != null; bytes = from.readOutbound()) {
+            to.writeInbound(bytes);
+        }
+    }
+}
