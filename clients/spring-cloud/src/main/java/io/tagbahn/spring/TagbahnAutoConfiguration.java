@@ -3,6 +3,7 @@ package io.tagbahn.spring;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.tracing.Tracer;
+import io.tagbahn.client.CallConfig;
 import io.tagbahn.client.LeaseConfig;
 import io.tagbahn.client.NodesConfig;
 import io.tagbahn.client.RegistryClient;
@@ -74,6 +75,7 @@ public class TagbahnAutoConfiguration {
         RegistryClientConfig config = RegistryClientConfig.defaults()
                 .withRegistries(properties.registries().toArray(String[]::new))
                 .withFallback(properties.fallback())
+                .withCall(CallConfig.defaults().withReadTimeout(properties.readTimeout()))
                 .withNodes(NodesConfig.defaults().withHere(RegistrationSource.locality(properties.locality())))
                 .withLease(LeaseConfig.defaults()
                         .withDuration(properties.registration().lease())

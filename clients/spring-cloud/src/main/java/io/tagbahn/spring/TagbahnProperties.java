@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.spring;
 
+import io.tagbahn.client.CallConfig;
 import io.tagbahn.model.ConceptQuery;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +29,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param namespace Namespace to register and discover in. Defaults to the token's namespace if it has exactly one, and
  *     otherwise to "default".
  * @param fallback Whether a lookup that finds no instance may use the namespace's fallback list.
+ * @param readTimeout Deadline of a read from the registry, including its retries, from 1ms to 10m. The first lookup of a
+ *     service is also limited by discovery.timeout.
  */
 @ConfigurationProperties("tagbahn")
 public record TagbahnProperties(
@@ -41,9 +44,10 @@ public record TagbahnProperties(
         @DefaultValue Discovery discovery,
         @DefaultValue Registered registration,
         @Nullable String namespace,
-        @DefaultValue("true") boolean fallback) {
+        @DefaultValue("true") boolean fallback,
+        @DefaultValue("1s") Duration readTimeout) {
 
-    /** @throws IllegalArgumentException if both token and tokenFile are set */
+    /** @throws IllegalArgumentException if both token and tokenFile are set, or if readTimeout is out of range */
     @ConstructorBinding
     public TagbahnProperties {
         caller = unlessBlank(caller);
@@ -52,7 +56,39 @@ public record TagbahnProperties(
         if (token != null && tokenFile != null) {
             throw new IllegalArgumentException("set either tagbahn.token or tagbahn.token-file, not both");
         }
+        if (readTimeout.toMillis() < 1 || readTimeout.compareTo(Duration.ofMinutes(10)) > 0) {
+            throw new IllegalArgumentException(
+                    "tagbahn.read-timeout must be between 1ms and 10m, got " + readTimeout.toMillis() + "ms");
+        }
         registries = List.copyOf(registries);
+    }
+
+    /** Uses the default read timeout. */
+    public TagbahnProperties(
+            boolean enabled,
+            List<String> registries,
+            @Nullable String caller,
+            @Nullable String token,
+            @Nullable Path tokenFile,
+            Tls tls,
+            Place locality,
+            Discovery discovery,
+            Registered registration,
+            @Nullable String namespace,
+            boolean fallback) {
+        this(
+                enabled,
+                registries,
+                caller,
+                token,
+                tokenFile,
+                tls,
+                locality,
+                discovery,
+                registration,
+                namespace,
+                fallback,
+                CallConfig.defaults().readTimeout());
     }
 
     /** Names no namespace. */

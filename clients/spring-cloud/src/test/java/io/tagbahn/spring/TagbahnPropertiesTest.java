@@ -50,6 +50,17 @@ class TagbahnPropertiesTest {
     }
 
     @Test
+    void readTimeoutReachesTheClient() {
+        assertThat(TagbahnAutoConfiguration.config(bound(Map.of()), "shop").call())
+                .isEqualTo(RegistryClientConfig.defaults().call());
+        TagbahnProperties patient = bound(Map.of("tagbahn.read-timeout", "3s"));
+        assertThat(TagbahnAutoConfiguration.config(patient, "shop").call().readTimeout())
+                .hasSeconds(3);
+        assertThatThrownBy(() -> bound(Map.of("tagbahn.read-timeout", "0s")))
+                .hasRootCauseMessage("tagbahn.read-timeout must be between 1ms and 10m, got 0ms");
+    }
+
+    @Test
     void theCallerIsTheRegisteredService() {
         TagbahnProperties properties = bound(Map.of("tagbahn.registration.service-name", "checkout"));
         assertThat(TagbahnAutoConfiguration.config(properties, "shop").caller()).contains("checkout");
