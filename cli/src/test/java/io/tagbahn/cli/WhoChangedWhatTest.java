@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
-import io.tagbahn.client.CallConfig;
 import io.tagbahn.client.RegistryClient;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -114,11 +113,7 @@ final class WhoChangedWhatTest {
     void theAuditLogHasTheVersionAndTheImpactOfAnUpload() throws IOException {
         shop.put("shop", "payment: {services: [cards]}\n");
         shop.succeed("register --persistent --name cards --id cards-1 --address 127.0.0.1:9001");
-        try (RegistryClient caller = shop.client(
-                shop.node(),
-                shop.root(),
-                TestingShop.PATIENCE,
-                CallConfig.defaults().withReadTimeout(TestingShop.PATIENCE))) {
+        try (RegistryClient caller = shop.client(shop.root(), Duration.ofMinutes(1))) {
             caller.semanticDiscover("payment");
         }
         shop.put("shop", "payment: {}\n");

@@ -130,11 +130,7 @@ class AccessTest {
         TokenRule rule = TokenRule.parse("read namespace=preview concept=http://example.org/media");
         NewToken token = registry.operator().tokens().create(TokenRequest.of(rule, Optional.empty(), Optional.empty()));
 
-        try (ConfigurableApplicationContext consumer = Shop.patientConsumer(
-                registry.address(),
-                authorities(),
-                "--tagbahn.token=" + token.token(),
-                "--tagbahn.discovery.timeout=30s")) {
+        try (ConfigurableApplicationContext consumer = consumer("--tagbahn.token=" + token.token())) {
             WatchedServices services = consumer.getBean(WatchedServices.class);
             assertThat(Stream.generate(() -> services.instancesAsync("media"))
                             .limit(5)

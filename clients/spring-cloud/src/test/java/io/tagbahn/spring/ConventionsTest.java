@@ -164,7 +164,7 @@ class ConventionsTest {
                 arguments.toArray(String[]::new)));
         healthWithoutRegistry = routed("actuator/health");
         cluster.start(0);
-        registry = open(Shop.patientClient(cluster.addresses()));
+        registry = open(RegistryClient.connect(cluster.addresses()));
         eventually(() -> assertThat(listed()).contains("gateway"));
     }
 

@@ -2,9 +2,7 @@
 package io.tagbahn.spring;
 
 import io.tagbahn.client.RegistryClient;
-import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.testing.ChildProcess;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.beans.factory.annotation.Value;
@@ -57,28 +55,6 @@ final class Shop {
         RegistryClient own(@Value("${tagbahn.registries}") String registries) {
             return RegistryClient.connect(registries);
         }
-    }
-
-    /** A consumer whose first reads outlast a cold JVM's TLS handshake. No property sets their timeout. */
-    @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration
-    static class PatientConsumer {
-        @Bean
-        RegistryClient patient(TagbahnProperties properties) {
-            return patientClient(TagbahnAutoConfiguration.config(properties, "shop"));
-        }
-    }
-
-    static RegistryClient patientClient(String registries) {
-        return patientClient(RegistryClientConfig.defaults().withRegistries(registries));
-    }
-
-    private static RegistryClient patientClient(RegistryClientConfig config) {
-        return RegistryClient.connect(config.withCall(config.call().withReadTimeout(Duration.ofSeconds(30))));
-    }
-
-    static ConfigurableApplicationContext patientConsumer(String registries, String... more) {
-        return run(PatientConsumer.class, WebApplicationType.NONE, registries, "none", more);
     }
 
     static ConfigurableApplicationContext withOwnClient(String registries, String... more) {

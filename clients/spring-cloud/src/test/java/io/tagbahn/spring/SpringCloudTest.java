@@ -77,7 +77,7 @@ class SpringCloudTest {
     void start() {
         Hooks.onErrorDropped(dropped::add);
         cluster = RegistryCluster.start(folder, 1);
-        registry = Shop.patientClient(cluster.addresses());
+        registry = RegistryClient.connect(cluster.addresses());
     }
 
     @AfterEach

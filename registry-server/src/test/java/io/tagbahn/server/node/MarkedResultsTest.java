@@ -47,7 +47,7 @@ class MarkedResultsTest {
         node = Node.start(
                 NodeConfig.parse(settings),
                 new Node.Sources(System::nanoTime, () -> Instant.now().plus(downtime), new SecureRandom()));
-        web = TestingWeb.patient(node);
+        web = new TestingWeb(node.httpAddress().orElseThrow());
         dns = new TestingDns(node.dnsAddress().orElseThrow());
         consul = TestingConsul.of(node);
         await().until(() -> consul.get("status/leader").status() == 200);

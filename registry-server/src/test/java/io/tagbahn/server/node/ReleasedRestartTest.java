@@ -73,18 +73,11 @@ final class ReleasedRestartTest {
         InstantSource clock =
                 InstantSource.offset(InstantSource.system(), Duration.between(Instant.now(), stopped.plusSeconds(5)));
         NodeConfig config = NodeConfig.parse(Map.of(
-                "node.data-dir",
-                data.toString(),
-                "node.listen",
-                "127.0.0.1:0",
-                "node.drain",
-                "0s",
-                "admission.mode",
-                "observe",
-                "cluster.listen",
-                "127.0.0.1:0",
-                "http.listen",
-                "127.0.0.1:0"));
+                "node.data-dir", data.toString(),
+                "node.listen", "127.0.0.1:0",
+                "node.drain", "0s",
+                "cluster.listen", "127.0.0.1:0",
+                "http.listen", "127.0.0.1:0"));
         return Node.start(config, new Node.Sources(System::nanoTime, clock, new SecureRandom()));
     }
 }

@@ -38,11 +38,6 @@ final class TestingWeb {
         this.deadline = deadline;
     }
 
-    /** Returns a client whose deadline leaves room for a cold or busy JVM. A node's default for reads is one second. */
-    static TestingWeb patient(Node node) {
-        return new TestingWeb(node.httpAddress().orElseThrow(), Optional.of(Duration.ofSeconds(20)));
-    }
-
     /** An HTTP response. */
     record Answer(HttpResponse<String> response) {
         int status() {

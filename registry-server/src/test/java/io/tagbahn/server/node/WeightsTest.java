@@ -33,8 +33,6 @@ final class WeightsTest {
                 Map.of(
                         "http.listen",
                         "127.0.0.1:0",
-                        "admission.mode",
-                        "observe",
                         "limits.operator-statuses",
                         "6",
                         "compat.consul",
@@ -56,7 +54,7 @@ final class WeightsTest {
     }
 
     private static TestingWeb web(Node node) {
-        return TestingWeb.patient(node);
+        return new TestingWeb(node.httpAddress().orElseThrow());
     }
 
     private void put(String path, String body) {

@@ -3,7 +3,6 @@ package io.tagbahn.testing;
 
 import static org.awaitility.Awaitility.await;
 
-import io.tagbahn.client.CallConfig;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.TlsConfig;
@@ -46,7 +45,6 @@ public final class GuardedRegistry implements AutoCloseable {
         this.operator = RegistryClient.connect(RegistryClientConfig.defaults()
                 .withRegistries(cluster.addresses())
                 .withTls(TlsConfig.trusting(authority))
-                .withCall(CallConfig.defaults().withReadTimeout(Duration.ofSeconds(30)))
                 .withToken(operatorToken));
     }
 
