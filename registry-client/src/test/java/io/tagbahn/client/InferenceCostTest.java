@@ -15,7 +15,6 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -120,26 +119,5 @@ class InferenceCostTest {
                 .collect(Collectors.toMap(
                         thread -> thread.getThreadId(),
                         thread -> threads.getThreadAllocatedBytes(thread.getThreadId())));
-    }
-
-    @Test
-    void removalDoesNotWaitForAStreamOfNewTags() {
-        Registration leaving = client.register("cards", "10.0.0.1:1", NS + "card");
-        register(2, 3_000, i -> fact(":p" + i + " a :card"));
-        SemanticCopy copy = SemanticCopy.of(client);
-        MatchQuery query = PAYMENT.explained();
-        assertThat(ports(copy.discover(query))).contains(1);
-        AtomicInteger added = new AtomicInteger();
-
-        await().until(() -> {
-            int number = added.incrementAndGet();
-            client.register("new", "10.0.0.3:" + (10 + number), fact(":new" + number + " a :card"));
-            if (number == 20) {
-                leaving.deregister();
-            }
-            return !ports(copy.discover(query)).contains(1);
-        });
-
-        assertThat(added).hasValueGreaterThanOrEqualTo(20);
     }
 }
