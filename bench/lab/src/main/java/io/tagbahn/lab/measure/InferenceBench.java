@@ -1,0 +1,294 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.lab.measure;
+
+import io.tagbahn.client.CallConfig;
+import io.tagbahn.client.OntologyFile;
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.SemanticAnswer;
+import io.tagbahn.client.SemanticCopy;
+import io.tagbahn.client.SemanticIndex;
+import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.RegisterMode;
+import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.RdfFormat;
+import io.tagbahn.semantics.Reasoning;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.StringReader;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.zip.GZIPInputStream;
+import org.apache.jena.rdf.model.InfModel;
+import org.apache.jena.rdf.model.ModelFactory;
+import org.apache.jena.vocabulary.RDF;
+
+/**
+ * Measures the CPU that inference in the client takes, against a node in another process. One call is one round.
+ *
+ * <pre>
+ * bench/run InferenceBench LAUNCHER lookups   repeated lookups among 1,000 and 100,000 tags, and new tags under a copy
+ * bench/run InferenceBench LAUNCHER first     the first answer of a new JVM, paired five times with a bare Jena program
+ * </pre>
+ *
+ * <p>{@code lookups} also runs with the jars of release 0.2.0 on the class path.
+ */
+public final class InferenceBench {
+
+    private static final String DBO = "http://dbpedia.org/ontology/";
+    private static final String SHOP = "https://shop.example/ns#";
+    private static final MatchQuery PAYMENT = MatchQuery.parse(SHOP + "payment").explained();
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration SAMPLE = Duration.ofMillis(1_500);
+    private static final int WARM_UP_SAMPLES = 3;
+    private static final int FACTS = 10_000;
+    private static final int PAIRS = 5;
+
+    private final Process node;
+    private final String address;
+    private final RegistryClient client;
+    private int hosts;
+
+    private InferenceBench(Process node, String address, RegistryClient client) {
+        this.node = node;
+        this.address = address;
+        this.client = client;
+    }
+
+    public static void main(String[] args) throws IOException {
+        if (args.length == 2 && args[0].equals("--child")) {
+            System.out.println((args[1].equals("bare") ? selectWithJena() : selectWithIndex(args[1])) + " "
+                    + cpuMillis(ProcessHandle.current()));
+            return;
+        }
+        if (args.length != 2
+                || !Files.isExecutable(Path.of(args[0]))
+                || !List.of("lookups", "first").contains(args[1])) {
+            System.err.println("usage: bench/run InferenceBench LAUNCHER lookups|first");
+            System.exit(2);
+        }
+        Process node = new ProcessBuilder(
+                        args[0],
+                        "serve",
+                        "--listen=127.0.0.1:0",
+                        "--set=cluster.listen=127.0.0.1:0",
+                        "--set=http.listen=off",
+                        "--set=lease.checkpoint=false",
+                        "--data-dir=" + Files.createTempDirectory("tagbahn-inference"))
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        try {
+            String address = firstLine(node).replace("ready ", "");
+            try (RegistryClient client = connect(address)) {
+                InferenceBench bench = new InferenceBench(node, address, client);
+                if (args[1].equals("first")) {
+                    bench.measureFirstAnswer();
+                } else {
+                    bench.measureLookups();
+                }
+            }
+        } finally {
+            node.destroyForcibly().onExit().join();
+        }
+    }
+
+    private static String firstLine(Process process) throws IOException {
+        return Optional.ofNullable(process.inputReader(StandardCharsets.UTF_8).readLine())
+                .orElseThrow(() -> new IOException("a process ended without output"));
+    }
+
+    private static RegistryClient connect(String address) {
+        return RegistryClient.connect(RegistryClientConfig.defaults()
+                .withRegistries(address)
+                .withCall(CallConfig.defaults().withReadTimeout(PATIENCE).withWriteTimeout(PATIENCE)));
+    }
+
+    private static double cpuMillis(ProcessHandle process) {
+        return process.info().totalCpuDuration().orElseThrow().toNanos() / 1e6;
+    }
+
+    private void register(int count, int tagsPerHost, IntFunction<String> tag) {
+        for (int first = 0; first < count; first += tagsPerHost) {
+            Instance host = Instance.of(new ServiceName("provider"), HostPort.parse("10.0.0.1:" + ++hosts));
+            List<Tag> tags = IntStream.range(first, first + tagsPerHost)
+                    .mapToObj(tag)
+                    .map(Tag::parse)
+                    .toList();
+            client.advertise(new RegisterRequest(
+                    host, tags, Optional.of(Duration.ofHours(1)), RegisterMode.REPLACE, OptionalLong.empty()));
+        }
+    }
+
+    private static String cardPayment(String subject) {
+        return "<" + SHOP + subject + "> a <" + SHOP + "card>";
+    }
+
+    private void measureLookups() {
+        String axiom = "<" + SHOP + "card> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <" + SHOP + "payment> .";
+        client.ontologies()
+                .put(new OntologyFile(new Iri(SHOP), RdfFormat.TURTLE, axiom.getBytes(StandardCharsets.UTF_8)));
+        register(10, 1, i -> cardPayment("p" + i));
+        SemanticIndex warming = SemanticIndex.over(client);
+        for (int i = 0; i < WARM_UP_SAMPLES; i++) {
+            repeat(() -> warming.discover(PAYMENT));
+            repeat(() -> client.semanticDiscover(PAYMENT));
+        }
+        for (int total : List.of(1_000, 100_000)) {
+            register(
+                    total == 1_000 ? 990 : 99_000,
+                    990,
+                    i -> "<" + SHOP + "s" + total + "-" + i + "> <" + SHOP + "sells> <" + SHOP + "books>");
+            SemanticIndex index = SemanticIndex.over(client, Reasoning.rdfs());
+            measure(total + " tags, semanticDiscover", () -> client.semanticDiscover(PAYMENT));
+            measure(total + " tags, index", () -> index.discover(PAYMENT));
+        }
+        register(2_990, 1, i -> cardPayment("q" + i));
+        try (SemanticCopy copy = SemanticCopy.of(client)) {
+            measureNewTags(copy);
+        }
+    }
+
+    /** Prints the second sample, because the first one warms up. */
+    private void measure(String name, Supplier<SemanticAnswer> lookup) {
+        repeat(lookup);
+        double clientBefore = cpuMillis(ProcessHandle.current());
+        double nodeBefore = cpuMillis(node.toHandle());
+        int count = repeat(lookup);
+        System.out.printf(
+                "%s: %.3f ms of the client's CPU and %.3f ms of the node's per lookup%n",
+                name,
+                (cpuMillis(ProcessHandle.current()) - clientBefore) / count,
+                (cpuMillis(node.toHandle()) - nodeBefore) / count);
+    }
+
+    private static int repeat(Supplier<SemanticAnswer> lookup) {
+        long endNanos = System.nanoTime() + SAMPLE.toNanos();
+        int count = 0;
+        for (; count < 10 || System.nanoTime() - endNanos < 0; count++) {
+            SemanticAnswer answer = lookup.get();
+            if (answer.degraded() || answer.matches().size() != 10) {
+                throw new IllegalStateException("wrong answer: " + answer);
+            }
+        }
+        return count;
+    }
+
+    /** Registers 20 matching tags a second. */
+    private void measureNewTags(SemanticCopy copy) {
+        int count = 60;
+        int matches = copy.discover(PAYMENT).matches().size();
+        Map<Long, Long> before = allocatedByThread();
+        for (int i = 0; i < count; i++) {
+            String tag = cardPayment("new" + i);
+            register(1, 1, only -> tag);
+            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+        }
+        while (copy.discover(PAYMENT).matches().size() < matches + count) {
+            LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+        }
+        long bytes = allocatedByThread().entrySet().stream()
+                .mapToLong(each -> each.getValue() - before.getOrDefault(each.getKey(), 0L))
+                .sum();
+        System.out.printf("copy with %d matches: %.2f MB allocated per new tag%n", matches, bytes / 1e6 / count);
+    }
+
+    private static Map<Long, Long> allocatedByThread() {
+        var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+        return LongStream.of(threads.getAllThreadIds())
+                .boxed()
+                .collect(Collectors.toMap(id -> id, id -> threads.getThreadAllocatedBytes(id)));
+    }
+
+    /** Each subject has a type and four further facts. */
+    private static String fact(int number) {
+        List<String> classes = List.of("Company", "Book", "Film", "City", "Bank", "River", "Album", "Airport");
+        String subject = "<" + SHOP + "p" + number / 5 + "> ";
+        return number % 5 == 0
+                ? subject + "a <" + DBO + classes.get(number / 5 % classes.size()) + ">"
+                : subject + "<" + SHOP + "property" + number % 5 + "> \"" + number % 30
+                        + "\"^^<http://www.w3.org/2001/XMLSchema#integer>";
+    }
+
+    private static byte[] dbpedia() throws IOException {
+        try (InputStream in = new GZIPInputStream(Objects.requireNonNull(
+                InferenceBench.class.getResourceAsStream("/io/tagbahn/bench/dbpedia-ontology.ttl.gz")))) {
+            return in.readAllBytes();
+        }
+    }
+
+    private void measureFirstAnswer() throws IOException {
+        client.ontologies().put(new OntologyFile(new Iri(DBO), RdfFormat.TURTLE, dbpedia()));
+        register(FACTS, 5, InferenceBench::fact);
+        double[] ratios = new double[PAIRS];
+        for (int pair = 0; pair < PAIRS; pair++) {
+            String[] bare = runChild("bare");
+            String[] index = runChild(address);
+            if (!bare[0].equals(index[0])) {
+                throw new IllegalStateException("Jena selects " + bare[0] + " providers, and the index " + index[0]);
+            }
+            ratios[pair] = Double.parseDouble(index[1]) / Double.parseDouble(bare[1]);
+            System.out.printf(
+                    "%s providers: %s ms of CPU with an index, %s ms with bare Jena%n", bare[0], index[1], bare[1]);
+        }
+        Arrays.sort(ratios);
+        System.out.printf("median ratio: %.2f%n", ratios[PAIRS / 2]);
+    }
+
+    /** Returns the number of selected providers and the CPU time of a new JVM. */
+    private static String[] runChild(String argument) throws IOException {
+        Process child = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        InferenceBench.class.getName(),
+                        "--child",
+                        argument)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        String line = firstLine(child);
+        child.onExit().join();
+        return line.split(" ", -1);
+    }
+
+    private static int selectWithIndex(String address) {
+        try (RegistryClient client = connect(address)) {
+            return SemanticIndex.over(client, Reasoning.rdfs().withTags())
+                    .discover(DBO + "Agent")
+                    .instances()
+                    .size();
+        }
+    }
+
+    /** Has the ontology and the facts at hand, and so makes no call. */
+    private static int selectWithJena() throws IOException {
+        String facts = IntStream.range(0, FACTS).mapToObj(i -> fact(i) + " .\n").collect(Collectors.joining());
+        InfModel inferred = ModelFactory.createRDFSModel(ModelFactory.createDefaultModel()
+                .read(new ByteArrayInputStream(dbpedia()), DBO, "TTL")
+                .read(new StringReader(facts), SHOP, "TTL"));
+        return inferred.listSubjectsWithProperty(RDF.type, inferred.createResource(DBO + "Agent"))
+                .filterKeep(subject -> subject.toString().startsWith(SHOP))
+                .toList()
+                .size();
+    }
+}
