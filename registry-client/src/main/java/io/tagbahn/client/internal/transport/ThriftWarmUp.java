@@ -19,6 +19,7 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -53,7 +54,8 @@ public final class ThriftWarmUp {
             return;
         }
         // On the caller's thread, Netty's thread-local state would keep an undeployed application's class loader alive.
-        Future<?> loaded = loops.group().submit(() -> {
+        ExecutorService loop = loops.group();
+        Future<?> loaded = loop.submit(() -> {
             loadLookup(rpc, loops);
             if (loadsTls) {
                 loadTls();
