@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import io.tagbahn.client.CallConfig;
 import io.tagbahn.client.KeptConfig;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
@@ -28,7 +27,6 @@ public final class ShopServlet extends HttpServlet {
     public void init() {
         RegistryClientConfig config = RegistryClientConfig.defaults()
                 .withRegistries(getInitParameter("registry"))
-                .withCall(CallConfig.defaults().withReadTimeout(PATIENCE).withWriteTimeout(PATIENCE))
                 .withToken(TokenSource.from(Optional::empty))
                 .withKept(KeptConfig.defaults().withFile(Path.of(getInitParameter("cache"))));
         registry = RegistryClient.connect(config).closeOnShutdown();
