@@ -84,9 +84,12 @@ final class DistributionIT {
     void keptDemoServesUntilStopped() {
         try (TestingProcess demo = TestingProcess.start(folder, "demo", "--keep")) {
             String address = demo.awaitLine("Registry nodes run at ").replaceAll("\\.$", "");
-            demo.awaitLine("Which services take payments?");
+            demo.awaitLine("Which services offer horror works?");
             assertThat(TestingRun.of("names", "--registry", address).out().lines())
-                    .hasSize(9 + 6);
+                    .hasSize(9 + 6 + 6);
+            await().untilAsserted(() -> assertThat(
+                            TestingRun.of("callers", "--registry", address).out())
+                    .containsSubsequence("checkout", "fast-payment", "parcels", "storefront", "catalog"));
             await().atMost(Duration.ofSeconds(90))
                     .until(() -> demo.err().contains("ontology list")
                             && demo.err().endsWith(address + System.lineSeparator()));

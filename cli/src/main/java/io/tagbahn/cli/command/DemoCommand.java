@@ -7,6 +7,7 @@ import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.cli.console.Table;
 import io.tagbahn.cli.terms.TermExpander;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.SemanticIndex;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Namespace;
@@ -35,10 +36,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "demo",
         description = {
-            "Run the thesis's case study and an example shop on three local nodes.",
+            "Run an example shop and the thesis's case study on three local nodes.",
             "",
-            "Registers five tags, searches for horror works in the registry and with Jena in the client, and explains"
-                    + " the matches. Then registers the services of a shop, and finds those that take payments."
+            "Finds the shop's payment services by concept, shows which nodes store each tag, and lets Jena in the client"
+                    + " select a new provider by the facts that it registers. Then searches for the case study's horror works."
                     + " With --json, prints only the case study's matches."
         },
         footer = {"", "Example:", "  tagbahn demo --keep"})
@@ -62,7 +63,7 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws InterruptedException {
         environment.stop().enableGracefulStop();
         CaseStudy study = CaseStudy.load();
         Path data = Folders.temporary();
@@ -73,16 +74,20 @@ public final class DemoCommand implements Callable<Integer> {
             List<HostPort> addresses = nodes.stream().map(Node::advertised).toList();
             awaitReady(nodes);
             narrate("Registry nodes run at " + listed(addresses) + ".");
-            try (RegistryClient client = RegistryOptions.connect(RegistryOptions.configOf(addresses))) {
-                client.ontologies().put(CaseStudy.ontology());
-                narrate("Uploaded the ontology " + CaseStudy.ontology().iri() + ".");
+            RegistryClientConfig config = RegistryOptions.configOf(addresses);
+            try (RegistryClient client = RegistryOptions.connect(config);
+                    DemoShop shop = new DemoShop(client, config)) {
+                if (keep || !json.isEnabled()) {
+                    showConcepts(client, shop);
+                    showFacts(client, shop);
+                }
                 register(client, study);
                 int exitCode = ask(client, study);
-                if (keep || !json.isEnabled()) {
-                    showShop(client);
-                }
                 if (keep) {
+                    shop.startCallers();
                     keepRunning(first, addresses);
+                } else {
+                    narrate("", "Run 'tagbahn demo --keep' to leave the nodes running and open their console.");
                 }
                 return exitCode;
             }
@@ -99,6 +104,9 @@ public final class DemoCommand implements Callable<Integer> {
                 "127.0.0.1:0",
                 ClusterSettings.SEEDS.key(),
                 seed,
+                // With the default of three replicas, each node would store every tag.
+                ClusterSettings.REPLICAS.key(),
+                "2",
                 // All nodes stop together, so there is no node to hand data over to.
                 ClusterSettings.HANDOVER.key(),
                 "1ms",
@@ -123,8 +131,40 @@ public final class DemoCommand implements Callable<Integer> {
         return addresses.stream().map(HostPort::toString).collect(Collectors.joining(","));
     }
 
+    private void showConcepts(RegistryClient client, DemoShop shop) {
+        shop.open();
+        narrate("", "1. A shop's services register by name. A few lines of YAML say what each one offers:", "");
+        quote(DemoShop.taxonomy());
+        narrate("", "Which services take payments? Query: tagbahn discover --concept payment", "");
+        show(SemanticReport.of(client, MatchQuery.parse("payment"), Optional.empty()));
+    }
+
+    private void showFacts(RegistryClient client, DemoShop shop) throws InterruptedException {
+        List<Tag> tags = new ArrayList<>(Tag.parseAll("services", DemoShop.SERVICES));
+        tags.addAll(shop.addProvider("acme-pay", 1));
+        tags.addAll(shop.addProvider("slow-pay", 30));
+        narrate("", "2. Two new providers, which the YAML does not name, register facts about themselves as tags.");
+        narrate("A consistent hashing ring gives each name and tag to two of the three nodes:", "");
+        show(tags.stream()
+                .map(Tag::spelling)
+                .map(tag -> List.of("  " + DemoShop.TERMS.abbreviate(tag), String.join(", ", client.owners(tag))))
+                .toList());
+
+        narrate(
+                "",
+                "3. The checkout wants its money within two days. Its client runs this Jena rule over all tags:",
+                "");
+        quote(DemoShop.rule());
+        narrate("", "Which providers are fast? Query in the client: :fast-payment", "");
+        show(shop.selectFastProviders());
+    }
+
     private void register(RegistryClient client, CaseStudy study) {
-        narrate("", "Services register with tags that describe what they offer:", "");
+        client.ontologies().put(CaseStudy.ontology());
+        narrate(
+                "",
+                "4. In the thesis's case study, hosts offer works (Obra), such as books (Livro) and films (Filme):",
+                "");
         List<List<String>> rows = new ArrayList<>();
         study.entries().forEach((instance, tags) -> {
             client.register(instance, tags);
@@ -132,9 +172,7 @@ public final class DemoCommand implements Callable<Integer> {
                 rows.add(List.of("  " + instance.address(), study.terms().abbreviate(tag.spelling())));
             }
         });
-        if (!json.isEnabled()) {
-            Table.print(environment.out(), rows);
-        }
+        show(rows);
     }
 
     private int ask(RegistryClient client, CaseStudy study) {
@@ -155,22 +193,6 @@ public final class DemoCommand implements Callable<Integer> {
         return found.exitCode();
     }
 
-    private void showShop(RegistryClient client) {
-        DemoShop.open(client);
-        if (json.isEnabled()) {
-            return;
-        }
-        narrate("", "Next, a shop. Its services register by name alone: " + String.join(", ", DemoShop.SERVICES) + ".");
-        narrate("A few lines of YAML say what each one offers:", "");
-        DemoShop.taxonomy().lines().forEach(line -> narrate("  " + line));
-        narrate("", "Which services take payments? Query: tagbahn discover --concept payment", "");
-        SemanticReport.of(client, MatchQuery.parse("payment"), Optional.empty())
-                .print(environment, new TermExpander(Map.of(), Optional.empty()), Namespace.DEFAULT);
-        if (!keep) {
-            narrate("", "Run 'tagbahn demo --keep' to leave the nodes running and open their console.");
-        }
-    }
-
     private void keepRunning(Node first, List<HostPort> addresses) {
         environment.out().flush();
         environment.runAsDaemon();
@@ -180,6 +202,8 @@ public final class DemoCommand implements Callable<Integer> {
         environment.printStatus("the nodes keep running until you press Ctrl-C; in another terminal, try:");
         for (String command : List.of(
                 "discover --concept payment --explain",
+                "callers",
+                "owners cards",
                 "concepts",
                 "names",
                 "ontology list",
@@ -187,6 +211,22 @@ public final class DemoCommand implements Callable<Integer> {
             environment.err().println("  tagbahn " + command + " --registry " + listed(addresses));
         }
         environment.stop().await();
+    }
+
+    private void show(DiscoveryReport report) {
+        if (!json.isEnabled()) {
+            report.print(environment, DemoShop.TERMS, Namespace.DEFAULT);
+        }
+    }
+
+    private void show(List<List<String>> rows) {
+        if (!json.isEnabled()) {
+            Table.print(environment.out(), rows);
+        }
+    }
+
+    private void quote(String text) {
+        text.lines().forEach(line -> narrate("  " + line));
     }
 
     private void narrate(String... lines) {
