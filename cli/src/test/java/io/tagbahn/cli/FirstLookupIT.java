@@ -10,7 +10,9 @@ import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.Unreachable;
 import java.lang.management.ClassLoadingMXBean;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,6 +42,25 @@ final class FirstLookupIT {
                     System.err.println(e.getMessage());
                 }
             }
+        }
+    }
+
+    @Test
+    void nodeHasLoadedTheHandshakeWhenItIsReady(@TempDir Path folder) throws Exception {
+        TestingCertificates tls = new TestingCertificates(folder.resolve("tls"));
+        tls.issue("node", "ip:127.0.0.1");
+        try (TestingProcess node = TestingProcess.startJvm(
+                folder,
+                List.of("-Xlog:class+load:file=classes.log"),
+                "serve",
+                "--listen=127.0.0.1:0",
+                "--set=tls.cert=" + tls.certificate(),
+                "--set=tls.key=" + tls.key())) {
+            node.awaitLine("ready ");
+
+            assertThat(Files.readString(folder.resolve("classes.log")).contains("SslHandshakeCompletionEvent"))
+                    .as("a handshake has completed")
+                    .isTrue();
         }
     }
 

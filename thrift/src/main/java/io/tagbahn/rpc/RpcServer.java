@@ -116,6 +116,9 @@ public final class RpcServer implements AutoCloseable {
             RpcLimits limits,
             AdmissionHook hook,
             Optional<? extends TlsProvider> tls) {
+        if (tls.isPresent()) {
+            RpcWarmUp.loadTls();
+        }
         return new RpcServer(
                 loops,
                 bind,
@@ -130,6 +133,7 @@ public final class RpcServer implements AutoCloseable {
      */
     public static RpcServer start(
             EventLoops loops, InetSocketAddress bind, RpcService service, RpcLimits limits, TlsProvider tls) {
+        RpcWarmUp.loadTls();
         return new RpcServer(
                 loops,
                 bind,

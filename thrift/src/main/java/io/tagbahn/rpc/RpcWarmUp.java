@@ -20,9 +20,15 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import org.apache.thrift.TBase;
 import org.apache.thrift.TException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs the steps of a call without a peer, so that the JVM loads their code before any deadline runs. Nothing is sent. */
 public final class RpcWarmUp {
+
+    private static final Logger log = LoggerFactory.getLogger(RpcWarmUp.class);
+
+    private static volatile boolean tlsLoaded;
 
     private RpcWarmUp() {}
 
@@ -53,8 +59,21 @@ public final class RpcWarmUp {
         }
     }
 
+    /** Loads the code for both ends of a TLS connection, unless that has been done. A failure leaves it to the first connection. */
+    public static void loadTls() {
+        if (tlsLoaded) {
+            return;
+        }
+        try {
+            handshake();
+        } catch (GeneralSecurityException | IOException | RuntimeException e) {
+            log.info("cannot warm up TLS, so the first connection will take longer: {}", e.toString());
+        }
+        tlsLoaded = true;
+    }
+
     /** Completes a TLS handshake between two channels in memory. */
-    public static void handshake() throws GeneralSecurityException, IOException {
+    private static void handshake() throws GeneralSecurityException, IOException {
         SSLContext context = ThrowawayTls.newContext();
         SSLEngine connecting = context.createSSLEngine(ThrowawayTls.HOST, 0);
         connecting.setUseClientMode(true);

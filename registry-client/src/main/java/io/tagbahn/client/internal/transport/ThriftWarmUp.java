@@ -14,8 +14,6 @@ import io.tagbahn.thrift.DiscoveryQuery;
 import io.tagbahn.thrift.DiscoveryResult;
 import io.tagbahn.wire.WireContext;
 import io.tagbahn.wire.WireInstance;
-import java.io.IOException;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -41,7 +39,6 @@ public final class ThriftWarmUp {
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
     private static volatile boolean lookupLoaded;
-    private static volatile boolean tlsLoaded;
 
     private ThriftWarmUp() {}
 
@@ -49,7 +46,7 @@ public final class ThriftWarmUp {
     public static void run(RegistryClientConfig config, RpcClientConfig rpc, EventLoops loops) {
         boolean shortReads = config.call().readTimeout().compareTo(AMPLE_TIMEOUT) < 0;
         boolean shortHandshakes = rpc.connectTimeout().compareTo(AMPLE_TIMEOUT) < 0;
-        boolean loadsTls = !tlsLoaded && config.tls().isPresent() && (shortReads || shortHandshakes);
+        boolean loadsTls = config.tls().isPresent() && (shortReads || shortHandshakes);
         if (!loadsTls && (lookupLoaded || !shortReads)) {
             return;
         }
@@ -58,7 +55,7 @@ public final class ThriftWarmUp {
         Future<?> loaded = loop.submit(() -> {
             loadLookup(rpc, loops);
             if (loadsTls) {
-                loadTls();
+                RpcWarmUp.loadTls();
             }
             return null;
         });
@@ -83,10 +80,5 @@ public final class ThriftWarmUp {
         ThriftNode.throwError(result);
         ThriftNode.fromWire(result.getSuccess());
         lookupLoaded = true;
-    }
-
-    private static void loadTls() throws GeneralSecurityException, IOException {
-        RpcWarmUp.handshake();
-        tlsLoaded = true;
     }
 }
