@@ -136,4 +136,11 @@ final class TermExpanderTest {
         assertThat(terms.abbreviate("<http://www.w3.org/1999/02/22-rdf-syntax-ns#type>"))
                 .isEqualTo("a");
     }
+
+    @ParameterizedTest
+    @CsvSource({"1,integer", "-2.5,decimal", "true,boolean"})
+    void objectOfATagMayBeANumberOrABooleanAsInTurtle(String text, String type) {
+        assertThat(terms.tag(":s :p " + text + " ."))
+                .endsWith(" \"" + text + "\"^^<http://www.w3.org/2001/XMLSchema#" + type + ">");
+    }
 }
