@@ -4,6 +4,8 @@ package io.tagbahn.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tagbahn.client.calls.Caller;
+import io.tagbahn.client.calls.Idempotency;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceStatus;
@@ -36,7 +38,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the examples of docs/guides/java.md and checks that the page contains the code between the markers. */
+/** Runs the examples of the manual's pages about Java, and checks that those contain the code between the markers. */
 class DocumentedExamplesTest {
 
     private static final Path SHOP_ONTOLOGY = Path.of("..", "examples", "shop", "shop.ttl");
@@ -239,40 +241,58 @@ class DocumentedExamplesTest {
                     + " <https://shop.example/ns#accepts> <https://shop.example/ns#EUR>");
             // [end]
             assertThat(inEuros.matches()).hasSize(1);
-            copyAndWatch(registry);
+            watch(registry);
             assertThat(SemanticIndex.over(registry).discover("https://shop.example/ns#wallet-payment"))
                     .isNotNull();
         }
     }
 
     @Test
-    void inferenceWithJena() throws IOException {
-        Path file = SHOP_ONTOLOGY;
+    void selectHostsWithJena() throws IOException, InterruptedException {
+        Path shop = Path.of("..", "examples", "shop");
         try (RegistryClient registry = RegistryClient.connect(TestNodes.patient(node))) {
-            registry.register("mail", "10.0.0.7:8080");
-            // [jena]
-            registry.ontologies().put(OntologyFile.read(new Iri("https://shop.example/ns"), file));
-            registry.register("wallet", "10.0.0.6:8080", "https://shop.example/ns#wallet-payment");
+            // [ontologies]
+            registry.ontologies().put(OntologyFile.read(new Iri("https://shop.example/ns"), shop.resolve("shop.ttl")));
+            registry.ontologies()
+                    .put(OntologyFile.read(new Iri("https://shop.example/methods"), shop.resolve("methods.ttl")));
+            // [end]
+            // [facts]
+            String isPayment = "<https://shop.example/ns#%s> a <https://shop.example/ns#payment>";
+            String settlesIn = "<https://shop.example/ns#%s> <https://shop.example/ns#settlementDays>"
+                    + " \"%d\"^^<http://www.w3.org/2001/XMLSchema#integer>";
 
-            SemanticIndex index = SemanticIndex.over(registry, Reasoning.rdfs());
-            for (Instance instance : index.discover("payment").instances()) {
-                System.out.println("a payment at " + instance.address());
+            registry.register(
+                    "acme", "10.0.0.8:8080", isPayment.formatted("acme-pay"), settlesIn.formatted("acme-pay", 1));
+            registry.register(
+                    "giro", "10.0.0.9:8080", isPayment.formatted("giro-pay"), settlesIn.formatted("giro-pay", 5));
+            // [end]
+            // [call]
+            Reasoning reasoning = Reasoning.rules(shop.resolve("fast.rules")).withTags();
+            SemanticCopy copy = SemanticCopy.of(registry, reasoning);
+            Caller fast = Caller.of(copy, MatchQuery.parse("fast-payment"));
+            if (!copy.awaitReady(Duration.ofMinutes(1))) {
+                throw new IllegalStateException("the registry has not sent the tags");
+            }
+
+            String receipt =
+                    fast.call(Duration.ofSeconds(10), Idempotency.IDEMPOTENT, host -> "paid at " + host.address());
+            System.out.println(receipt);
+            // [end]
+            // [index]
+            SemanticIndex index = SemanticIndex.over(registry, reasoning);
+            for (SemanticMatch match : index.discover("fast-payment").matches()) {
+                System.out.println(match.instances() + " because of " + match.explanation());
             }
             // [end]
-            assertThat(index.discover("payment").instances())
+            fast.close();
+            assertThat(receipt).isEqualTo("paid at 10.0.0.8:8080");
+            assertThat(index.discover("fast-payment").instances())
                     .extracting(Instance::address)
-                    .containsExactly(HostPort.parse("10.0.0.6:8080"));
+                    .containsExactly(HostPort.parse("10.0.0.8:8080"));
         }
     }
 
-    private static void copyAndWatch(RegistryClient registry) {
-        // [copy]
-        SemanticCopy copy = SemanticCopy.of(registry);
-        SemanticAnswer first = copy.discover("https://shop.example/ns#wallet-payment"); // calls the registry
-        SemanticAnswer again = copy.discover("https://shop.example/ns#wallet-payment"); // served from memory
-        // [end]
-        assertThat(again).isEqualTo(first);
-        copy.close();
+    private static void watch(RegistryClient registry) {
         // [watch]
         Watch watch = registry.watch(List.of("cards"), peers -> System.out.println(peers.instances()));
         // [end]
@@ -322,6 +342,7 @@ class DocumentedExamplesTest {
     void documentHoldsTheseExamples() throws IOException {
         Path docs = Path.of("..", "docs");
         String document = withoutIndent(Files.readString(docs.resolve("guides/java.md"))
+                + Files.readString(docs.resolve("guides/jena.md"))
                 + Files.readString(docs.resolve("reference/java-client.md")));
         String source = withoutIndent(Files.readString(
                 Path.of("src", "test", "java", "io", "tagbahn", "client", "DocumentedExamplesTest.java")));
@@ -333,7 +354,7 @@ class DocumentedExamplesTest {
                 examples++;
             }
         }
-        assertThat(examples).isEqualTo(15);
+        assertThat(examples).isEqualTo(17);
     }
 
     private static String withoutIndent(String text) {
