@@ -24,11 +24,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.logging.Handler;
-import java.util.logging.Level;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -394,23 +389,7 @@ final class TaxonomyChangeTest {
         admin.register("drones", "127.0.0.1:2");
         TestingShop.RouterUrls router =
                 shop.route(shop.token("read"), "routes:\n  - to: {query: {all: [shipping], not: [air]}}\n");
-        List<String> lines = new CopyOnWriteArrayList<>();
-        Handler handler = new Handler() {
-            @Override
-            public void publish(LogRecord line) {
-                lines.add(line.getMessage());
-            }
-
-            @Override
-            public void flush() {}
-
-            @Override
-            public void close() {}
-        };
-        Logger log = Logger.getLogger("io.tagbahn.client");
-        log.setLevel(Level.WARNING);
-        log.addHandler(handler);
-        try {
+        try (LoggedWarnings warnings = new LoggedWarnings("io.tagbahn.client")) {
             awaitMetrics(router, 1, 0);
             shop.put("ship", "shipping: {services: [vans, drones]}");
             awaitMetrics(router, 1, 1);
@@ -418,13 +397,8 @@ final class TaxonomyChangeTest {
             awaitMetrics(router, 2, 1);
             shop.put("ship", "shipping: {services: [vans, drones]}\nair: {services: drones}");
             awaitMetrics(router, 2, 0);
-        } finally {
-            log.removeHandler(handler);
-            log.setLevel(null);
+            assertThat(warnings.containing("'air' is no longer a concept")).hasSize(1);
         }
-        assertThat(lines)
-                .filteredOn(line -> line.contains("'air' is no longer a concept"))
-                .hasSize(1);
     }
 
     private static void awaitMetrics(TestingShop.RouterUrls router, int instances, int warnings) {

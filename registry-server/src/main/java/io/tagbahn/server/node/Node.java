@@ -537,6 +537,8 @@ public final class Node implements AutoCloseable {
                 cluster().leave();
                 guard.phase(Phase.STOPPING);
                 callers.handOver();
+            } else {
+                log.warn("node {} has a stalled thread, so it stops without a handover and counts as failed", id);
             }
             guard.phase(Phase.STOPPING);
             opened.close();

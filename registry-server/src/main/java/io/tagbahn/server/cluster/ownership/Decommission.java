@@ -15,11 +15,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Graceful leave: takes this node off the pending ring and waits until the others have copied what it owned. */
 public final class Decommission {
 
     private static final Duration LEAVE_STEP = Duration.ofMillis(50);
+    private static final Logger log = LoggerFactory.getLogger(Decommission.class);
 
     private final ClusterContext context;
     private final Membership membership;
@@ -37,15 +40,25 @@ public final class Decommission {
         if (!context.view().isAlone()) {
             long endNanos = context.deadlineAfter(context.config().handover());
             beginLeaving();
-            while (context.nowNanos() - endNanos < 0
-                    && !othersHaveTakenOver(endNanos).toCompletableFuture().join()) {
-                if (!pause()) {
-                    break;
-                }
+            if (!awaitHandover(endNanos)) {
+                log.warn(
+                        "the other nodes have not taken over this node's data within cluster.handover ({} ms), so it counts"
+                                + " as failed; wait until they are ready before you stop another node",
+                        context.config().handover().toMillis());
             }
             resign().toCompletableFuture().join();
         }
         depart();
+    }
+
+    /** Returns false if the time has run out, or the thread was interrupted. */
+    private boolean awaitHandover(long endNanos) {
+        while (!othersHaveTakenOver(endNanos).toCompletableFuture().join()) {
+            if (!pause() || context.nowNanos() - endNanos >= 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Gives up this node's vote. Call after the handover. */

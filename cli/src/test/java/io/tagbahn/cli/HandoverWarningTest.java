@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class HandoverWarningTest {
+
+    @ParameterizedTest
+    @CsvSource({"1ms, 1", "1m, 0"})
+    void leavingNodeWarnsIfItsHandoverTakesTooLong(String handover, int count, @TempDir Path folder) {
+        try (LoggedWarnings warnings = new LoggedWarnings("io.tagbahn.server");
+                TestingNode staying = TestingNode.start(folder.resolve("staying"))) {
+            try (TestingNode leaving = TestingNode.start(
+                    folder.resolve("leaving"),
+                    Map.of("cluster.seeds", staying.address(), "cluster.handover", handover))) {
+                Path voters = folder.resolve("leaving/voters");
+                await().atMost(Duration.ofMinutes(1))
+                        .ignoreExceptions()
+                        .until(() -> Files.readString(voters).contains(leaving.id()));
+            }
+
+            assertThat(warnings.containing("cluster.handover")).hasSize(count);
+        }
+    }
+}
