@@ -296,11 +296,15 @@ final class NodeMetrics {
         metrics.gauge(
                 "tagbahn_voters",
                 "Nodes of which a majority must store a durable write.",
-                () -> quorum().map(quorum -> quorum.voters().size()).orElse(0));
+                () -> quorum().map(quorum ->
+                                quorum.withoutAbsentTieBreaker().voters().size())
+                        .orElse(0));
         metrics.gauge(
                 "tagbahn_voters_absent",
                 "Voters that this node does not reach.",
-                () -> quorum().map(quorum -> quorum.absent().size()).orElse(0));
+                () -> quorum().map(quorum ->
+                                quorum.withoutAbsentTieBreaker().absent().size())
+                        .orElse(0));
         String rounds = "Anti-entropy rounds, by outcome.";
         clusterCounter("tagbahn_repair_rounds", rounds, ClusterStats::repairs, "outcome", "done");
         clusterCounter("tagbahn_repair_rounds", rounds, ClusterStats::repairsFailed, "outcome", "failed");

@@ -54,6 +54,11 @@ public record Quorum(Set<String> voters, Set<String> members, Set<String> confir
         return minus(voters, confirmed);
     }
 
+    /** Omits a former member that is away and votes only to break ties. Nobody waits for it, and a majority is as large without it. */
+    public Quorum withoutAbsentTieBreaker() {
+        return without(minus(absent(), members));
+    }
+
     private static Set<String> minus(Set<String> nodes, Set<String> excluded) {
         Set<String> rest = new TreeSet<>(nodes);
         rest.removeAll(excluded);
