@@ -21,6 +21,9 @@ public final class ListeningClock {
     /** After this many default leases without any heartbeat, the services are taken to be gone. */
     private static final int LEASES_WITHOUT_CLIENTS_MAX = 2;
 
+    /** However long an interruption was, clients are back after this many default leases, because they retry failed heartbeats. */
+    private static final int LEASES_OWED_MAX = 2;
+
     private final LeaseTerms settings;
 
     @GuardedBy("this")
@@ -74,7 +77,9 @@ public final class ListeningClock {
             uninterruptedNanos += elapsedNanos;
         } else {
             missedNanos += elapsedNanos;
-            owedNanos += elapsedNanos;
+            owedNanos = Math.min(
+                    owedNanos + elapsedNanos,
+                    LEASES_OWED_MAX * settings.leaseDefault().toNanos());
             uninterruptedNanos = 0;
         }
     }
@@ -97,8 +102,8 @@ public final class ListeningClock {
         }
     }
 
-    /** Reports a heartbeat or a registration. */
-    void heard() {
+    /** Reports a heartbeat, a registration of any kind, or the report of a TTL check. */
+    public void heard() {
         if (!heard) {
             heard = true;
         }
@@ -126,8 +131,9 @@ public final class ListeningClock {
     }
 
     /**
-     * Returns true if a lapsed lease may expire. After an interruption, the node must have listened for as long again, or for the
-     * whole lease. For example, after a pause of 35 s, a lease of 30 s expires 30 s later at the earliest.
+     * Returns true if a lapsed lease may expire. After an interruption, the node must have listened for as long again, for the
+     * whole lease, or for {@link #LEASES_OWED_MAX} default leases, whichever is shortest.
+     * For example, after a pause of 35 s, a lease of 30 s expires 30 s later at the earliest.
      */
     synchronized boolean allowsExpiry(StoredInstance lapsed) {
         return !awaitsFirstHeartbeat(lapsed) && (owedNanos == 0 || uninterruptedNanos >= lapsed.leaseNanos());

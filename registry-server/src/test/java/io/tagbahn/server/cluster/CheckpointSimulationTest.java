@@ -255,6 +255,20 @@ class CheckpointSimulationTest {
     }
 
     @Test
+    void longPauseDelaysExpiryByAtMostTwoDefaultLeases() {
+        start(1, 1, 1);
+        List<LeaseRef> live = registerMany();
+        register("crashed", Duration.ofMinutes(5));
+        Duration pause = Duration.ofMinutes(6);
+
+        cluster.node("n0").process.pause(pause);
+        cluster.run(pause.plusSeconds(1));
+        keepRenewing(live, LEASE.multipliedBy(2).plusSeconds(5));
+
+        assertEverywhere(SERVICE, DegradedReason.NONE, live);
+    }
+
+    @Test
     void recoveryDoesNotRunOutWhileTheNodeIsPaused() {
         start(1, 1, 1);
         List<LeaseRef> live = List.of(register("live", HOUR));

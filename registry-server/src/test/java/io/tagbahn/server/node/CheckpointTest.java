@@ -303,6 +303,26 @@ class CheckpointTest {
         await().during(Duration.ofSeconds(4)).until(() -> ids("").contains("late"));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anyReportFromAConsulServiceShowsThatClientsReachTheNode(boolean registersAgain) {
+        String service =
+                "{'Name': 'wallet', 'Address': '10.0.0.2', 'Port': 80, 'Check': {'TTL': '%s', 'Status': 'passing'}}";
+        register("silent");
+        TestingConsul.of(node).register(service.formatted("2s"));
+        node.close();
+        start(Map.of("lease.default", "10m"));
+        TestingConsul consul = TestingConsul.of(node);
+
+        if (registersAgain) {
+            consul.register(service.formatted("1s"));
+        } else {
+            consul.put("agent/check/pass/service:wallet", "");
+        }
+
+        eventually(() -> consul.get("health/checks/wallet").response().body().contains("TTL expired"));
+    }
+
     private long leftMillis(String id) {
         return web.get("/v1/instances/" + id).json().required("leaseLeftMillis").asLong();
     }

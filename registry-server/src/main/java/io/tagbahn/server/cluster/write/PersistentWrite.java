@@ -68,6 +68,7 @@ final class PersistentWrite {
         // Read the clock first, so that this write does not become newer if the process is paused halfway.
         return context.local()
                 .write(id, command.tags().size(), deadlineNanos, (store, now) -> {
+                    store.listening().heard();
                     store.persistent().checkRegistration(command, now);
                     return store.clock().millis(now);
                 })

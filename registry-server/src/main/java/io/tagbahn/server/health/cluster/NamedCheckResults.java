@@ -157,6 +157,7 @@ final class NamedCheckResults {
 
     /** Accepts a report on this node. Completes with false if it has no such TTL check. */
     CompletionStage<Boolean> accept(CheckKey key, CheckStatus status, String output) {
+        context.local().listening().heard();
         AtomicBoolean accepted = new AtomicBoolean();
         return update(key, (instance, check, stored, version) -> {
                     if (!(check.kind() instanceof NamedCheck.Ttl kind)) {
