@@ -111,7 +111,8 @@ public final class CheckpointedLeases {
                 leftMillis,
                 StatusOverride.NONE,
                 stored.origin(),
-                stored.verdict());
+                stored.verdict(),
+                stored.isRestored());
     }
 
     /** Returns true if the checkpoint may have only the first parts of a registration. A heartbeat cannot confirm such a record. */

@@ -222,6 +222,32 @@ class CheckpointTest {
     }
 
     @Test
+    void gracefulRestartAfterARecoveryMarksOnlyTheUnconfirmedLease() {
+        web.put("/v1/namespaces/prod", "{}");
+        long generation = register("unconfirmed");
+        awaitSaved("unconfirmed");
+        node.kill();
+        start(BRIEF_RECOVERY);
+        register("confirmed", "?ns=prod", 3_600_000);
+        eventually(() -> mark().equals("EXPIRY_PAUSED"));
+
+        for (int restarts = 0; restarts < 2; restarts++) {
+            node.close();
+            start();
+            assertThat(ids("?ns=prod")).containsExactly("confirmed");
+            assertThat(web.get("/v1/instances?ns=prod")
+                            .json()
+                            .path("degradedReason")
+                            .asText("NONE"))
+                    .isEqualTo("NONE");
+            assertThat(mark()).isEqualTo("EXPIRY_PAUSED");
+        }
+
+        assertThat(renews("unconfirmed", generation)).isTrue();
+        eventually(() -> mark().equals("NONE"));
+    }
+
+    @Test
     void crashAfterAGracefulRestartIsMarkedEvenIfNothingCouldBeWritten() throws IOException {
         register("cards-1");
         node.close();

@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
  * discard newer checkpoints. Like a lease, it runs only while the node is {@linkplain LocalStore#listening listening}.
  *
  * <p>A restored lease may belong to a deregistered instance, so it marks the results that hold it until it is renewed or expires.
- * A complete checkpoint on a single node needs neither mark.
+ * A complete checkpoint on a single node needs no recovery, and marks only the leases that were still unconfirmed.
  *
  * <p>The node may only have been cut off from a running cluster. If serving members appear that it has never seen, it takes the
  * restored leases out of its store before they can spread, and decides again.
@@ -369,7 +369,8 @@ final class LeaseRecovery {
                 // The source of an imported copy may have failed while this node was down.
                 changes.add(
                         change instanceof Change.RecordCopy record
-                                ? record.withRestored(!complete || ImportMetadata.isCopy(record.instance()))
+                                ? record.withRestored(
+                                        !complete || record.restored() || ImportMetadata.isCopy(record.instance()))
                                 : change);
             }
         }

@@ -184,9 +184,9 @@ public final class LeaseCheckpoint {
     /** Writes what is left. Call once the writer has stopped. */
     void flush(Now now) {
         if (saving && stop != Stop.CRASH) {
-            boolean complete = stop == Stop.COMPLETE && leases.restoredIn().isEmpty();
+            boolean complete = stop == Stop.COMPLETE;
             if (complete) {
-                // The next run serves these leases without a mark, so it must not renew them.
+                // The next run serves the confirmed leases without a mark, so it must not renew them.
                 leases.stop();
                 mustReplace = true;
             }
