@@ -361,6 +361,29 @@ final class ImportCommandTest {
         assertThat(outcome.join().exitCode()).isZero();
     }
 
+    @Test
+    void followerKeepsItsLastGoodCredentialsUntilTheFileIsUsable(@TempDir Path folder) throws Exception {
+        consulHas(entry("rotating", 81, "passing"));
+        Path file = Files.writeString(folder.resolve("credentials"), "first");
+        TestingRun run = new TestingRun();
+        CompletableFuture<Outcome> outcome = CompletableFuture.supplyAsync(() ->
+                run.run(arguments("consul", "--follow", "--interval", "10ms", "--credentials-file", file.toString())));
+        try {
+            eventually(() -> !requests.isEmpty());
+            Path next = Files.move(file, folder.resolve("next"));
+            eventually(() -> run.err().contains("cannot reload"));
+            int before = requests.size();
+            eventually(() -> requests.size() > before + 5);
+
+            Files.move(Files.writeString(next, "second"), file);
+            eventually(() -> requests.contains("second null"));
+        } finally {
+            run.stop().raise();
+        }
+        assertThat(outcome.join().err()).containsOnlyOnce("cannot reload");
+        assertThat(requests).containsOnly("first null", "second null");
+    }
+
     /** Lists one instance at the source, and returns its id here. The kind says how it is taken out of service. */
     private String sourceHas(String kind, String id, boolean overridden) {
         if (kind.equals("eureka")) {

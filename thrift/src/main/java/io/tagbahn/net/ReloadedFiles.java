@@ -26,8 +26,6 @@ public final class ReloadedFiles<T> {
         T load(Optional<T> current) throws E;
     }
 
-    private record Failure(List<FileState> states, String cause) {}
-
     private final String name;
     private final List<Path> files;
     private final Loader<T, ?> loader;
@@ -40,7 +38,7 @@ public final class ReloadedFiles<T> {
     private Optional<List<FileState>> loaded;
 
     @GuardedBy("this")
-    private Optional<Failure> reported = Optional.empty();
+    private Optional<String> reported = Optional.empty();
 
     /**
      * Loads the first value, or throws the loader's exception.
@@ -77,18 +75,17 @@ public final class ReloadedFiles<T> {
             loaded = Optional.of(states);
             reported = Optional.empty();
         } catch (Exception e) {
-            report(new Failure(states, Causes.describe(e)));
+            report(Causes.describe(e));
         }
         return loaded.isPresent();
     }
 
     @GuardedBy("this")
-    private void report(Failure failure) {
-        if (!reported.equals(Optional.of(failure))) {
-            reported = Optional.of(failure);
+    private void report(String cause) {
+        if (!reported.equals(Optional.of(cause))) {
+            reported = Optional.of(cause);
             failures.incrementAndGet();
-            warnings.accept(
-                    "cannot reload " + name + "; keeping the last good version and retrying: " + failure.cause());
+            warnings.accept("cannot reload " + name + "; keeping the last good version and retrying: " + cause);
         }
     }
 

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -303,5 +304,11 @@ final class ImportOptions {
         } catch (BadTextFile e) {
             throw new InvalidArgument(e.location(), e.reason());
         }
+    }
+
+    /** Returns the files with the credentials and the CA of the source. */
+    List<Path> sourceFiles() {
+        return Stream.concat(Stream.ofNullable(credentialsFile), authorities().stream())
+                .toList();
     }
 }

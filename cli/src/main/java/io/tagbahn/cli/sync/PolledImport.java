@@ -14,6 +14,7 @@ import io.tagbahn.importer.Reconciler.Deletions;
 import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.net.ReloadedFiles;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -27,7 +28,7 @@ final class PolledImport {
     private final Environment environment;
     private final ImportOptions options;
     private final ImportOutput output;
-    private volatile SourceClient client;
+    private final ReloadedFiles<SourceClient> client;
     private final PersistentCopies copies;
     private final Origin origin;
     private long deleteFromNanos;
@@ -36,9 +37,13 @@ final class PolledImport {
         this.environment = environment;
         this.options = options;
         this.output = output;
-        this.client = connect();
+        this.client = new ReloadedFiles<>(
+                "the source's credentials and CA",
+                options.sourceFiles(),
+                current -> connect(),
+                environment::printWarning);
         this.copies = new PersistentCopies(registry);
-        this.origin = new Origin(options.name().orElse(client.base()), Set.of());
+        this.origin = new Origin(options.name().orElse(client.current().base()), Set.of());
         this.deleteFromNanos = environment.nanos().getAsLong();
     }
 
@@ -49,7 +54,7 @@ final class PolledImport {
             if (!options.follow) {
                 return polled.importOnce(true) ? ExitCode.DONE : ExitCode.USAGE;
             }
-            environment.stop().onReload(polled::reload);
+            environment.stop().onReload(polled.client::invalidate);
             polled.follow();
             return ExitCode.DONE;
         }
@@ -64,15 +69,6 @@ final class PolledImport {
                 environment.stop(),
                 output.status().progress(),
                 environment::printWarning);
-    }
-
-    /** Reads the source's credentials and CA again, for the next round. */
-    private void reload() {
-        try {
-            client = connect();
-        } catch (RegistryException | UsageError e) {
-            environment.printWarning("keeping the source's current credentials and CA: " + e.getMessage());
-        }
     }
 
     /** Only an error that looks like a mistake in the options ends this, and only until a round has succeeded. */
@@ -103,9 +99,10 @@ final class PolledImport {
 
     /** Returns true if the copies now match the source. */
     private boolean importOnce(boolean summarize) {
+        client.refresh();
         ImportSource source;
         try {
-            source = ImportSource.read(client);
+            source = ImportSource.read(client.current());
         } catch (RegistryException | UsageError e) {
             suspendDeletions();
             throw e;

@@ -17,7 +17,6 @@ import io.tagbahn.importer.kubernetes.KubernetesSource;
 import io.tagbahn.importer.remote.ClusterSource;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
-import io.tagbahn.model.RegistryException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -65,17 +64,9 @@ final class WatchedImport implements LeasedImport.Listener {
                 options.interval(),
                 environment::printWarning)) {
             if (options.follow) {
-                environment.stop().onReload(() -> reload(source));
+                environment.stop().onReload(source::reload);
             }
             copy(source, registry);
-        }
-    }
-
-    private void reload(KubernetesSource source) {
-        try {
-            source.reload();
-        } catch (RegistryException e) {
-            environment.printWarning("keeping the current kubeconfig: " + e.getMessage());
         }
     }
 

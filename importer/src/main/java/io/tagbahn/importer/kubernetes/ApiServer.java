@@ -98,9 +98,15 @@ final class ApiServer implements AutoCloseable {
         this.patience = patience;
     }
 
-    /** Replaces the configuration. Open requests keep the previous one. */
-    void use(ApiServerConfig config) {
-        access = new Access(config);
+    /**
+     * Replaces the configuration. Open requests keep the previous one.
+     *
+     * @throws RegistryException if its credentials or certificates are unusable; the previous one then stays in use
+     */
+    void use(ApiServerConfig config) throws InterruptedException {
+        Access next = new Access(config);
+        next.tls().sockets(config.credentials().current(patience));
+        access = next;
     }
 
     Duration patience() {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import tools.jackson.core.JacksonException;
 
 /**
@@ -24,6 +25,7 @@ import tools.jackson.core.JacksonException;
  * @param serverName the name that the server's certificate must have, if not its host
  * @param headers are sent with every request
  * @param account the UID of the pod's service account
+ * @param warnings receives the failures to reload a file
  */
 record ApiServerConfig(
         URI server,
@@ -33,13 +35,14 @@ record ApiServerConfig(
         boolean insecure,
         List<Map.Entry<String, String>> headers,
         Credentials.Source credentials,
-        Optional<String> account) {
+        Optional<String> account,
+        Consumer<String> warnings) {
 
     static final int FILE_BYTES_MAX = 3 << 20;
 
     private static final Path SERVICE_ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
 
-    static ApiServerConfig ofPod(Map<String, String> variables) {
+    static ApiServerConfig ofPod(Map<String, String> variables, Consumer<String> warnings) {
         String host = variables.getOrDefault("KUBERNETES_SERVICE_HOST", "");
         if (host.isEmpty()) {
             throw new InvalidArgument("--kubeconfig", "is required outside a pod; pass a file such as ~/.kube/config");
@@ -50,6 +53,7 @@ record ApiServerConfig(
                     "--kubeconfig",
                     "is required, because " + token + " is missing; or set automountServiceAccountToken");
         }
+        TokenFile tokens = new TokenFile(token, Optional.empty(), warnings);
         return new ApiServerConfig(
                 URI.create("https://" + (host.contains(":") ? "[" + host + "]" : host) + ":"
                         + variables.getOrDefault("KUBERNETES_SERVICE_PORT", "443")),
@@ -58,8 +62,9 @@ record ApiServerConfig(
                 Optional.empty(),
                 false,
                 List.of(),
-                patience -> Credentials.bearer(Credentials.readToken(token, Optional.empty()), Optional.empty()),
-                accountOf(Credentials.readToken(token, Optional.empty())));
+                patience -> Credentials.bearer(tokens.current(), Optional.empty()),
+                accountOf(tokens.current()),
+                warnings);
     }
 
     /** Returns the UID in the claims of a service account's token. */

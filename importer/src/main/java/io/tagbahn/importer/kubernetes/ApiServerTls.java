@@ -5,12 +5,16 @@ import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.net.BadPem;
 import io.tagbahn.net.Pem;
+import io.tagbahn.net.ReloadedFiles;
 import io.tagbahn.text.Causes;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
@@ -20,9 +24,11 @@ import org.jspecify.annotations.Nullable;
 /** The TLS settings for the API server, which are rebuilt when a certificate or key has changed. Thread-safe. */
 final class ApiServerTls {
 
-    private record Material(Optional<PemSource> authority, Optional<Credentials.KeyPair> keyPair) {}
+    /** @param chain the client's certificates, if it has any */
+    private record Loaded(SSLSocketFactory sockets, List<X509Certificate> chain) {}
 
-    private record Built(Material material, SSLSocketFactory sockets) {}
+    /** @param keyPair changes only if a credential plugin supplies it */
+    private record Built(Optional<Credentials.KeyPair> keyPair, ReloadedFiles<Loaded> files) {}
 
     private final ApiServerConfig config;
     private Optional<Built> built = Optional.empty();
@@ -32,33 +38,50 @@ final class ApiServerTls {
     }
 
     synchronized SSLSocketFactory sockets(Credentials credentials) {
-        Material material = new Material(
-                config.authority().map(PemSource::loaded), credentials.keyPair().map(Credentials.KeyPair::loaded));
-        if (built.isEmpty() || !built.get().material().equals(material)) {
-            try {
-                SSLContext context = SSLContext.getInstance("TLS");
-                context.init(
-                        material.keyPair().isEmpty()
-                                ? null
-                                : keys(material.keyPair().get()),
-                        trust(material.authority()),
-                        null);
-                built = Optional.of(new Built(material, context.getSocketFactory()));
-            } catch (BadPem | GeneralSecurityException | IOException e) {
-                throw new InvalidArgument(
-                        "--kubeconfig", "cannot use the certificates or the key: " + Causes.describe(e));
-            }
+        Optional<Credentials.KeyPair> keyPair = credentials.keyPair();
+        if (built.isPresent() && built.get().keyPair().equals(keyPair)) {
+            built.get().files().refresh();
+        } else {
+            ReloadedFiles<Loaded> files = new ReloadedFiles<>(
+                    "the certificates for Kubernetes",
+                    files(keyPair),
+                    current -> load(keyPair, current),
+                    config.warnings());
+            built = Optional.of(new Built(keyPair, files));
         }
-        return built.get().sockets();
+        return built.orElseThrow().files().current().sockets();
     }
 
-    private static KeyManager[] keys(Credentials.KeyPair pair) throws BadPem, GeneralSecurityException, IOException {
-        PemSource certificate = pair.certificate();
-        List<X509Certificate> chain = Pem.certificates(certificate.name(), certificate.bytes());
-        return Pem.keyManagers(
-                Pem.privateKey(
-                        pair.key().name(), pair.key().bytes(), chain.get(0).getPublicKey(), certificate.name()),
-                chain);
+    private List<Path> files(Optional<Credentials.KeyPair> keyPair) {
+        return Stream.concat(
+                        config.authority().stream(),
+                        keyPair.stream().flatMap(pair -> Stream.of(pair.certificate(), pair.key())))
+                .filter(PemSource::isFile)
+                .map(PemSource::name)
+                .toList();
+    }
+
+    private Loaded load(Optional<Credentials.KeyPair> keyPair, Optional<Loaded> current) {
+        try {
+            List<X509Certificate> chain = List.of();
+            KeyManager[] keys = null;
+            if (keyPair.isPresent()) {
+                PemSource certificate = keyPair.get().certificate();
+                PemSource key = keyPair.get().key();
+                chain = Pem.certificates(certificate.name(), certificate.bytes());
+                if (current.isPresent()) {
+                    Pem.checkRenewal(certificate.name(), current.get().chain(), chain, Instant.now());
+                }
+                keys = Pem.keyManagers(
+                        Pem.privateKey(key.name(), key.bytes(), chain.get(0).getPublicKey(), certificate.name()),
+                        chain);
+            }
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(keys, trust(config.authority()), null);
+            return new Loaded(context.getSocketFactory(), chain);
+        } catch (BadPem | GeneralSecurityException | IOException e) {
+            throw new InvalidArgument("--kubeconfig", "cannot use the certificates or the key: " + Causes.describe(e));
+        }
     }
 
     /** Returns null for the public CAs. */

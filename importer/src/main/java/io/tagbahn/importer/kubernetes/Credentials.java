@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.importer.kubernetes;
 
-import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.text.BadTextFile;
-import io.tagbahn.text.TextFile;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -15,12 +11,7 @@ import java.util.Optional;
  */
 record Credentials(Optional<String> authorization, Optional<KeyPair> keyPair) {
 
-    record KeyPair(PemSource certificate, PemSource key) {
-
-        KeyPair loaded() {
-            return new KeyPair(certificate.loaded(), key.loaded());
-        }
-    }
+    record KeyPair(PemSource certificate, PemSource key) {}
 
     /** Supplies the credentials for each request. Thread-safe. */
     interface Source {
@@ -36,15 +27,6 @@ record Credentials(Optional<String> authorization, Optional<KeyPair> keyPair) {
 
     static Credentials bearer(String token, Optional<KeyPair> keyPair) {
         return new Credentials(Optional.of("Bearer " + token.strip()), keyPair);
-    }
-
-    /** Tokens rotate on disk, so this runs for each request. */
-    static String readToken(Path file, Optional<String> ifUnreadable) {
-        try {
-            return TextFile.read(file, ApiServerConfig.FILE_BYTES_MAX).onlyValue("token");
-        } catch (BadTextFile e) {
-            return ifUnreadable.orElseThrow(() -> new InvalidArgument(e.location(), e.reason()));
-        }
     }
 
     @Override

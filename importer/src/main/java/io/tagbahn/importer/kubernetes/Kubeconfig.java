@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,19 +41,13 @@ final class Kubeconfig {
     private final Path file;
     private final Map<String, String> variables;
     private final Consumer<String> warnings;
+    private final Set<String> warned = new HashSet<>();
 
-    private Kubeconfig(Path file, Map<String, String> variables, Consumer<String> warnings) {
+    /** @param warnings receives the fields that have no effect, and later the messages of a credential plugin */
+    Kubeconfig(Path file, Map<String, String> variables, Consumer<String> warnings) {
         this.file = file;
         this.variables = variables;
         this.warnings = warnings;
-    }
-
-    /**
-     * @param warnings receives the fields that have no effect, and later the messages of a credential plugin
-     * @throws InvalidArgument if the file cannot be used
-     */
-    static ApiServerConfig read(Path file, Map<String, String> variables, Consumer<String> warnings) {
-        return new Kubeconfig(file, variables, warnings).read();
     }
 
     /** Returns the value of a field. As in kubectl, an empty value counts as absent. */
@@ -78,7 +73,8 @@ final class Kubeconfig {
         return new InvalidArgument("--kubeconfig", field + " " + reason);
     }
 
-    private ApiServerConfig read() {
+    /** @throws InvalidArgument if the file cannot be used */
+    ApiServerConfig read() {
         Config root = parse(file);
         Context context = named(root.getContexts(), NamedContext::getName, root.getCurrentContext())
                 .map(NamedContext::getContext)
@@ -88,7 +84,7 @@ final class Kubeconfig {
                 .orElseThrow(this::noContext);
         Optional<NamedAuthInfo> entry = named(root.getUsers(), NamedAuthInfo::getName, context.getUser());
         if (entry.isEmpty() && text(context.getUser()).isPresent()) {
-            warnings.accept(file + " does not define the user of its current context, so no credentials are sent");
+            warnOnce(file + " does not define the user of its current context, so no credentials are sent");
         }
         AuthInfo user = entry.map(NamedAuthInfo::getUser).orElseGet(AuthInfo::new);
         warnOfUnknown(cluster.getAdditionalProperties());
@@ -110,7 +106,7 @@ final class Kubeconfig {
         URI server = server(address, prefersTls ? "https" : "http");
         Credentials.Source credentials;
         if (needsTls && server.getScheme().equals("http")) {
-            warnings.accept(file + ": server does not start with https://, so no credentials are sent");
+            warnOnce(file + ": server does not start with https://, so no credentials are sent");
             credentials = patience -> new Credentials(Optional.empty(), Optional.empty());
         } else {
             credentials = credentials(context.getUser(), user, keyPair, cluster, authority);
@@ -125,7 +121,8 @@ final class Kubeconfig {
                 insecure,
                 impersonation(user),
                 credentials,
-                Optional.empty());
+                Optional.empty(),
+                warnings);
     }
 
     private static boolean hasAuthorization(AuthInfo user) {
@@ -165,9 +162,16 @@ final class Kubeconfig {
         return refusal(file.toString(), "has no current context with a cluster; run 'kubectl config use-context'");
     }
 
+    /** A reload that fails is retried, and must not repeat its warnings. */
+    private void warnOnce(String message) {
+        if (warned.add(message)) {
+            warnings.accept(message);
+        }
+    }
+
     /** kubectl ignores such a field. */
     private void warnOfUnknown(Map<String, Object> fields) {
-        fields.keySet().forEach(key -> warnings.accept(file + ": the field " + key + " is unknown and has no effect"));
+        fields.keySet().forEach(key -> warnOnce(file + ": the field " + key + " is unknown and has no effect"));
     }
 
     private static URI server(String text, String defaultScheme) {
@@ -189,7 +193,7 @@ final class Kubeconfig {
             return text(path).map(name -> PemSource.file(file.resolveSibling(name)));
         }
         if (text(path).isPresent()) {
-            warnings.accept(file + ": " + field + " has no effect, because " + dataField + " is set too");
+            warnOnce(file + ": " + field + " has no effect, because " + dataField + " is set too");
         }
         try {
             return Optional.of(PemSource.embedded(
@@ -239,7 +243,8 @@ final class Kubeconfig {
             throw refusal("username", "cannot be used with a token; remove one of them");
         }
         if (tokenFile.isPresent()) {
-            return patience -> Credentials.bearer(Credentials.readToken(tokenFile.get(), token), keyPair);
+            TokenFile tokens = new TokenFile(tokenFile.get(), token, warnings);
+            return patience -> Credentials.bearer(tokens.current(), keyPair);
         }
         if (token.isPresent()) {
             return patience -> Credentials.bearer(token.get(), keyPair);

@@ -13,7 +13,9 @@ import io.tagbahn.importer.Origin;
 import io.tagbahn.importer.Source;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.net.ReloadedFiles;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,6 +49,7 @@ public final class KubernetesSource implements Source {
     private final Supplier<ApiServerConfig> configs;
     private final ApiServerConfig config;
     private final ApiServer server;
+    private final ReloadedFiles<ApiServerConfig> reloaded;
     private final Set<String> namespaces;
     private final Optional<Namespace> into;
     private final Duration interval;
@@ -75,9 +78,9 @@ public final class KubernetesSource implements Source {
             Duration interval,
             Consumer<String> warnings) {
         this(
-                () -> kubeconfig
-                        .map(file -> Kubeconfig.read(file, variables, warnings))
-                        .orElseGet(() -> ApiServerConfig.ofPod(variables)),
+                kubeconfig.isPresent()
+                        ? new Kubeconfig(kubeconfig.get(), variables, warnings)::read
+                        : () -> ApiServerConfig.ofPod(variables, warnings),
                 namespaces,
                 into,
                 interval,
@@ -101,21 +104,37 @@ public final class KubernetesSource implements Source {
         this.namespaces = new TreeSet<>(namespaces);
         this.into = into;
         this.interval = interval;
+        // The file is not watched, because kubectl changes its current context for reasons of its own.
+        this.reloaded = new ReloadedFiles<>(
+                "the kubeconfig",
+                List.of(),
+                current -> current.isEmpty() ? config : replaceConfig(),
+                config.warnings());
     }
 
     /**
      * Reads the kubeconfig again, for the requests that follow.
-     *
-     * @throws InvalidArgument if it is unusable or names another server; the previous one then stays in use
+     * If it is unusable or names another server, the previous one stays in use, and every interval brings another attempt.
      */
     public void reload() {
+        reloaded.invalidate();
+        reloaded.refresh();
+    }
+
+    private ApiServerConfig replaceConfig() {
         ApiServerConfig loaded = configs.get();
         if (!loaded.base().equals(config.base())) {
             throw new InvalidArgument(
                     "--kubeconfig",
                     "now names the server " + loaded.base() + "; restart the importer to change servers");
         }
-        server.use(loaded);
+        try {
+            server.use(loaded);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new NotReady("interrupted", Optional.empty());
+        }
+        return loaded;
     }
 
     @Override
@@ -185,6 +204,7 @@ public final class KubernetesSource implements Source {
             if (watchesOpened.tryAcquire(interval.toNanos(), TimeUnit.NANOSECONDS)) {
                 watchesOpened.drainPermits();
             }
+            reloaded.refresh();
             try {
                 confirm(watches, servicesByNamespace, feed);
             } catch (RegistryException e) {

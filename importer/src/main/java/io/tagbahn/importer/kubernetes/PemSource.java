@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Certificates or a key. A file is read for each connection, because it may be rotated.
+ * Certificates or a key, in a file or embedded in a document.
  *
  * @param name the file, or the field that has the content
  */
@@ -23,9 +23,8 @@ record PemSource(Path name, Optional<ByteBuffer> content) {
         return new PemSource(Path.of(field), Optional.of(ByteBuffer.wrap(content)));
     }
 
-    /** Returns the current content, which equals an earlier one until the file changes. */
-    PemSource loaded() {
-        return new PemSource(name, Optional.of(ByteBuffer.wrap(bytes())));
+    boolean isFile() {
+        return content.isEmpty();
     }
 
     @SuppressWarnings("ByteBufferBackingArray") // each buffer wraps a whole array

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +26,8 @@ final class ApiServerTest {
 
     private static final String CERTIFIED = "client-certificate: cert.pem, client-key: key.pem";
 
+    private final List<String> warnings = new ArrayList<>();
+
     @TempDir
     private Path folder;
 
@@ -35,12 +38,40 @@ final class ApiServerTest {
                 users: [{name: only, user: {%s}}]
                 clusters: [{name: only, cluster: {%s}}]
                 """.formatted(user, cluster));
-        return Kubeconfig.read(file, Map.of(), warning -> {});
+        return new Kubeconfig(file, Map.of(), warnings::add).read();
     }
 
     private int get(String cluster, String user) throws Exception {
         try (ApiServer server = new ApiServer(config(cluster, user), Duration.ofSeconds(30))) {
-            return server.get("list", "/api/v1/services?limit=1", (response, request) -> response.status());
+            return get(server);
+        }
+    }
+
+    private static int get(ApiServer server) throws Exception {
+        return server.get("list", "/api/v1/services?limit=1", (response, request) -> response.status());
+    }
+
+    @Tag("slow")
+    @Test
+    void brokenFilesAreReportedOnceAndTheirLastGoodVersionsStayInUse() throws Exception {
+        Path token = Files.writeString(folder.resolve("token"), "first");
+        try (TestingApiServer server = new TestingApiServer(
+                        Optional.of(KubernetesSourceTest.certificate(folder, "", "dns:kubernetes")));
+                ApiServer client = new ApiServer(
+                        config(secure(server.port(), "kubernetes"), CERTIFIED + ", tokenFile: token"),
+                        Duration.ofSeconds(30))) {
+            assertThat(get(client)).isEqualTo(200);
+
+            Files.delete(token);
+            Files.writeString(folder.resolve("key.pem"), "half a file");
+            assertThat(List.of(get(client), get(client))).containsOnly(200);
+            Files.writeString(token, "second");
+            assertThat(get(client)).isEqualTo(200);
+
+            assertThat(server.requests)
+                    .map(request -> request.getFirst("Authorization"))
+                    .containsExactly("Bearer first", "Bearer first", "Bearer first", "Bearer second");
+            assertThat(warnings).hasSize(2);
         }
     }
 

@@ -136,7 +136,7 @@ final class KubernetesSourceTest {
                 clusters: [{name: test, cluster: {%s}}]
                 users: [{name: test, user: {%s}}]
                 """.formatted(cluster, user));
-        return Kubeconfig.read(file, variables, warnings::add);
+        return new Kubeconfig(file, variables, warnings::add).read();
     }
 
     private Source start(ApiServerConfig config, Duration patience, String... namespaces) {
@@ -217,7 +217,8 @@ final class KubernetesSourceTest {
                         plain.insecure(),
                         plain.headers(),
                         credentials,
-                        plain.account()),
+                        plain.account(),
+                        plain.warnings()),
                 IMPATIENT,
                 "shop");
         watchdog.start();
@@ -238,27 +239,37 @@ final class KubernetesSourceTest {
         TestingApiServer server = plainServer();
         TestingApiServer other = plainServer();
         config(at("http", server.port()), "token: first");
+        List<String> reported = new CopyOnWriteArrayList<>();
         KubernetesSource source = closing(new KubernetesSource(
                 Optional.of(folder.resolve("kubeconfig")),
                 Map.of(),
                 Set.of("shop"),
                 Optional.empty(),
                 INTERVAL,
-                warnings::add));
+                reported::add));
         source.start(feed, watchdog);
         awaitPod("192.0.2.1");
 
         config(at("http", server.port()), "token: second");
         source.reload();
         config(at("http", other.port()), "token: third");
-        assertThatThrownBy(source::reload).hasMessageContaining("restart the importer");
+        source.reload();
+        assertThat(reported).anyMatch(warning -> warning.contains("restart the importer"));
         Files.writeString(folder.resolve("kubeconfig"), "{");
-        assertThatThrownBy(source::reload).isInstanceOf(InvalidArgument.class);
+        source.reload();
+        assertThat(reported).anyMatch(warning -> warning.contains("not a valid kubeconfig"));
+        config(at("http", server.port()), "tokenFile: late, colour: red");
+        source.reload();
 
         server.requests.clear();
         eventually(() -> server.requests.stream()
                 .anyMatch(request -> "Bearer second".equals(request.getFirst("Authorization"))));
         assertThat(other.requests).isEmpty();
+
+        Files.writeString(folder.resolve("late"), "fourth");
+        eventually(() -> server.requests.stream()
+                .anyMatch(request -> "Bearer fourth".equals(request.getFirst("Authorization"))));
+        assertThat(reported).filteredOn(warning -> warning.contains("colour")).hasSize(1);
     }
 
     @Test
