@@ -2,6 +2,7 @@
 // Tests the installed npm package. test_installation.py provides the nodes, the variables and the working directory.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { X509Certificate } from 'node:crypto';
 import dns from 'node:dns';
 import { once } from 'node:events';
 import fs from 'node:fs';
@@ -283,6 +284,21 @@ test('a frozen address of a host is skipped', async (context) => {
   context.mock.method(dns, 'lookup', (_name, _options, callback) => setImmediate(callback, null, addresses));
   const client = open({ ...LONE, registry: `localhost:${port}`, timeoutMillis: 10_000 });
   assert.deepEqual((await client.discover('nobody')).instances, []);
+});
+
+test('unusable files are logged once and their last good versions stay in use', async () => {
+  const [tokenFile, tlsCert] = ['renewed-node.token', 'renewed-node.pem'];
+  fs.copyFileSync('service.token', tokenFile);
+  fs.copyFileSync('another.pem', tlsCert);
+  const client = open({ tokenFile, tlsCert, tlsKey: 'another.key' });
+  fs.rmSync(tokenFile);
+  const der = new X509Certificate(fs.readFileSync(tlsCert)).raw.toString('latin1');
+  const validFrom2049 = Buffer.from(der.replace(/\d\d(?=\d{10}Z)/g, '49'), 'latin1');
+  fs.writeFileSync(tlsCert, new X509Certificate(validFrom2049).toString());
+  const afterSecondReload = Date.now() + 1200;
+  await until(async () => !(await client.discover('renewed')).stale && Date.now() > afterSecondReload);
+  const counts = [tokenFile, 'not valid yet'].map((cause) => warnings.filter((line) => line.includes(cause)).length);
+  assert.deepEqual(counts, [1, 1], warnings.join('\n'));
 });
 
 test('an unknown token is logged once and retried until the file changes', async () => {

@@ -6,6 +6,7 @@ import json
 import logging
 import os
 import pickle
+import re
 import socket
 import ssl
 import subprocess
@@ -254,9 +255,26 @@ class ClientTest(unittest.TestCase):
         with self.assertLogs("tagbahn", "WARNING") as logs:
             registration, watch = client.register("late", ADDRESS), client.watch("late")
             self.assertEqual(("registering", True), (registration.state, watch.result.stale))
-            file.write_text(f"\ufeff# rotated\r\n{Path('service.token').read_text().strip()}\r\n", "utf-8")
+            rotated = file.with_suffix(".new")
+            rotated.write_text(f"\ufeff# rotated\r\n{Path('service.token').read_text().strip()}\r\n", "utf-8")
+            rotated.replace(file)
             until(lambda: ids(watch.result) == [registration.id])
         self.assertEqual(2, len(logs.output), logs.output)
+
+    def test_unusable_files_are_logged_once_and_their_last_good_versions_stay_in_use(self):
+        token, certificate = Path("renewed-python.token"), Path("renewed-python.pem")
+        token.write_text(Path("service.token").read_text())
+        certificate.write_text(Path("another.pem").read_text())
+        with self.assertLogs("tagbahn", "WARNING") as logs:
+            client = self.client(token_file=token, tls_cert=certificate, tls_key="another.key")
+            token.unlink()
+            der = ssl.PEM_cert_to_DER_cert(certificate.read_text())
+            valid_from_2049 = re.sub(rb"(?<=\x17\x0d)\d\d(?=\d{10}Z)", b"49", der)
+            certificate.write_text(ssl.DER_cert_to_PEM_cert(valid_from_2049))
+            after_second_reload = time.monotonic() + 1.2
+            until(lambda: not client.discover("renewed").stale and time.monotonic() > after_second_reload)
+        counts = [sum(cause in line for line in logs.output) for cause in (token.name, "not valid yet")]
+        self.assertEqual([1, 1], counts, logs.output)
 
     def test_a_token_that_cannot_read_offers_a_concept_by_its_short_name(self):
         registration = self.client(token_file="register.token").register("purse", ADDRESS, concepts=["wallet-payment"])

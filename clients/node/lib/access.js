@@ -12,9 +12,11 @@ const { InvalidArgument, messageOf } = require('./errors.js');
 
 /** @import { SecureContext } from 'node:tls' */
 /** @import { ClientOptions, Logger } from '../api' */
+/** @typedef {{ context: SecureContext, chain: string }} LoadedTls */
 
 const TOKEN_FILE_BYTES_MAX = 64 * 1024;
 const RELOAD_MILLIS = 1000;
+const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
 /**
  * Reads TAGBAHN_<name>. An empty value counts as unset.
@@ -24,12 +26,43 @@ const RELOAD_MILLIS = 1000;
 const variable = (name) => process.env[`TAGBAHN_${name}`]?.trim() || undefined;
 
 /**
- * A token file is read again at most once a second. If that fails, the previous token stays in use.
+ * Returns the source of a value from files. If a reload fails, it keeps the last good value, logs the cause once and tries again.
+ *
+ * @template Value
+ * @param {string} name
+ * @param {(current?: Value) => Value} read
+ * @param {number} intervalMillis
+ * @param {Logger} logger
+ */
+function reloaded(name, read, intervalMillis, logger) {
+  let current = read();
+  let readAt = -Infinity;
+  let failure = '';
+  return () => {
+    if (performance.now() - readAt >= intervalMillis) {
+      readAt = performance.now();
+      try {
+        current = read(current);
+        failure = '';
+      } catch (error) {
+        if (messageOf(error) !== failure) {
+          failure = messageOf(error);
+          logger.warn(`cannot reload ${name}; keeping the last good version and retrying: ${failure}`);
+        }
+      }
+    }
+    return current;
+  };
+}
+
+/**
+ * A token file is read again at most once a second.
  *
  * @param {ClientOptions} options
+ * @param {Logger} logger
  * @returns {() => string | undefined}
  */
-function tokenSource({ token, tokenFile }) {
+function tokenSource({ token, tokenFile }, logger) {
   if (token !== undefined && tokenFile !== undefined) {
     throw new InvalidArgument('token', 'cannot be used together with tokenFile');
   }
@@ -42,19 +75,7 @@ function tokenSource({ token, tokenFile }) {
     return () => fixed;
   }
   const file = path.resolve(checks.text('tokenFile', tokenFile));
-  let current = readToken(file);
-  let readAt = -Infinity;
-  return () => {
-    if (performance.now() - readAt >= RELOAD_MILLIS) {
-      readAt = performance.now();
-      try {
-        current = readToken(file);
-      } catch {
-        // The file may be in the middle of being replaced.
-      }
-    }
-    return current;
-  };
+  return reloaded('the token', () => readToken(file), RELOAD_MILLIS, logger);
 }
 
 /** @param {string} file */
@@ -69,7 +90,7 @@ function readToken(file) {
 }
 
 /**
- * The TLS files are read again for each new connection. If that fails, the previous certificates stay in use.
+ * The TLS files are read again for each new connection. Only a valid certificate replaces a valid one.
  *
  * @param {ClientOptions} options
  * @param {Logger} logger
@@ -90,15 +111,9 @@ function tlsSource({ tls, tlsCa, tlsCert, tlsKey }, logger) {
   if (!(tls ?? (ca || cert || tlsVariable()))) {
     return () => undefined;
   }
-  let current = readTls(ca, cert, key);
-  return () => {
-    try {
-      current = readTls(ca, cert, key);
-    } catch (error) {
-      logger.warn(`keeping the previous certificates: ${messageOf(error)}`);
-    }
-    return current;
-  };
+  /** @type {() => LoadedTls} */
+  const loaded = reloaded('the TLS files', (current) => readTls(ca, cert, key, current), 0, logger);
+  return () => loaded().context;
 }
 
 /** Refuses other words, because taking one for "off" would send the token unencrypted. */
@@ -110,18 +125,29 @@ function tlsVariable() {
   return /^(true|yes|on|1)$/.test(word);
 }
 
-/** @type {(caFile?: string, certFile?: string, keyFile?: string) => SecureContext} */
-function readTls(caFile, certFile, keyFile) {
+/** @type {(caFile?: string, certFile?: string, keyFile?: string, current?: LoadedTls) => LoadedTls} */
+function readTls(caFile, certFile, keyFile, current) {
   const ca = caFile && reading('tlsCa', caFile, () => {
     const pem = fs.readFileSync(caFile);
     new X509Certificate(pem); // createSecureContext accepts a file without certificates.
     return pem;
   });
   if (!certFile || !keyFile) {
-    return createSecureContext({ ca });
+    return { context: createSecureContext({ ca }), chain: '' };
   }
-  return reading('tlsCert', `${certFile} with ${keyFile}`, () =>
-    createSecureContext({ ca, cert: fs.readFileSync(certFile), key: fs.readFileSync(keyFile) }));
+  return reading('tlsCert', `${certFile} with ${keyFile}`, () => {
+    const chain = fs.readFileSync(certFile, 'utf8');
+    if (current && isValidNow(current.chain) && !isValidNow(chain)) {
+      throw new Error('a certificate has expired or is not valid yet');
+    }
+    return { context: createSecureContext({ ca, cert: chain, key: fs.readFileSync(keyFile) }), chain };
+  });
+}
+
+/** @param {string} chain */
+function isValidNow(chain) {
+  return Array.from(chain.matchAll(CERTIFICATE), ([pem]) => new X509Certificate(pem))
+    .every(({ validFrom, validTo }) => Date.parse(validFrom) <= Date.now() && Date.now() <= Date.parse(validTo));
 }
 
 /** @type {<Value>(field: string, file: string, read: () => Value) => Value} */

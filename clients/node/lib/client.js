@@ -57,7 +57,7 @@ class Client {
     const here = checkedLocality(options.locality);
     const nodes = new Nodes({
       seeds: checkedSeeds(options.registry),
-      token: tokenSource(options),
+      token: tokenSource(options, logger),
       tls: tlsSource(options, logger),
       namespace: checkedNamespace(options.namespace),
       caller: checks.optionalText('caller', options.caller),

@@ -1,25 +1,54 @@
 # SPDX-License-Identifier: Apache-2.0
 """The token and the TLS settings, which come from options or the environment, and follow changes to their files."""
 
+import base64
 import math
 import os
 import re
 import ssl
 import time
 from collections.abc import Callable
+from typing import Generic, TypeVar
 
 from . import _checks
 from ._errors import InvalidArgument, log
 
 File = str | os.PathLike[str]
+Value = TypeVar("Value")
 
 TOKEN_FILE_BYTES_MAX = 64 * 1024
 RELOAD_SECONDS = 1.0
+CERTIFICATE = re.compile(rb"-----BEGIN CERTIFICATE-----([^-]+)-----END")
+# The ssl module does not expose a local certificate's validity, which is its first sequence of two times (RFC 5280).
+VALIDITY = re.compile(rb"\x30[\x1e\x20\x22]" + 2 * rb"(?:\x17\x0d|\x18\x0f)(\d{12}|\d{14})Z")
 
 
 def variable(name: str) -> str | None:
     """Reads TAGBAHN_<name>. An empty value counts as unset."""
     return os.environ.get(f"TAGBAHN_{name}", "").strip() or None
+
+
+class Reloaded(Generic[Value]):
+    """A value from files. If a reload fails, it keeps the last good value, logs the cause once and tries again."""
+
+    def __init__(self, name: str, read: Callable[[], Value], interval_seconds: float) -> None:
+        self._name, self._read, self._interval_seconds = name, read, interval_seconds
+        self._value = read()
+        self._read_at = -math.inf
+        self._failure: str | None = None
+
+    def current(self) -> Value:
+        if time.monotonic() - self._read_at >= self._interval_seconds:
+            self._read_at = time.monotonic()
+            try:
+                self._value = self._read()
+                self._failure = None
+            except InvalidArgument as error:
+                failure = str(error)
+                if failure != self._failure:
+                    self._failure = failure
+                    log.warning("cannot reload %s; keeping the last good version and retrying: %s", self._name, error)
+        return self._value
 
 
 def token_source(token: str | None, token_file: File | None) -> Callable[[], str | None]:
@@ -29,39 +58,23 @@ def token_source(token: str | None, token_file: File | None) -> Callable[[], str
         token = variable("TOKEN")
         token_file = None if token else variable("TOKEN_FILE")
     if token_file is not None:
-        return TokenFile(token_file).current
+        file = os.path.abspath(token_file)
+        return Reloaded("the token", lambda: read_token(file), RELOAD_SECONDS).current
     fixed = (_checks.optional_text("token", token) or "").strip() or None
     return lambda: fixed
 
 
-class TokenFile:
-    """Reads its file again at most once a second. If that fails, the previous token stays in use."""
-
-    def __init__(self, file: File) -> None:
-        self._file = os.path.abspath(file)
-        self._token = self._read()
-        self._read_at = -math.inf
-
-    def current(self) -> str:
-        if time.monotonic() - self._read_at >= RELOAD_SECONDS:
-            self._read_at = time.monotonic()
-            try:
-                self._token = self._read()
-            except InvalidArgument as error:
-                log.debug("keeping the previous token: %s", error)
-        return self._token
-
-    def _read(self) -> str:
-        try:
-            with open(self._file, "rb") as file:
-                content = file.read(TOKEN_FILE_BYTES_MAX + 1)
-        except OSError as error:
-            raise InvalidArgument("token_file", f"cannot read {self._file}: {error.strerror}") from None
-        lines = [line.strip() for line in content.decode("utf-8-sig", "replace").splitlines()]
-        tokens = [line for line in lines if line and not line.startswith("#")]
-        if len(content) > TOKEN_FILE_BYTES_MAX or len(tokens) != 1 or not re.fullmatch("[!-~]+", tokens[0]):
-            raise InvalidArgument("token_file", f"{self._file} must hold exactly one token, in at most 64 KiB")
-        return tokens[0]
+def read_token(path: str) -> str:
+    try:
+        with open(path, "rb") as file:
+            content = file.read(TOKEN_FILE_BYTES_MAX + 1)
+    except OSError as error:
+        raise InvalidArgument("token_file", f"cannot read {path}: {error.strerror}") from None
+    lines = [line.strip() for line in content.decode("utf-8-sig", "replace").splitlines()]
+    tokens = [line for line in lines if line and not line.startswith("#")]
+    if len(content) > TOKEN_FILE_BYTES_MAX or len(tokens) != 1 or not re.fullmatch("[!-~]+", tokens[0]):
+        raise InvalidArgument("token_file", f"{path} must hold exactly one token, in at most 64 KiB")
+    return tokens[0]
 
 
 def tls_source(
@@ -76,7 +89,9 @@ def tls_source(
             raise InvalidArgument("tls", "cannot be False together with tls_ca or tls_cert")
         return lambda: None
     ca = ca or variable("TLS_CA")
-    return TlsFiles(ca, cert, key).current if tls or ca or cert or tls_variable() else lambda: None
+    if not (tls or ca or cert or tls_variable()):
+        return lambda: None
+    return Reloaded("the TLS files", TlsFiles(ca, cert, key).read, interval_seconds=0).current
 
 
 def tls_variable() -> bool:
@@ -88,20 +103,13 @@ def tls_variable() -> bool:
 
 
 class TlsFiles:
-    """Reads its files again for each new connection. If that fails, the previous certificates stay in use."""
+    """Creates the TLS context for each new connection. Only a valid certificate replaces a valid one."""
 
     def __init__(self, ca: File | None, cert: File | None, key: File | None) -> None:
         self._ca, self._cert, self._key = (os.path.abspath(file) if file else None for file in (ca, cert, key))
-        self._context = self._read()
+        self._chain: bytes | None = None
 
-    def current(self) -> ssl.SSLContext:
-        try:
-            self._context = self._read()
-        except InvalidArgument as error:
-            log.warning("keeping the previous certificates: %s", error)
-        return self._context
-
-    def _read(self) -> ssl.SSLContext:
+    def read(self) -> ssl.SSLContext:
         try:
             context = ssl.create_default_context(cafile=self._ca)
         except OSError as error:
@@ -110,6 +118,27 @@ class TlsFiles:
             if self._cert:
                 # Without a password, OpenSSL would ask for that of an encrypted key on the terminal.
                 context.load_cert_chain(self._cert, self._key, password="")
-        except OSError as error:
+                self._check_renewal(self._cert)
+        except (OSError, ValueError) as error:
             raise InvalidArgument("tls_cert", f"cannot use {self._cert} with {self._key}: {error}") from None
         return context
+
+    def _check_renewal(self, path: str) -> None:
+        with open(path, "rb") as file:
+            chain = file.read()
+        if self._chain is not None and is_valid_now(self._chain) and not is_valid_now(chain):
+            raise ValueError("a certificate has expired or is not valid yet")
+        self._chain = chain
+
+
+def is_valid_now(chain: bytes) -> bool:
+    now = time.strftime("%Y%m%d%H%M%S", time.gmtime()).encode()
+    periods = (VALIDITY.search(base64.b64decode(block)) for block in CERTIFICATE.findall(chain))
+    return all(with_century(period[1]) <= now <= with_century(period[2]) for period in periods if period)
+
+
+def with_century(digits: bytes) -> bytes:
+    """In a certificate, a year of two digits lies between 1950 and 2049."""
+    if len(digits) == len("YYYYMMDDhhmmss"):
+        return digits
+    return (b"20" if digits < b"50" else b"19") + digits
