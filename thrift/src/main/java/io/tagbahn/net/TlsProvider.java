@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.net;
 
+import java.util.Set;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
@@ -22,4 +23,12 @@ public interface TlsProvider {
      * @throws SSLException if the peer is not accepted; the message is logged
      */
     String admit(SSLSession session) throws SSLException;
+
+    /**
+     * Returns the Thrift methods that a peer may call although {@link #admit} has refused it. If there are none, the server closes the
+     * connection.
+     */
+    default Set<String> methodsWithoutAdmission(SSLSession session) {
+        return Set.of();
+    }
 }

@@ -8,6 +8,8 @@ import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.tagbahn.net.TlsProvider;
 import java.time.Duration;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /** Creates TLS handlers for clients and servers, and classifies their failures. */
@@ -38,6 +40,14 @@ final class Handshakes {
             return CloseReason.FIRST_FRAME_TIMEOUT;
         }
         return failure instanceof NotSslRecordException ? CloseReason.NOT_TLS : CloseReason.TLS_FAILED;
+    }
+
+    /** Returns true if one side has refused the other, as opposed to a connection that was merely closed or silent. */
+    static boolean isRejection(Throwable failure) {
+        return (failure instanceof SSLHandshakeException && !(failure instanceof SslHandshakeTimeoutException))
+                || failure instanceof SSLPeerUnverifiedException
+                // In TLS 1.3, the server's verdict arrives after the handshake, and ends a call that is in flight.
+                || String.valueOf(failure.getMessage()).contains("Received fatal alert");
     }
 
     /** Describes a failure for the log, without the sender's bytes, which Netty includes without limit. */

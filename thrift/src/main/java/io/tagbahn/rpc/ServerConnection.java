@@ -11,9 +11,11 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.tagbahn.net.Addresses;
 import io.tagbahn.net.Backlog;
+import io.tagbahn.net.TlsProvider;
 import io.tagbahn.rpc.codec.BufferProtocol;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -77,6 +79,8 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     /** True once the peer is authenticated, and from the start without TLS. */
     private boolean admitted;
 
+    private Set<String> methodsWithoutAdmission = Set.of();
+
     private Optional<String> peerName = Optional.empty();
     private @Nullable CloseReason closeReason;
 
@@ -95,21 +99,27 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof SslHandshakeCompletionEvent handshake) {
-            try {
-                Throwable failure = handshake.cause();
-                if (failure == null) {
-                    SSLSession session =
-                            context.pipeline().get(SslHandler.class).engine().getSession();
-                    peerName = Optional.of(shared.tls.orElseThrow().admit(session));
-                    admitted = true;
-                } else if (failure instanceof SSLException broken) {
-                    tlsFailed(broken);
-                }
-            } catch (SSLException refused) {
-                tlsFailed(refused);
+            if (handshake.isSuccess()) {
+                admit(context.pipeline().get(SslHandler.class).engine().getSession());
+            } else if (handshake.cause() instanceof SSLException broken) {
+                tlsFailed(broken);
             }
         }
         context.fireUserEventTriggered(event);
+    }
+
+    private void admit(SSLSession session) {
+        TlsProvider tls = shared.tls.orElseThrow();
+        try {
+            peerName = Optional.of(tls.admit(session));
+            admitted = true;
+        } catch (SSLException refused) {
+            admitted = false;
+            methodsWithoutAdmission = tls.methodsWithoutAdmission(session);
+            if (methodsWithoutAdmission.isEmpty()) {
+                tlsFailed(refused);
+            }
+        }
     }
 
     private void tlsFailed(SSLException failure) {
@@ -216,6 +226,9 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         BufferProtocol protocol = shared.protocol(form().compact());
         protocol.readFrom(message);
         CallInFlight call = readHeader(protocol);
+        if (!admitted && !methodsWithoutAdmission.contains(call.method)) {
+            throw broken("the peer's certificate allows only the methods " + methodsWithoutAdmission);
+        }
         // Reading the clock is a tenth of the cost of shedding a call, and shedding a whole buffer takes under a
         // millisecond.
         begunNanos = shedding ? begunNanos : shared.nanoTicker.getAsLong();

@@ -6,6 +6,7 @@ import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.HelpGroup;
 import io.tagbahn.cli.console.HelpGroup.Section;
 import io.tagbahn.model.HostPort;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.node.config.ClusterSettings;
@@ -122,7 +123,7 @@ public final class ServeCommand implements Callable<Integer> {
         NodeConfig config = NodeConfigLoader.read(file, settings, options(), environment);
         environment.runAsDaemon();
         Optional<FileState> loaded = Optional.ofNullable(file).map(FileState::of);
-        try (Node node = Node.start(config)) {
+        try (Node node = Node.start(config, environment.stop()::isRaised)) {
             environment.stop().onReload(() -> reload(node, loaded));
             // This does not wait for a majority, because a script may start the next node only after this line.
             while (!node.hasJoined()) {
@@ -133,6 +134,10 @@ public final class ServeCommand implements Callable<Integer> {
             environment.out().line("ready " + node.advertised());
             environment.out().flush();
             returnMemoryUntilStopped(node);
+        } catch (NotReady e) {
+            if (!environment.stop().isRaised()) {
+                throw e;
+            }
         }
         return ExitCode.DONE;
     }

@@ -55,6 +55,7 @@ public final class Gossip implements Membership {
 
     private static final long RUN_MAX = 1L << 62;
 
+    private static final Duration CANCELLATION_POLL = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(Gossip.class);
 
     private final Roster roster;
@@ -205,22 +206,31 @@ public final class Gossip implements Membership {
     }
 
     /**
-     * Waits until this node has joined a cluster or started its own.
+     * Waits until this node has joined a cluster or started its own. A new node waits for as long as its seeds refuse it.
      *
      * @throws DuplicateNodeId if another live node has its id
-     * @throws Unauthorized if the cluster has {@linkplain #refused rejected} it
-     * @throws NotReady on timeout or interruption
+     * @throws Unauthorized if the cluster has {@linkplain #rejected rejected} it
+     * @throws NotReady on cancellation or interruption
      */
-    public void awaitJoined(Duration timeout) {
+    public void awaitJoined(BooleanSupplier cancelled) {
+        while (!joinsWithin(CANCELLATION_POLL)) {
+            if (cancelled.getAsBoolean()) {
+                throw new NotReady("stopped while joining the cluster", Optional.empty());
+            }
+        }
+    }
+
+    private boolean joinsWithin(Duration timeout) {
         try {
             driver.joined().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return true;
         } catch (ExecutionException e) {
             if (e.getCause() instanceof DuplicateNodeId duplicate) {
                 throw duplicate;
             }
             throw e.getCause() instanceof Unauthorized refusal ? refusal : new IllegalStateException(e.getCause());
         } catch (TimeoutException e) {
-            throw new NotReady("could not join a cluster within " + timeout, Optional.empty());
+            return false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new NotReady("interrupted while joining the cluster", Optional.empty());
@@ -228,8 +238,17 @@ public final class Gossip implements Membership {
     }
 
     /** Fails the join because the cluster rejected this node, so that it does not start a cluster of its own. */
-    public void refused(Unauthorized why) {
+    public void rejected(Unauthorized why) {
         driver.joined().completeExceptionally(why);
+    }
+
+    /** See {@link io.tagbahn.server.swim.SwimMachine#refusedBy}. */
+    public void refusedBy(String address) {
+        try {
+            loop.execute(() -> driver.refusedBy(address));
+        } catch (RejectedExecutionException e) {
+            log.debug("gossip has stopped; ignoring a refusal from {}", address);
+        }
     }
 
     /**

@@ -163,6 +163,10 @@ final class MachineDriver {
         execute(machine.synchronize(member, ticker.getAsLong()), null);
     }
 
+    void refusedBy(String node) {
+        execute(machine.refusedBy(node, ticker.getAsLong()), null);
+    }
+
     void leave() {
         reportData();
         execute(machine.leaveCluster(ticker.getAsLong()), null);
@@ -234,7 +238,8 @@ final class MachineDriver {
 
     private void publishMembers() {
         List<MemberView> members = machine.members();
-        if (!peersPersisted) {
+        // Saved peers make a node count as a former member, so it saves none before it has joined.
+        if (!peersPersisted && joined.isDone()) {
             List<HostPort> others = members.stream()
                     .filter(member -> member.live() && !member.id().equals(id))
                     .map(member -> member.record().gossip())

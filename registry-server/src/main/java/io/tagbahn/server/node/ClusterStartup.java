@@ -110,10 +110,15 @@ record ClusterStartup(
      *
      * @param joining replaces gossip as the source of the membership, if present
      */
-    void join(Optional<Node.Joining> joining, LocalStore store, ChangeLogs changeLogs, InferenceEngine engine) {
+    void join(
+            Optional<Node.Joining> joining,
+            BooleanSupplier cancelled,
+            LocalStore store,
+            ChangeLogs changeLogs,
+            InferenceEngine engine) {
         Node.Sources sources = resources.sources();
         VoterFile voters = opened.add(new VoterFile(resources.directory()));
-        Membership membership = membership(joining, () -> holdsData(store, engine));
+        Membership membership = membership(joining, cancelled, () -> holdsData(store, engine));
         Scheduler timer = watchedThread("cluster-timer");
         RpcClientConfig links = links();
         PeerConnections<PeerClient> connections = new PeerConnections<>(member -> connect(member, membership, links));
@@ -288,7 +293,8 @@ record ClusterStartup(
                 || resources.access().tokens().current().size() > 0;
     }
 
-    private Membership membership(Optional<Node.Joining> joining, BooleanSupplier holdsData) {
+    private Membership membership(
+            Optional<Node.Joining> joining, BooleanSupplier cancelled, BooleanSupplier holdsData) {
         NodeConfig config = resources.config();
         if (joining.isEmpty()
                 && !MemberPort.isAllowed(config, resources.access().access().mode())) {
@@ -314,7 +320,7 @@ record ClusterStartup(
                 holdsData,
                 resources.sources()));
         joined.listening(opening);
-        opening.awaitJoined();
+        opening.awaitJoined(cancelled);
         Scheduler retries = opened.add(new ThreadScheduler("settings-check", ThreadScheduler.OnClose.DISCARD));
         return CheckedMembership.join(opening.gossip(), resources.id(), agreedSettings(), opening::replicasOf, retries);
     }

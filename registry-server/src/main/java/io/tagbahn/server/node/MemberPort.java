@@ -4,6 +4,7 @@ package io.tagbahn.server.node;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.net.EventLoops;
+import io.tagbahn.net.TlsProvider;
 import io.tagbahn.rpc.RpcLimits;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcServerStats;
@@ -23,12 +24,13 @@ import io.tagbahn.server.security.PacketCipher;
 import io.tagbahn.server.security.PlainPackets;
 import io.tagbahn.server.security.ReloadingTls;
 import io.tagbahn.server.security.SeedTls;
-import io.tagbahn.server.swim.JoinConfig;
 import io.tagbahn.server.swim.SwimConfig;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -48,9 +50,6 @@ final class MemberPort implements AutoCloseable {
     private static final Duration FIRST_FRAME_MAX = Duration.ofSeconds(5);
 
     private static final int PORT_MAX = 65_535;
-
-    /** Longer than a node waits for other members before it starts alone. */
-    private static final Duration JOIN_MAX = JoinConfig.DEFAULTS.aloneAfter().plusSeconds(15);
 
     private final NodeConfig config;
     private final ClusterMember self;
@@ -162,10 +161,9 @@ final class MemberPort implements AutoCloseable {
             GossipClient others = new GossipClient(
                     loops,
                     cluster,
-                    self.peerAddress(),
+                    self,
                     keys.map(clusterKeys -> clusterKeys.connecting(Optional.empty())),
-                    tls.map(ReloadingTls::seeking).orElseGet(SeedTls::plain),
-                    tls.isPresent(),
+                    seedTransports(keys, tls),
                     sources.random());
             try {
                 SwimConfig swim = SwimConfig.defaults(cluster);
@@ -188,7 +186,8 @@ final class MemberPort implements AutoCloseable {
                                 holdsData,
                                 sources.ticker(),
                                 sources.random()));
-                others.onRejection(gossip::refused);
+                others.onRejection(gossip::rejected);
+                others.onRefusal(gossip::refusedBy);
                 return new MemberPort(config, self, server, gossip, others, cipher);
             } catch (RuntimeException e) {
                 server.close();
@@ -197,6 +196,21 @@ final class MemberPort implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /**
+     * Lists the ways to reach a seed, starting with this node's own setup. A seed that requires client certificates accepts the cluster's
+     * keys, unless it has none or runs a release before 0.3.0. It may then accept this node's server certificate.
+     */
+    private static List<Optional<TlsProvider>> seedTransports(Optional<ClusterKeys> keys, Optional<ReloadingTls> tls) {
+        List<Optional<TlsProvider>> transports = new ArrayList<>();
+        keys.ifPresent(own -> transports.add(Optional.of(own.seeking())));
+        tls.ifPresent(own -> transports.add(Optional.of(own.seeking())));
+        if (transports.isEmpty()) {
+            transports.add(Optional.of(SeedTls.plain()));
+        }
+        transports.add(tls.isPresent() ? transports.size() : 0, Optional.empty());
+        return transports;
     }
 
     /** Returns the address at which other members reach this node. */
@@ -218,9 +232,9 @@ final class MemberPort implements AutoCloseable {
      *
      * @throws InvalidConfig if another live node has its id, or a seed or a remembered member rejects it
      */
-    void awaitJoined() {
+    void awaitJoined(BooleanSupplier cancelled) {
         try {
-            gossip.awaitJoined(JOIN_MAX);
+            gossip.awaitJoined(cancelled);
         } catch (DuplicateNodeId e) {
             throw NodeSettings.ID.invalid(self.id(), String.valueOf(e.getMessage()));
         } catch (Unauthorized e) {

@@ -72,6 +72,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -127,7 +128,7 @@ public final class Node implements AutoCloseable {
     private final CallerParts callers;
     private boolean closed;
 
-    private Node(NodeConfig config, Sources sources, Optional<Joining> joining) {
+    private Node(NodeConfig config, Sources sources, Optional<Joining> joining, BooleanSupplier cancelled) {
         try {
             long startedNanos = sources.ticker().getAsLong();
             this.resources = NodeResources.open(config, sources, opened);
@@ -159,7 +160,7 @@ public final class Node implements AutoCloseable {
             this.http = openHttp(config, sources, meters, connections);
 
             storage.restoreLeases(resources);
-            join(joining, storage, loops, connections);
+            join(joining, cancelled, storage, loops, connections);
             compat.start();
             this.dns = config.dns()
                     .map(settings -> opened.add(dns(settings.withConnectionsMax(connections.dns()), sources)));
@@ -245,7 +246,12 @@ public final class Node implements AutoCloseable {
         return started;
     }
 
-    private void join(Optional<Joining> joining, NodeStorage storage, EventLoops loops, ConnectionBudget connections) {
+    private void join(
+            Optional<Joining> joining,
+            BooleanSupplier cancelled,
+            NodeStorage storage,
+            EventLoops loops,
+            ConnectionBudget connections) {
         Runnable evicted = () -> guard.phase(Phase.STOPPING);
         LoopLoad rpcLoad = loops.load();
         NodeLoad load = http.map(port -> port.loadWith(rpcLoad)).orElse(new NodeLoad(rpcLoad::isBusy, () -> 0));
@@ -261,7 +267,7 @@ public final class Node implements AutoCloseable {
                         joined,
                         evicted,
                         opened)
-                .join(joining, storage.store(), storage.changeLogs(), storage.inference());
+                .join(joining, cancelled, storage.store(), storage.changeLogs(), storage.inference());
     }
 
     private static ConnectionBudget connections(NodeConfig config) {
@@ -405,13 +411,23 @@ public final class Node implements AutoCloseable {
         return start(config, Sources.system());
     }
 
+    /**
+     * Like {@link #start(NodeConfig)}, but the wait for a cluster can be cancelled. A new node waits for as long as its seeds refuse it.
+     *
+     * @param cancelled is polled once a second during that wait
+     * @throws io.tagbahn.model.NotReady if the wait was cancelled
+     */
+    public static Node start(NodeConfig config, BooleanSupplier cancelled) {
+        return new Node(config, Sources.system(), Optional.empty(), cancelled);
+    }
+
     static Node start(NodeConfig config, Sources sources) {
-        return new Node(config, sources, Optional.empty());
+        return new Node(config, sources, Optional.empty(), () -> false);
     }
 
     /** Starts a node with the given membership. It is {@linkplain NodeStatus#ready() ready} after state transfer. */
     static Node start(NodeConfig config, Sources sources, Joining joining) {
-        return new Node(config, sources, Optional.of(joining));
+        return new Node(config, sources, Optional.of(joining), () -> false);
     }
 
     public String id() {

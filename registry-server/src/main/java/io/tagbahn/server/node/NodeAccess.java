@@ -15,6 +15,7 @@ import io.tagbahn.server.node.config.AccessSettings;
 import io.tagbahn.server.node.disk.AccessFiles;
 import io.tagbahn.server.node.disk.DataDirectory;
 import io.tagbahn.server.security.BadKeys;
+import io.tagbahn.server.security.ClusterKeys;
 import io.tagbahn.server.security.ReloadingTls;
 import io.tagbahn.server.security.TlsFiles;
 import io.tagbahn.server.service.admin.AccessService;
@@ -52,10 +53,15 @@ final class NodeAccess implements AutoCloseable {
 
     private volatile @Nullable TokenReplicator replicator;
 
-    private NodeAccess(AccessMode mode, NodeConfig config, DataDirectory directory, Node.Sources sources) {
+    private NodeAccess(
+            AccessMode mode,
+            NodeConfig config,
+            DataDirectory directory,
+            Optional<ClusterKeys> keys,
+            Node.Sources sources) {
         this.config = config;
         this.sources = sources;
-        this.tls = config.access().tls().map(tlsFiles -> tls(tlsFiles, sources.clock()));
+        this.tls = config.access().tls().map(tlsFiles -> tls(tlsFiles, keys, sources.clock()));
         this.files = new AccessFiles(directory);
         this.tokens = new TokenTable(files, config.access().tokensMax(), sources.clock());
         this.access =
@@ -63,8 +69,13 @@ final class NodeAccess implements AutoCloseable {
     }
 
     /** @throws InvalidConfig if the certificate cannot be loaded */
-    static NodeAccess open(AccessMode mode, NodeConfig config, DataDirectory directory, Node.Sources sources) {
-        NodeAccess opened = new NodeAccess(mode, config, directory, sources);
+    static NodeAccess open(
+            AccessMode mode,
+            NodeConfig config,
+            DataDirectory directory,
+            Optional<ClusterKeys> keys,
+            Node.Sources sources) {
+        NodeAccess opened = new NodeAccess(mode, config, directory, keys, sources);
         opened.tls.ifPresent(opened::pollTls);
         return opened;
     }
@@ -74,9 +85,9 @@ final class NodeAccess implements AutoCloseable {
         tlsWatch.after(TLS_POLL, () -> pollTls(certificates));
     }
 
-    private static ReloadingTls tls(TlsFiles tlsFiles, InstantSource clock) {
+    private static ReloadingTls tls(TlsFiles tlsFiles, Optional<ClusterKeys> keys, InstantSource clock) {
         try {
-            return ReloadingTls.open(tlsFiles, clock);
+            return ReloadingTls.open(tlsFiles, keys, clock);
         } catch (BadKeys e) {
             throw AccessSettings.TLS_CERT.invalid(tlsFiles.certificate().toString(), String.valueOf(e.getMessage()));
         }

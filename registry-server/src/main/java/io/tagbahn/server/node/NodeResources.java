@@ -43,7 +43,7 @@ record NodeResources(
         String id = directory.nodeId(config.id(), sources.random());
         Optional<ClusterKeys> keys = keys(config, sources, id);
         keys.ifPresent(opened::add);
-        NodeAccess access = opened.add(NodeAccess.open(mode, config, directory, sources));
+        NodeAccess access = opened.add(NodeAccess.open(mode, config, directory, keys, sources));
         return new NodeResources(config, sources, directory, id, keys, access, watchdog(config, sources));
     }
 

@@ -155,6 +155,15 @@ public final class ClusterKeys implements AutoCloseable {
         return new PeerTls(() -> keys.current().context(), true, cluster, expected);
     }
 
+    /** Returns the client side of TLS for asking a seed's public port for its gossip address. */
+    public TlsProvider seeking() {
+        return SeedTls.of(() -> keys.current().seeking());
+    }
+
+    NodeKeys current() {
+        return keys.current();
+    }
+
     /** Returns the number of successful reloads. */
     public long reloads() {
         return reloads.sum();

@@ -18,7 +18,10 @@ import java.util.Base64;
 import java.util.List;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
 
 /**
  * A validated snapshot of a node's key directory.
@@ -26,9 +29,17 @@ import javax.net.ssl.SSLContext;
  * @param packets the gossip keys, primary key first
  * @param name the identity in the node's certificate
  * @param chain the node's certificate and its issuers
+ * @param trust verifies the certificates of other nodes
  * @param context the TLS context for both client and server side
+ * @param seeking the TLS context for a seed's public port
  */
-record NodeKeys(List<SecretKey> packets, CertifiedName name, List<X509Certificate> chain, SSLContext context) {
+record NodeKeys(
+        List<SecretKey> packets,
+        CertifiedName name,
+        List<X509Certificate> chain,
+        X509TrustManager trust,
+        SSLContext context,
+        SSLContext seeking) {
 
     static final String PACKET_KEYS = "gossip.keys";
     static final String AUTHORITIES = "ca.pem";
@@ -89,11 +100,17 @@ record NodeKeys(List<SecretKey> packets, CertifiedName name, List<X509Certificat
             throw new BadKeys(file, "is for node " + name.node().orElse("") + ", but this node is " + node);
         }
         PrivateKey key = Pem.privateKey(directory.resolve(PRIVATE_KEY), own.getPublicKey(), file, REMEDY);
-        return new NodeKeys(
-                packetKeys(directory.resolve(PACKET_KEYS)),
-                name,
-                chain,
-                context(directory, key, chain, Pem.certificates(directory.resolve(AUTHORITIES), REMEDY)));
+        List<SecretKey> packets = packetKeys(directory.resolve(PACKET_KEYS));
+        try {
+            TrustManager[] trust = Pem.trustManagers(Pem.certificates(directory.resolve(AUTHORITIES), REMEDY));
+            KeyManager[] identity = Pem.keyManagers(key, chain);
+            SSLContext context = SSLContext.getInstance("TLSv1.3");
+            context.init(identity, trust, new SecureRandom());
+            Pem.forgetSessions(context);
+            return new NodeKeys(packets, name, chain, (X509TrustManager) trust[0], context, SeedTls.context(identity));
+        } catch (GeneralSecurityException | IOException e) {
+            throw new BadKeys(directory, e);
+        }
     }
 
     private static List<SecretKey> packetKeys(Path file) throws BadKeys, BadPem {
@@ -127,18 +144,5 @@ record NodeKeys(List<SecretKey> packets, CertifiedName name, List<X509Certificat
             throw line.error("a key must be " + PACKET_KEY_BYTES + " bytes, got " + key.length);
         }
         return new SecretKeySpec(key, "AES");
-    }
-
-    private static SSLContext context(
-            Path directory, PrivateKey key, List<X509Certificate> chain, List<X509Certificate> authorities)
-            throws BadKeys {
-        try {
-            SSLContext context = SSLContext.getInstance("TLSv1.3");
-            context.init(Pem.keyManagers(key, chain), Pem.trustManagers(authorities), new SecureRandom());
-            Pem.forgetSessions(context);
-            return context;
-        } catch (GeneralSecurityException | IOException e) {
-            throw new BadKeys(directory, e);
-        }
     }
 }

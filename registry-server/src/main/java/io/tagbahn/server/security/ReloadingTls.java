@@ -15,8 +15,10 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -25,6 +27,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,41 +43,44 @@ public final class ReloadingTls implements TlsProvider {
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
     private static final String REMEDY = "check the settings tls.cert, tls.key and tls.client-ca";
 
+    private static final Set<String> JOIN_METHODS = Set.of("memberAddress");
     private static final Logger log = LoggerFactory.getLogger(ReloadingTls.class);
 
     private final TlsFiles files;
+    private final Optional<ClusterKeys> keys;
     private final InstantSource clock;
     private final ReloadedFiles<Loaded> loaded;
     private Instant expiryWarnedAt = Instant.MIN;
 
-    private record Loaded(SSLContext context, SSLContext seeking, List<X509Certificate> chain) {}
+    private record Loaded(SSLContext context, SSLContext seeking, List<X509Certificate> chain, ClientTrust trust) {}
 
-    private ReloadingTls(TlsFiles files, InstantSource clock) throws BadKeys {
+    private ReloadingTls(TlsFiles files, Optional<ClusterKeys> keys, InstantSource clock) throws BadKeys {
         this.files = files;
+        this.keys = keys;
         this.clock = clock;
-        this.loaded = new ReloadedFiles<>(
-                "the TLS certificate", files.all(), current -> read(files, current, clock.instant()), log::warn);
+        this.loaded = new ReloadedFiles<>("the TLS certificate", files.all(), this::read, log::warn);
         logLoaded("loaded");
     }
 
     /**
      * Loads the certificate and key.
      *
+     * @param keys identify the nodes that may join through this one without a client certificate
      * @throws BadKeys if a file is missing or corrupt, or the files do not match
      */
-    public static ReloadingTls open(TlsFiles files, InstantSource clock) throws BadKeys {
-        return new ReloadingTls(files, clock);
+    public static ReloadingTls open(TlsFiles files, Optional<ClusterKeys> keys, InstantSource clock) throws BadKeys {
+        return new ReloadingTls(files, keys, clock);
     }
 
-    private static Loaded read(TlsFiles files, Optional<Loaded> current, Instant now) throws BadKeys {
+    private Loaded read(Optional<Loaded> current) throws BadKeys {
         try {
-            return readAll(files, current, now);
+            return readAll(current, clock.instant());
         } catch (BadPem e) {
             throw new BadKeys(e);
         }
     }
 
-    private static Loaded readAll(TlsFiles files, Optional<Loaded> current, Instant now) throws BadKeys, BadPem {
+    private Loaded readAll(Optional<Loaded> current, Instant now) throws BadKeys, BadPem {
         Path file = files.certificate();
         List<X509Certificate> chain = Pem.validChain(file, now, REMEDY);
         if (current.isPresent()) {
@@ -82,16 +88,15 @@ public final class ReloadingTls implements TlsProvider {
         }
         PrivateKey key = Pem.privateKey(files.key(), chain.get(0).getPublicKey(), file, REMEDY);
         try {
-            TrustManager[] trust = files.clientAuthorities().isPresent()
-                    ? Pem.trustManagers(
-                            Pem.certificates(files.clientAuthorities().get(), REMEDY))
-                    : Pem.trustManagers(
-                            List.of(chain.get(chain.size() - 1))); // unused: clients are not asked for a certificate
+            List<X509Certificate> authorities = files.clientAuthorities().isPresent()
+                    ? Pem.certificates(files.clientAuthorities().get(), REMEDY)
+                    : chain; // unused: clients are not asked for a certificate
+            ClientTrust trust = new ClientTrust((X509TrustManager) Pem.trustManagers(authorities)[0], keys);
             SSLContext context = SSLContext.getInstance("TLS");
             KeyManager[] own = Pem.keyManagers(key, chain);
-            context.init(own, trust, new SecureRandom());
+            context.init(own, new TrustManager[] {trust}, new SecureRandom());
             Pem.forgetSessions(context);
-            return new Loaded(context, SeedTls.context(own), chain);
+            return new Loaded(context, SeedTls.context(own), chain, trust);
         } catch (GeneralSecurityException | IOException e) {
             throw new BadKeys(file, e);
         }
@@ -157,11 +162,29 @@ public final class ReloadingTls implements TlsProvider {
         if (files.clientAuthorities().isEmpty()) {
             return "";
         }
+        X509Certificate[] chain = peerChain(session);
+        if (loaded.current().trust().isOnlyMember(chain)) {
+            throw new SSLPeerUnverifiedException("the certificate of a node is not a client certificate");
+        }
+        return chain[0].getSubjectX500Principal().getName();
+    }
+
+    /** Lets a node that has only the cluster's keys ask for this node's gossip address. */
+    @Override
+    public Set<String> methodsWithoutAdmission(SSLSession session) {
+        try {
+            return loaded.current().trust().isOnlyMember(peerChain(session)) ? JOIN_METHODS : Set.of();
+        } catch (SSLPeerUnverifiedException e) {
+            return Set.of();
+        }
+    }
+
+    private static X509Certificate[] peerChain(SSLSession session) throws SSLPeerUnverifiedException {
         Certificate[] chain = session.getPeerCertificates();
-        if (chain.length == 0 || !(chain[0] instanceof X509Certificate certificate)) {
+        if (chain.length == 0 || !(chain[0] instanceof X509Certificate)) {
             throw new SSLPeerUnverifiedException("the client presented no certificate");
         }
-        return certificate.getSubjectX500Principal().getName();
+        return Arrays.copyOf(chain, chain.length, X509Certificate[].class);
     }
 
     /** Returns the client side of TLS for asking a seed's public port for its gossip address. */

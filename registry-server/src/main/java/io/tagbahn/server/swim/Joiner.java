@@ -5,6 +5,7 @@ import io.tagbahn.model.Backoff;
 import io.tagbahn.model.HostPort;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,6 +22,9 @@ import org.slf4j.LoggerFactory;
  * <p>A response from a node that is itself joining is not enough. Two nodes that restart together would take each other
  * for the cluster and serve empty results. Joining nodes form a cluster only if no other address is left to try or
  * {@link JoinConfig#amongJoinersAfter} has passed, as when the whole cluster starts at once.
+ *
+ * <p>A seed that answers but refuses this node may have a cluster, so a new node forms none, alone or with other joining nodes, until
+ * that seed accepts it or has been silent for {@link JoinConfig#aloneAfter}. A node that has been in a cluster is never held back.
  */
 final class Joiner {
 
@@ -30,10 +34,18 @@ final class Joiner {
     private final LocalMember self;
     private final List<String> seeds;
     private final List<HostPort> remembered;
+    private final boolean isNew;
     private final Outbox outbox;
     private final PendingWork pending;
     private final RandomGenerator random;
     private final Set<HostPort> tried = new HashSet<>();
+
+    /** When each seed or gossip address last refused this node, if it is new. */
+    private final Map<String, Long> refusedAtNanos = new HashMap<>();
+
+    /** True until a new node has had the chance to learn that a seed refuses it. */
+    private boolean awaitsSeeds;
+
     private List<HostPort> candidates = new ArrayList<>();
     private int at;
     private boolean metJoiner;
@@ -46,6 +58,7 @@ final class Joiner {
             JoinConfig config,
             LocalMember self,
             Contacts contacts,
+            boolean isNew,
             Outbox outbox,
             PendingWork pending,
             RandomGenerator random) {
@@ -53,14 +66,15 @@ final class Joiner {
         this.self = self;
         this.seeds = contacts.seeds();
         this.remembered = contacts.remembered();
+        this.isNew = isNew;
         this.outbox = outbox;
         this.pending = pending;
         this.random = random;
     }
 
     void begin(long nowNanos) {
-        amongJoinersAtNanos = nowNanos + config.amongJoinersAfter().toNanos();
-        aloneAtNanos = nowNanos + config.aloneAfter().toNanos();
+        awaitsSeeds = isNew && !seeds.isEmpty();
+        setDeadlines(nowNanos);
         nextNanos = nowNanos + config.retryMin().toNanos();
         if (!seeds.isEmpty()) {
             outbox.add(new Effect.ResolveSeeds(seeds));
@@ -73,9 +87,19 @@ final class Joiner {
         }
     }
 
+    private void setDeadlines(long nowNanos) {
+        amongJoinersAtNanos = nowNanos + config.amongJoinersAfter().toNanos();
+        aloneAtNanos = nowNanos + config.aloneAfter().toNanos();
+    }
+
     void seedsResolved(Map<String, HostPort> addresses, long nowNanos) {
         if (!self.joining()) {
             return;
+        }
+        awaitsSeeds = false;
+        if (refusedAtNanos.keySet().removeAll(addresses.keySet())) {
+            // The deadlines may have passed, and the seed's gossip address has yet to be tried.
+            setDeadlines(nowNanos);
         }
         boolean first = candidates.isEmpty();
         candidates(addresses.values());
@@ -104,11 +128,18 @@ final class Joiner {
             return;
         }
         metJoiner = true;
+        refusedAtNanos.remove(address.toString());
         tryNext(address);
     }
 
+    void refusedBy(String address, long nowNanos) {
+        if (isNew && self.joining()) {
+            refusedAtNanos.put(address, nowNanos);
+        }
+    }
+
     /** Records that an address refused the connection or has another cluster. One that times out is retried instead. */
-    void onRefused(HostPort address) {
+    void onUnavailable(HostPort address) {
         if (self.joining()) {
             tryNext(address);
         }
@@ -120,7 +151,7 @@ final class Joiner {
                 candidates.stream().filter(each -> !tried.contains(each)).findFirst();
         if (next.isPresent()) {
             pending.exchange(next.get());
-        } else if (metJoiner) {
+        } else if (metJoiner && !awaitsSeeds && refusedAtNanos.isEmpty()) {
             finishJoin();
         }
     }
@@ -134,11 +165,15 @@ final class Joiner {
         if (!self.joining() || nowNanos < nextNanos()) {
             return;
         }
-        if (metJoiner && nowNanos >= amongJoinersAtNanos) {
+        refusedAtNanos
+                .values()
+                .removeIf(atNanos -> nowNanos - atNanos >= config.aloneAfter().toNanos());
+        boolean mayFormCluster = refusedAtNanos.isEmpty();
+        if (mayFormCluster && metJoiner && nowNanos >= amongJoinersAtNanos) {
             finishJoin();
             return;
         }
-        if (nowNanos >= aloneAtNanos) {
+        if (mayFormCluster && nowNanos >= aloneAtNanos) {
             log.warn(
                     "member {} found no other member within {} s; starting alone",
                     self.id(),
@@ -165,6 +200,9 @@ final class Joiner {
     long nextNanos() {
         if (!self.joining()) {
             return Long.MAX_VALUE;
+        }
+        if (!refusedAtNanos.isEmpty()) {
+            return nextNanos;
         }
         return Math.min(nextNanos, metJoiner ? amongJoinersAtNanos : aloneAtNanos);
     }

@@ -134,6 +134,9 @@ final class PartitionHealer {
     }
 
     private void persistPeers() {
+        if (self.joining()) {
+            return; // Saved peers would make a new node count as a former member.
+        }
         if (rules.version() == peersVersion || table.liveCount() == 0) {
             return; // An empty list must not overwrite the addresses of a cluster that is only unreachable.
         }

@@ -112,7 +112,7 @@ final class PushPull {
         }
         counters.increment(SwimCounter.EXCHANGES_FAILED);
         if (why == StreamFailure.REFUSED) {
-            joiner.onRefused(exchange.to());
+            joiner.onUnavailable(exchange.to());
         }
         return true;
     }

@@ -84,7 +84,8 @@ public final class SwimMachine {
         this.relays = new IndirectProbes(config.probe(), outbox, random);
         this.contacts = new Contacts(node.gossip(), table, seeds, remembered);
         this.identity = new ClusterIdentity(self, table, contacts, outbox, pending, counters);
-        this.joiner = new Joiner(config.join(), self, contacts, outbox, pending, random);
+        this.joiner = new Joiner(
+                config.join(), self, contacts, clusterId.isEmpty() && remembered.isEmpty(), outbox, pending, random);
         this.pushPull = new PushPull(config, self, table, rules, outbox, pending, joiner, contacts, random, counters);
         this.healer = new PartitionHealer(config.heal(), self, table, rules, outbox, pending, contacts, random);
     }
@@ -278,6 +279,17 @@ public final class SwimMachine {
         } else if (self.isActive()) {
             healer.seedsResolved(addresses.values());
         }
+        return flushEffects();
+    }
+
+    /**
+     * Reports a node that answers but refuses this one. A new node starts no cluster of its own meanwhile.
+     *
+     * @param address a seed, or a gossip address
+     */
+    public List<Effect> refusedBy(String address, long now) {
+        advanceClock(now);
+        joiner.refusedBy(address, nowNanos);
         return flushEffects();
     }
 

@@ -40,7 +40,7 @@ final class ReloadingTlsTest {
     }
 
     private ReloadingTls open() throws BadKeys {
-        return ReloadingTls.open(new TlsFiles(file, file, Optional.empty()), () -> now);
+        return ReloadingTls.open(new TlsFiles(file, file, Optional.empty()), Optional.empty(), () -> now);
     }
 
     @Test

@@ -117,6 +117,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                             .admit(at.pipeline().get(SslHandler.class).engine().getSession());
                 }
             } catch (SSLException refused) {
+                state = State.CLOSING; // A request may have arrived together with the end of the handshake.
                 close("tls-refused");
             }
         }

@@ -4,6 +4,7 @@ package io.tagbahn.server.edge.peer;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.OutcomeUnknown;
+import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.model.Unreachable;
@@ -11,6 +12,7 @@ import io.tagbahn.net.EventLoops;
 import io.tagbahn.net.TlsProvider;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
+import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.gossip.SeedLookup;
 import io.tagbahn.server.gossip.Streams;
 import io.tagbahn.server.protocol.ProtocolVersion;
@@ -54,41 +56,43 @@ public final class GossipClient implements Streams, SeedLookup {
 
     private final EventLoops loops;
     private final String cluster;
-    private final HostPort self;
+    private final ClusterMember self;
     private final RandomGenerator random;
     private final Optional<TlsProvider> tls;
-    private final TlsProvider seedTls;
-    private final boolean encryptsFirst;
+    private final List<Optional<TlsProvider>> seedTransports;
     private volatile Consumer<Unauthorized> rejectionListener = why -> {};
+    private volatile Consumer<String> refusalListener = address -> {};
     private final Set<String> silent = ConcurrentHashMap.newKeySet();
+    private final Set<String> refusing = ConcurrentHashMap.newKeySet();
 
     /**
      * @param cluster the cluster name
-     * @param self the address of this node's member port
      * @param tls for connections to other members; empty if they are unencrypted
-     * @param seedTls for connections to seeds whose public ports use TLS
-     * @param encryptsFirst whether to try TLS first with a seed
+     * @param seedTransports the ways to connect to a seed's public port, in the order to try them; empty stands for plaintext
      */
     public GossipClient(
             EventLoops loops,
             String cluster,
-            HostPort self,
+            ClusterMember self,
             Optional<TlsProvider> tls,
-            TlsProvider seedTls,
-            boolean encryptsFirst,
+            List<Optional<TlsProvider>> seedTransports,
             RandomGenerator random) {
         this.loops = loops;
         this.cluster = cluster;
         this.self = self;
         this.tls = tls;
-        this.seedTls = seedTls;
-        this.encryptsFirst = encryptsFirst;
+        this.seedTransports = List.copyOf(seedTransports);
         this.random = random;
     }
 
-    /** Sets the listener that runs each time a seed or a member rejects this node. */
+    /** Sets the listener that runs each time a seed or a member rejects this node's settings. */
     public void onRejection(Consumer<Unauthorized> listener) {
         rejectionListener = listener;
+    }
+
+    /** Sets the listener that gets the address of a seed or a member each time it answers with a refusal that may pass. */
+    public void onRefusal(Consumer<String> listener) {
+        refusalListener = listener;
     }
 
     @Override
@@ -97,7 +101,9 @@ public final class GossipClient implements Streams, SeedLookup {
                         to,
                         tls,
                         "exchange",
-                        new Gossip.exchange_args().setSender(self.toString()).setMessage(message),
+                        new Gossip.exchange_args()
+                                .setSender(self.peerAddress().toString())
+                                .setMessage(message),
                         Gossip.exchange_result::new,
                         Gossip.exchange_result::getSuccess,
                         timeout)
@@ -109,7 +115,7 @@ public final class GossipClient implements Streams, SeedLookup {
         Map<String, HostPort> found = new ConcurrentHashMap<>();
         List<CompletableFuture<?>> asked = new ArrayList<>();
         for (String seed : seeds) {
-            asked.add(askPublicPort(encrypted -> askSeed(HostPort.parse(seed), encrypted))
+            asked.add(askPublicPort(seedTransports, transport -> askSeed(HostPort.parse(seed), transport))
                     .thenAccept(address -> found.put(seed, address))
                     .whenComplete((done, error) -> note(seed, error))
                     .toCompletableFuture());
@@ -119,37 +125,55 @@ public final class GossipClient implements Streams, SeedLookup {
 
     /** Asks a node's public port for its {@code cluster.replicas}. Every release reports it in every phase, without a token. */
     public CompletionStage<Integer> replicas(HostPort node) {
-        return askPublicPort(encrypted -> call(
-                node,
-                encrypted ? Optional.of(seedTls) : Optional.empty(),
-                "status",
-                new Discovery.status_args(),
-                Discovery.status_result::new,
-                result -> result.getSuccess().getReplicas(),
-                SEED_TIMEOUT));
+        return askPublicPort(
+                seedTransports,
+                transport -> call(
+                        node,
+                        transport,
+                        "status",
+                        new Discovery.status_args(),
+                        Discovery.status_result::new,
+                        result -> result.getSuccess().getReplicas(),
+                        SEED_TIMEOUT));
     }
 
-    /** Tries this node's own transport (TLS or plain) first, then the other. The request is told whether to encrypt. */
-    private <T> CompletionStage<T> askPublicPort(Function<Boolean, CompletionStage<T>> request) {
-        return request.apply(encryptsFirst).exceptionallyCompose(error -> {
+    /** Tries each transport in turn. If all fail, a refusal says more than a closed connection, and so takes precedence. */
+    private static <T> CompletionStage<T> askPublicPort(
+            List<Optional<TlsProvider>> transports, Function<Optional<TlsProvider>, CompletionStage<T>> request) {
+        return request.apply(transports.get(0)).exceptionallyCompose(error -> {
             Throwable cause = Futures.cause(error);
-            // If no connection was made at all, the other transport cannot help.
-            boolean otherWay = cause instanceof OutcomeUnknown || cause.getCause() instanceof SSLException;
-            return otherWay
-                    ? request.apply(!encryptsFirst)
-                            .exceptionallyCompose(same -> CompletableFuture.failedFuture(
-                                    Futures.cause(same) instanceof RegistryException reported
-                                                    && !(reported instanceof Unreachable)
-                                            ? reported
-                                            : cause))
-                    : CompletableFuture.failedFuture(error);
+            // If no connection was made at all, another transport cannot help.
+            boolean connected = cause instanceof OutcomeUnknown || cause.getCause() instanceof SSLException;
+            if (!connected || transports.size() == 1) {
+                return CompletableFuture.failedFuture(cause);
+            }
+            return askPublicPort(transports.subList(1, transports.size()), request)
+                    .exceptionallyCompose(next -> CompletableFuture.failedFuture(
+                            isAnswer(Futures.cause(next)) ? Futures.cause(next) : cause));
         });
     }
 
-    private CompletionStage<HostPort> askSeed(HostPort seed, boolean encrypted) {
+    private static boolean isAnswer(Throwable failure) {
+        return isRefusal(failure)
+                || (failure instanceof RegistryException
+                        && !(failure instanceof Unreachable || failure instanceof OutcomeUnknown));
+    }
+
+    /** A connection that is merely closed does not count, because a proxy does that when no node is behind it. */
+    private static boolean isRefusal(Throwable failure) {
+        return RpcClient.isTlsRejection(failure)
+                || failure instanceof Overloaded
+                || String.valueOf(failure.getMessage()).contains(RpcClient.HTTP_PORT);
+    }
+
+    private CompletionStage<HostPort> askSeed(HostPort seed, Optional<TlsProvider> transport) {
+        if (seed.equals(self.address())) {
+            // This node may have no certificate that its own public port accepts.
+            return CompletableFuture.completedFuture(self.peerAddress());
+        }
         return call(
                 seed,
-                encrypted ? Optional.of(seedTls) : Optional.empty(),
+                transport,
                 "memberAddress",
                 new Gossip.memberAddress_args()
                         .setCluster(cluster)
@@ -164,10 +188,17 @@ public final class GossipClient implements Streams, SeedLookup {
     private void note(String seed, @Nullable Throwable error) {
         if (error == null) {
             silent.remove(seed);
+            refusing.remove(seed);
             return;
         }
         Throwable cause = Futures.cause(error);
-        if (silent.add(seed)) {
+        if (isRefusal(cause)) {
+            noteRefusal(
+                    seed,
+                    cause,
+                    "give both nodes keys from the same CA in cluster.keys-dir, or give this node a tls.cert"
+                            + " that the seed's tls.client-ca accepts for clients");
+        } else if (silent.add(seed)) {
             log.warn("seed {}: {}", seed, String.valueOf(cause.getMessage()));
         }
         if (cause instanceof Unauthorized) {
@@ -179,6 +210,12 @@ public final class GossipClient implements Streams, SeedLookup {
     private void noteMember(String member, @Nullable Throwable error) {
         if (error == null) {
             silent.remove(member);
+            refusing.remove(member);
+        } else if (isRefusal(Futures.cause(error))) {
+            noteRefusal(
+                    member,
+                    Futures.cause(error),
+                    "check that both nodes have valid keys from the same CA in cluster.keys-dir");
         } else if (Futures.cause(error) instanceof Unauthorized why) {
             if (silent.size() < REJECTIONS_MAX && silent.add(member)) {
                 log.warn("the node at {} rejected this node: {}", member, why.getMessage());
@@ -186,6 +223,17 @@ public final class GossipClient implements Streams, SeedLookup {
             rejectionListener.accept(
                     new Unauthorized("the node at " + member + " rejected this node: " + why.getMessage()));
         }
+    }
+
+    private void noteRefusal(String address, Throwable cause, String tlsAdvice) {
+        if (refusing.size() < REJECTIONS_MAX && refusing.add(address)) {
+            log.warn(
+                    "the node at {} answers but refuses this node, which keeps trying: {}{}",
+                    address,
+                    String.valueOf(cause.getMessage()),
+                    RpcClient.isTlsRejection(cause) ? "; " + tlsAdvice : "");
+        }
+        refusalListener.accept(address);
     }
 
     private <A extends TBase<?, ?>, F extends TFieldIdEnum, R extends TBase<R, F>, V> CompletionStage<V> call(

@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.tagbahn.cli.TestingRun.Outcome;
+import io.tagbahn.client.CallConfig;
+import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.TlsConfig;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.net.Pem;
+import io.tagbahn.server.security.KeyFolder;
+import io.tagbahn.testsupport.IssuedCertificate;
+import io.tagbahn.testsupport.IssuedCertificate.Usage;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Nodes that join a seed whose ports require certificates. */
+@Tag("new-jdk")
+final class JoinWithCertificatesTest {
+
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final String REFUSED = "answers but refuses this node";
+
+    private static IssuedCertificate root;
+    private static Path authority;
+    private static Path serverOnly;
+    private static Path client;
+    private static Path keys;
+
+    @TempDir
+    private Path folder;
+
+    @BeforeAll
+    static void issueCertificates(@TempDir Path shared) throws Exception {
+        root = IssuedCertificate.authority("root");
+        authority = root.write(shared.resolve("ca.pem"));
+        serverOnly = root.issue("node", Usage.SERVER).write(shared.resolve("server.pem"));
+        client = root.issue("cards", Usage.CLIENT).write(shared.resolve("client.pem"));
+        keys = createKeys(shared);
+    }
+
+    private static Path createKeys(Path parent) throws IOException {
+        return KeyFolder.create(parent.resolve("keys"), "tagbahn", List.of(), new SecureRandom())
+                .of("any");
+    }
+
+    private static Map<String, String> mutualTls(Path certificate, Map<String, String> more) {
+        Map<String, String> settings = new HashMap<>(more);
+        settings.put("tls.cert", certificate.toString());
+        settings.put("tls.key", certificate.toString());
+        settings.put("tls.client-ca", authority.toString());
+        return settings;
+    }
+
+    private static Map<String, String> withKeys(Path directory) {
+        return Map.of("cluster.keys-dir", directory.toString(), "http.listen", "127.0.0.1:0");
+    }
+
+    /** A run of {@code tagbahn serve}, which must end cleanly on a signal. */
+    private final class JoiningNode implements AutoCloseable {
+        private final TestingRun run = new TestingRun();
+        private final CompletableFuture<Outcome> outcome;
+
+        JoiningNode(String seed, Map<String, String> settings) {
+            List<String> line = new ArrayList<>(List.of(
+                    "serve", "--listen=127.0.0.1:0", "--seed=" + seed, "--data-dir=" + folder.resolve("joining")));
+            Map<String, String> all = new HashMap<>(settings);
+            all.putAll(Map.of("cluster.listen", "127.0.0.1:0", "http.listen", "off", "node.drain", "0s"));
+            all.forEach((key, value) -> line.add("--set=" + key + "=" + value));
+            outcome = CompletableFuture.supplyAsync(
+                    () -> run.run(line.toArray(String[]::new)), task -> new Thread(task).start());
+        }
+
+        void awaitMembership() {
+            await().atMost(PATIENCE)
+                    .until(() -> run.out().startsWith("ready") && Files.exists(folder.resolve("joining/peers")));
+        }
+
+        @Override
+        public void close() {
+            run.stop().raise();
+            assertThat(outcome.thenApply(Outcome::exitCode))
+                    .succeedsWithin(PATIENCE)
+                    .as(run.err())
+                    .isEqualTo(0);
+        }
+    }
+
+    @Test
+    void clusterKeysSufficeToJoinAndAllowNothingElse() throws Exception {
+        Map<String, String> settings = mutualTls(serverOnly, withKeys(keys));
+        try (TestingNode seed = TestingNode.start(folder.resolve("seed"), settings);
+                JoiningNode node = new JoiningNode(seed.address(), settings)) {
+            node.awaitMembership();
+
+            Path member = keys.resolve("node.pem");
+            Path memberKey = keys.resolve("node.key");
+            assertThatThrownBy(() -> countMembers(seed, member, memberKey)).isInstanceOf(RegistryException.class);
+            assertThatThrownBy(() -> requestNamespace("PUT", seed, member, memberKey))
+                    .isInstanceOf(IOException.class);
+
+            await().atMost(PATIENCE).ignoreExceptions().until(() -> countMembers(seed, client, client) == 2);
+            assertThat(requestNamespace("DELETE", seed, client, client)).isEqualTo(404);
+        }
+    }
+
+    @Test
+    void refusedNodeSaysWhyOnceAndJoinsWhenItsCertificateIsReplaced() throws Exception {
+        Path certificate = Files.copy(serverOnly, folder.resolve("node.pem"));
+        try (LoggedWarnings warnings = new LoggedWarnings("io.tagbahn.server");
+                TestingNode seed = TestingNode.start(folder.resolve("seed"), mutualTls(serverOnly, Map.of()));
+                JoiningNode node = new JoiningNode(seed.address(), mutualTls(certificate, Map.of()))) {
+            await().atMost(PATIENCE).until(() -> !warnings.containing(REFUSED).isEmpty());
+
+            root.issue("node", Usage.ANY).write(certificate);
+
+            node.awaitMembership();
+            assertThat(warnings.containing(REFUSED))
+                    .singleElement()
+                    .asString()
+                    .contains(seed.address(), "tls.client-ca");
+        }
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void nodeWithForeignKeysJoinsOnceTheyAreReplaced(boolean requiresClientCertificates) throws Exception {
+        Path foreign = createKeys(folder);
+        Map<String, String> settings =
+                requiresClientCertificates ? mutualTls(serverOnly, withKeys(keys)) : withKeys(keys);
+        try (LoggedWarnings warnings = new LoggedWarnings("io.tagbahn.server");
+                TestingNode seed = TestingNode.start(folder.resolve("seed"), settings);
+                JoiningNode node = new JoiningNode(seed.address(), withKeys(foreign))) {
+            await().atMost(PATIENCE).until(() -> !warnings.containing(REFUSED).isEmpty());
+
+            for (String name : List.of("gossip.keys", "ca.pem", "node.pem", "node.key")) {
+                Files.copy(keys.resolve(name), foreign.resolve(name), StandardCopyOption.REPLACE_EXISTING);
+            }
+
+            node.awaitMembership();
+        }
+    }
+
+    @Test
+    void nodeThatWaitsForAnHttpPortSaysSoAndStopsOnASignal() {
+        try (LoggedWarnings warnings = new LoggedWarnings("io.tagbahn.server");
+                TestingNode seed = TestingNode.start(folder.resolve("seed"), Map.of("http.listen", "127.0.0.1:0"));
+                JoiningNode node = new JoiningNode("127.0.0.1:" + seed.httpPort(), Map.of())) {
+            await().atMost(PATIENCE).until(() -> !warnings.containing(REFUSED).isEmpty());
+
+            assertThat(warnings.containing(REFUSED)).singleElement().asString().contains("HTTP port");
+            assertThat(node.run.out()).isEmpty();
+        }
+    }
+
+    private static int countMembers(TestingNode node, Path certificate, Path key) {
+        TlsConfig tls = new TlsConfig(Optional.of(authority), Optional.of(certificate), Optional.of(key));
+        try (RegistryClient registry = RegistryClient.connect(RegistryClientConfig.defaults()
+                .withRegistries(node.address())
+                .withCall(CallConfig.defaults().withReadTimeout(Duration.ofSeconds(3)))
+                .withTls(tls))) {
+            return registry.members().size();
+        }
+    }
+
+    private static int requestNamespace(String method, TestingNode node, Path certificate, Path key) throws Exception {
+        List<X509Certificate> chain = Pem.chain(certificate, "");
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(
+                Pem.keyManagers(Pem.privateKey(key, chain.get(0).getPublicKey(), certificate, ""), chain),
+                Pem.trustManagers(Pem.certificates(authority, "")),
+                null);
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("https://127.0.0.1:" + node.httpPort() + "/v1/namespaces/prod"))
+                .header("Content-Type", "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofString(method.equals("PUT") ? "{}" : ""))
+                .timeout(PATIENCE)
+                .build();
+        return HttpClient.newBuilder()
+                .sslContext(context)
+                .build()
+                .send(request, HttpResponse.BodyHandlers.discarding())
+                .statusCode();
+    }
+}
