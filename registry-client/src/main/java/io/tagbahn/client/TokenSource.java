@@ -5,15 +5,15 @@ import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryFault;
+import io.tagbahn.net.ReloadedFiles;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.Causes;
 import io.tagbahn.text.TextFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -64,7 +64,8 @@ public final class TokenSource {
 
     /**
      * Returns a source that reads the token from a file and checks it for changes at most once a second. If a later
-     * read fails, the previous token stays in use. The file may also contain blank lines and {@code #} comments.
+     * read fails, the previous token stays in use, the cause is logged once, and the read is retried.
+     * The file may also contain blank lines and {@code #} comments.
      *
      * @throws UncheckedIOException if the file cannot be read now, or is larger than 64 KiB
      * @throws InvalidArgument if the file's content is not a well-formed token
@@ -119,16 +120,14 @@ public final class TokenSource {
 
         private final Path file;
         private final LongSupplier nanos;
-        private FileTime modified;
-        private Optional<String> token;
+        private final ReloadedFiles<Optional<String>> token;
         private long nextNanos;
 
         TokenFile(Path file, LongSupplier nanos) {
             this.file = file;
             this.nanos = nanos;
             try {
-                this.modified = Files.getLastModifiedTime(file);
-                this.token = Optional.of(read());
+                this.token = new ReloadedFiles<>("the token", List.of(file), current -> Optional.of(read()), log::warn);
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot read token file " + file + ": " + Causes.reason(e), e);
             }
@@ -150,22 +149,11 @@ public final class TokenSource {
             long nowNanos = nanos.getAsLong();
             if (nowNanos - nextNanos >= 0) {
                 nextNanos = nowNanos + RELOAD_CHECK_NANOS;
-                reload();
-            }
-            return token;
-        }
-
-        private void reload() {
-            try {
-                FileTime now = Files.getLastModifiedTime(file);
-                if (!now.equals(modified)) {
-                    token = Optional.of(read());
-                    modified = now;
+                if (token.refresh()) {
                     log.info("reloaded the token from {}", file);
                 }
-            } catch (IOException | InvalidArgument e) {
-                log.debug("cannot read {}; keeping the previous token: {}", file, Causes.reason(e));
             }
+            return token.current();
         }
     }
 }

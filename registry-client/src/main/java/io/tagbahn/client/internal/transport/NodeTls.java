@@ -5,19 +5,20 @@ import io.tagbahn.client.TlsConfig;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.net.BadPem;
 import io.tagbahn.net.Pem;
+import io.tagbahn.net.ReloadedFiles;
 import io.tagbahn.net.TlsProvider;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -35,10 +36,12 @@ public final class NodeTls {
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
     private static final String REMEDY = "specify the PEM file of the CA that signed the nodes' certificate";
 
+    /** @param chain the client's certificates, if it has any */
+    private record Loaded(SSLContext context, List<X509Certificate> chain) {}
+
     private final TlsConfig config;
     private final LongSupplier nanos;
-    private SSLContext context;
-    private String stamps;
+    private final ReloadedFiles<Loaded> loaded;
     private long nextNanos;
     /** The setting whose file is being read, for error messages. */
     private String reading = "tls";
@@ -47,9 +50,11 @@ public final class NodeTls {
     public NodeTls(TlsConfig config, LongSupplier nanos) {
         this.config = config;
         this.nanos = nanos;
-        this.stamps = stamps();
+        List<Path> files = Stream.of(config.authorities(), config.certificate(), config.key())
+                .flatMap(Optional::stream)
+                .toList();
         try {
-            this.context = read();
+            this.loaded = new ReloadedFiles<>("the TLS files", files, this::read, log::warn);
         } catch (BadPem e) {
             String message = String.valueOf(e.getMessage());
             throw new UncheckedIOException(reading + ": " + message, new IOException(message, e));
@@ -57,11 +62,12 @@ public final class NodeTls {
         this.nextNanos = nanos.getAsLong() + RELOAD_CHECK_NANOS;
     }
 
-    private SSLContext read() throws BadPem {
+    private Loaded read(Optional<Loaded> current) throws BadPem {
+        List<X509Certificate> chain = chain(current);
         try {
             SSLContext fresh = SSLContext.getInstance("TLS");
-            fresh.init(own().orElse(null), trusted().orElse(null), new SecureRandom());
-            return fresh;
+            fresh.init(own(chain).orElse(null), trusted().orElse(null), new SecureRandom());
+            return new Loaded(fresh, chain);
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException("cannot create a TLS context in this JVM", e);
         }
@@ -76,52 +82,37 @@ public final class NodeTls {
                 Pem.trustManagers(Pem.certificates(config.authorities().get(), REMEDY)));
     }
 
-    private Optional<KeyManager[]> own() throws BadPem, GeneralSecurityException, IOException {
+    private List<X509Certificate> chain(Optional<Loaded> current) throws BadPem {
         if (config.certificate().isEmpty()) {
-            return Optional.empty();
+            return List.of();
         }
         Path file = config.certificate().get();
         reading = "tls.certificate";
         List<X509Certificate> chain = Pem.chain(file, REMEDY);
+        if (current.isPresent()) {
+            Pem.checkRenewal(file, current.get().chain(), chain, Instant.now());
+        }
+        return chain;
+    }
+
+    private Optional<KeyManager[]> own(List<X509Certificate> chain)
+            throws BadPem, GeneralSecurityException, IOException {
+        if (config.certificate().isEmpty()) {
+            return Optional.empty();
+        }
+        Path file = config.certificate().get();
         reading = "tls.key";
         return Optional.of(Pem.keyManagers(
                 Pem.privateKey(config.key().orElseThrow(), chain.get(0).getPublicKey(), file, REMEDY), chain));
-    }
-
-    private String stamps() {
-        List<Path> files = new ArrayList<>();
-        config.authorities().ifPresent(files::add);
-        config.certificate().ifPresent(files::add);
-        config.key().ifPresent(files::add);
-        StringBuilder stamps = new StringBuilder();
-        for (Path file : files) {
-            try {
-                stamps.append(Files.getLastModifiedTime(file)).append(Files.size(file));
-            } catch (IOException e) {
-                stamps.append("none");
-            }
-            stamps.append('\n');
-        }
-        return stamps.toString();
     }
 
     private synchronized SSLContext context() {
         long nowNanos = nanos.getAsLong();
         if (nowNanos - nextNanos >= 0) {
             nextNanos = nowNanos + RELOAD_CHECK_NANOS;
-            String now = stamps();
-            if (!now.equals(stamps)) {
-                stamps = now;
-                try {
-                    context = read();
-                } catch (BadPem e) {
-                    log.warn(
-                            "cannot reload the TLS files; keeping the previous certificates: {}",
-                            String.valueOf(e.getMessage()));
-                }
-            }
+            loaded.refresh();
         }
-        return context;
+        return loaded.current().context();
     }
 
     /** Returns the TLS provider for one node. */
