@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
@@ -19,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Clears overrides on the registry's own initiative. Thread-safe.
@@ -36,8 +36,8 @@ public final class OverrideCleanup {
     private final OverrideRepair repair;
 
     /** The latest pull of sightings, which concurrent evictions share. */
-    private final AtomicReference<CompletableFuture<Void>> sightings =
-            new AtomicReference<>(CompletableFuture.completedFuture(null));
+    @GuardedBy("this")
+    private CompletableFuture<Void> sightings = CompletableFuture.completedFuture(null);
 
     OverrideCleanup(ClusterContext context, OverrideRepair repair) {
         this.context = context;
@@ -73,16 +73,20 @@ public final class OverrideCleanup {
     /** Only the nodes that store an instance see it leave. */
     private CompletionStage<Void> pullSightings() {
         ClusterView view = context.view();
-        CompletableFuture<Void> last = sightings.get();
+
         CompletableFuture<Void> next = new CompletableFuture<>();
-        if (view.memberCount() > view.homesWanted() && last.isDone() && sightings.compareAndSet(last, next)) {
-            Futures.all(context.replicas(view).stream()
-                            .filter(node -> !node.id().equals(view.self()) && !node.isStalled())
-                            .map(node -> repair.pullSightings(node.id()))
-                            .toList())
-                    .thenRun(() -> next.complete(null));
+        synchronized (this) {
+            if (view.memberCount() <= view.homesWanted() || !sightings.isDone()) {
+                return sightings;
+            }
+            sightings = next;
         }
-        return sightings.get();
+        Futures.all(context.replicas(view).stream()
+                        .filter(node -> !node.id().equals(view.self()) && !node.isStalled())
+                        .map(node -> repair.pullSightings(node.id()))
+                        .toList())
+                .thenRun(() -> next.complete(null));
+        return next;
     }
 
     private static List<OverrideCopy> longestAbsent(RegistrationStore store, Namespace namespace, Now now) {
