@@ -275,6 +275,11 @@ public final class Cluster implements AutoCloseable {
         return context().freshness().hold(patience);
     }
 
+    /** Returns how many bytes of records fit into one message. */
+    public int pageBytesMax() {
+        return context.config().copyBytesMax();
+    }
+
     public HotKeys hotKeys() {
         return hotKeys;
     }

@@ -169,8 +169,7 @@ public final class Overrides {
                 }
                 bytes += BatchLimits.bytesOf(copy) + ServiceName.BYTES_MAX;
                 if (rows.size() == PAGE_MAX
-                        || (!rows.isEmpty()
-                                && bytes > cluster().context().config().copyBytesMax())) {
+                        || (!rows.isEmpty() && bytes > cluster().pageBytesMax())) {
                     String last = rows.get(rows.size() - 1).id().value();
                     return CompletableFuture.completedFuture(new Page<>(rows, Optional.of(last)));
                 }
