@@ -3,6 +3,7 @@ package io.tagbahn.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.xbill.DNS.Record.newRecord;
 
 import com.sun.net.httpserver.HttpServer;
 import io.tagbahn.cli.TestingRun.Outcome;
@@ -21,14 +22,18 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.naming.NamingException;
-import javax.naming.directory.InitialDirContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.SimpleResolver;
+import org.xbill.DNS.Type;
 
 /** Crosses the ways in which an instance cannot take calls with every interface and decision. Each way has a service and a concept of its own. */
 final class CanTakeCallsTest {
@@ -252,12 +257,10 @@ final class CanTakeCallsTest {
         return shop.get("http://127.0.0.1:" + shop.node().httpPort() + path);
     }
 
-    private static Object dig(String name) throws NamingException {
-        InitialDirContext dns = new InitialDirContext();
-        try {
-            return dns.getAttributes("dns://127.0.0.1:" + shop.node().dnsPort() + "/" + name, new String[] {"SRV"});
-        } finally {
-            dns.close();
-        }
+    private static Object dig(String name) throws IOException {
+        SimpleResolver resolver = new SimpleResolver(
+                new InetSocketAddress("127.0.0.1", shop.node().dnsPort()));
+        return resolver.send(Message.newQuery(newRecord(Name.fromString(name, Name.root), Type.SRV, DClass.IN)))
+                .getSection(Section.ANSWER);
     }
 }
