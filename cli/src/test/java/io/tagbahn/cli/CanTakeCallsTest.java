@@ -8,6 +8,8 @@ import static org.xbill.DNS.Record.newRecord;
 import com.sun.net.httpserver.HttpServer;
 import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.SemanticCopy;
+import io.tagbahn.client.SemanticIndex;
 import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.semantics.MatchQuery;
 import java.io.IOException;
@@ -70,6 +72,7 @@ final class CanTakeCallsTest {
 
     private static TestingShop shop;
     private static RegistryClient client;
+    private static SemanticCopy copy;
     private static String router;
     private static HttpServer healthy;
 
@@ -115,10 +118,12 @@ final class CanTakeCallsTest {
                         "routes:\n" + forEachWay("  - {match: {prefix: /NAME}, to: {concept: pay-NAME}}\n"))
                 .http();
         client = shop.client(shop.root(), TestingShop.PATIENCE);
+        copy = SemanticCopy.of(client);
     }
 
     @AfterAll
     static void stop() throws IOException {
+        copy.close();
         shop.close();
         healthy.stop(0);
         dead.close();
@@ -165,8 +170,17 @@ final class CanTakeCallsTest {
                 service -> client.semanticDiscover(MatchQuery.parse("pay-" + service))
                         .instances());
 
+        all.put(
+                "index",
+                service ->
+                        SemanticIndex.over(client).discover(bestTagOf(service)).instances());
+        all.put("copy", service -> copy.discover(bestTagOf(service)).instances());
         all.put("router", service -> shop.get(router + "/" + service));
         return all;
+    }
+
+    private static MatchQuery bestTagOf(String service) {
+        return MatchQuery.parse("pay-" + service).limitedTo(1);
     }
 
     @ParameterizedTest
@@ -204,6 +218,8 @@ final class CanTakeCallsTest {
         String service = way.service();
         assertThat(run("services " + service).out()).containsPattern(service + " +down");
         assertThat(get("/v1/summary?search=" + service)).contains("\"health\":\"DOWN\"");
+        assertThat(run("discover --concept pay-" + service).err()).contains(way.explanation);
+        assertThat(run("discover --all pay-" + service).err()).contains(way.explanation);
         assertThat(get("/v1/matches?explain=true&concept=pay-" + service)).contains(way.explanation);
         assertThat(get("/v1/query?explain=true&all=pay-" + service)).contains(way.explanation);
         await().untilAsserted(() -> assertThat(get("/metrics/services"))

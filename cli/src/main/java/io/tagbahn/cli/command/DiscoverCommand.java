@@ -231,7 +231,7 @@ public final class DiscoverCommand implements Callable<Integer> {
                 found = found.and(semantic(client, queries, localIndex(client, documents, reasoning), here));
             }
             found = ordered(found, client, here);
-            explanation = why.explain(client, lookups, found.count() == 0 || explain);
+            explanation = why.explain(client, lookups, !found.canTakeCalls() || explain);
             hint = found.count() == 0 && !json.isEnabled() ? hint(client, exact, explanation) : Optional.empty();
         }
         return print(found, explanation, hint, terms);
@@ -282,7 +282,8 @@ public final class DiscoverCommand implements Callable<Integer> {
             result = client.query(query);
             // With --explain, the result's diagnostics already have the explanation.
             boolean isWanted = !explain
-                    && (result.instances().isEmpty()
+                    && (result.instances().stream()
+                                    .noneMatch(each -> each.instance().canTakeCalls())
                             || result.instances().get(0).substitute());
             explanation = why.explain(client, List.of(new Lookup.ByQuery(query)), isWanted);
             hint = result.instances().isEmpty() && !json.isEnabled() ? NameHint.of(client, query) : Optional.empty();

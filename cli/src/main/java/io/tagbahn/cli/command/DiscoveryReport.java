@@ -55,6 +55,10 @@ record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<
         return new DiscoveryReport(both, degradedReason.worst(other.degradedReason), warnings);
     }
 
+    boolean canTakeCalls() {
+        return matches.stream().flatMap(found -> found.instances().stream()).anyMatch(Instance::canTakeCalls);
+    }
+
     @Override
     public int count() {
         return shown().size();

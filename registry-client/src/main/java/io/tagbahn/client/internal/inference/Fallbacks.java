@@ -5,9 +5,9 @@ import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.client.internal.watches.ClientContext;
+import io.tagbahn.model.Availability;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
-import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
@@ -70,18 +70,18 @@ public final class Fallbacks {
                 : Optional.empty();
     }
 
-    /** Returns true if a lookup goes on to the next namespace, because it has found nothing or only unconfirmed copies. */
+    /** Returns true if a lookup goes on to the next namespace, because it has found no confirmed instance that can take calls. */
     public static boolean continues(SemanticAnswer answer) {
-        return answer.matches().stream()
-                .flatMap(match -> match.instances().stream())
-                .allMatch(ImportMetadata::isUnconfirmed);
+        return availability(answer) != Availability.CONFIRMED;
+    }
+
+    private static Availability availability(SemanticAnswer answer) {
+        return Availability.ofBest(answer.matches().stream().flatMap(match -> match.instances().stream()));
     }
 
     /** Returns the result of a lookup that {@linkplain #continues continued} in the next namespace. */
     public static SemanticAnswer after(SemanticAnswer before, SemanticAnswer next) {
-        boolean isBetter = !continues(next)
-                || (before.matches().isEmpty() && !next.matches().isEmpty());
-        SemanticAnswer result = isBetter ? next : before;
+        SemanticAnswer result = Availability.firstBest(List.of(before, next), Fallbacks::availability);
         return before.mayBeIncomplete() || next.mayBeIncomplete()
                 ? SemanticAnswers.marked(result, DegradedReason.INCOMPLETE, Freshness.NOW)
                 : result;

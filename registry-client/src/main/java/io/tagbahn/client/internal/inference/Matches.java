@@ -59,7 +59,7 @@ record Matches(MatchQuery query, MatchResult result, String ontologyVersion, int
     /** Answers a query from a few entries and their instances. */
     static SemanticAnswer among(
             Map<String, List<Instance>> hosts, MatchQuery query, Closure closure, DegradedReason reason) {
-        return of(TagIndex.of(closure, parse(hosts.keySet())), query, query.limit())
+        return of(TagIndex.of(closure, parse(hosts.keySet())), query, Math.max(query.limit(), hosts.size()))
                 .answer(new TagPeers(hosts, false), reason);
     }
 
@@ -74,12 +74,12 @@ record Matches(MatchQuery query, MatchResult result, String ontologyVersion, int
             List<Instance> instances = hosts.instances().getOrDefault(match.tag(), List.of()).stream()
                     .filter(instance -> result.admits(match, instance))
                     .toList();
-            if (!instances.isEmpty() && matches.size() < query.limit()) {
+            if (!instances.isEmpty()) {
                 matches.add(new SemanticMatch(
                         match.tag(), match.degree(), match.distance(), match.explanation(), instances));
             }
         }
-        return answer(matches, ofEntries.worst(hosts.degradedReason()));
+        return answer(SemanticAnswers.limit(matches, query.limit()), ofEntries.worst(hosts.degradedReason()));
     }
 
     /** Returns an answer with the given matches, and with the diagnostics of this result. */
@@ -96,8 +96,10 @@ record Matches(MatchQuery query, MatchResult result, String ontologyVersion, int
         return (int) Math.min(Integer.MAX_VALUE, 4L * tagsMax);
     }
 
-    /** Returns whether an answer has room for tags that were not examined. */
+    /** Returns whether an answer needs tags that were not examined, because it has room or none of its hosts can take calls. */
     boolean isTooNarrowFor(SemanticAnswer answer) {
-        return answer.matches().size() < query.limit() && result.matches().size() == tagsMax;
+        return result.matches().size() == tagsMax
+                && (answer.matches().size() < query.limit()
+                        || answer.matches().stream().noneMatch(SemanticAnswers::canTakeCalls));
     }
 }

@@ -6,6 +6,7 @@ import io.tagbahn.client.SemanticMatch;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.RegistryCalls;
+import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.MatchMode;
@@ -203,7 +204,7 @@ public final class QueryReports {
 
     private static List<String> tags(SemanticAnswer answer) {
         return answer.matches().stream()
-                .filter(match -> match.instances().stream().anyMatch(instance -> instance.weight() > 0))
+                .filter(SemanticAnswers::canTakeCalls)
                 .map(SemanticMatch::tag)
                 .toList();
     }

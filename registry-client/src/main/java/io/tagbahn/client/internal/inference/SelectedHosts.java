@@ -2,6 +2,7 @@
 package io.tagbahn.client.internal.inference;
 
 import io.tagbahn.client.SemanticMatch;
+import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Match;
@@ -69,6 +70,10 @@ final class SelectedHosts {
         return byMatch.size();
     }
 
+    boolean canTakeCalls() {
+        return byMatch.values().stream().anyMatch(SemanticAnswers::canTakeCalls);
+    }
+
     boolean isEmpty() {
         return byMatch.isEmpty() && departures.isEmpty();
     }
@@ -100,7 +105,7 @@ final class SelectedHosts {
 
     /** @param current returns the present rank of a tag under which a departed host was found */
     List<SemanticMatch> best(int limit, UnaryOperator<Match> current) {
-        if (byMatch.size() >= limit) {
+        if (byMatch.size() >= limit && canTakeCalls()) {
             departures.clear(); // a full answer may lack any host
         }
         NavigableMap<Match, SemanticMatch> all = departures.isEmpty() ? byMatch : new TreeMap<>(byMatch);
@@ -113,6 +118,6 @@ final class SelectedHosts {
             Optional.ofNullable(all.get(match)).ifPresent(present -> instances.addAll(0, present.instances()));
             all.put(match, join(match, instances));
         });
-        return all.values().stream().limit(limit).toList();
+        return SemanticAnswers.limit(all.values(), limit);
     }
 }

@@ -51,7 +51,7 @@ final class Selection implements HostWatches.Subscriber {
     /** The tags whose hosts are on their way, with the time at which they matched, oldest first. */
     private final Map<String, Long> pendingSinceNanos = new LinkedHashMap<>();
 
-    /** The pending tags that the first answer waits for. A later answer waits for them only if it would be empty. */
+    /** The pending tags that the first answer waits for. A later answer waits for them only if it would have no host to call. */
     private final Set<String> awaited = new HashSet<>();
 
     /** The tags whose watches are failing or marked. */
@@ -80,7 +80,7 @@ final class Selection implements HostWatches.Subscriber {
         Matches matches = currentMatches(index);
         DegradedReason reason = ofEntries.worst(reasonOfWatches());
         pendingSinceNanos.values().stream().findFirst().ifPresent(lag::lacksChange);
-        if (!awaited.isEmpty() && (lastAnswer == null || hosts.isEmpty())) {
+        if (!awaited.isEmpty() && (lastAnswer == null || (hosts.departed().isEmpty() && !hosts.canTakeCalls()))) {
             return Optional.empty();
         }
         if (lastAnswer == null || hasChanged || lastAnswer.degradedReason() != reason) {
@@ -117,10 +117,15 @@ final class Selection implements HostWatches.Subscriber {
             boolean mayWait = !last.closure().equals(index.closure()) && lastAnswer != null && !hosts.isEmpty();
             matches = mayWait ? searchAndAwait(index, matches.tagsMax()) : search(index, matches.tagsMax());
         }
-        while (rows.size() >= matches.tagsMax() && hosts.tags() + pendingSinceNanos.size() < query.limit()) {
+        while (rows.size() >= matches.tagsMax() && needsMoreTags()) {
             matches = searchAndAwait(index, matches.widerTagsMax());
         }
         return matches;
+    }
+
+    private boolean needsMoreTags() {
+        return hosts.tags() + pendingSinceNanos.size() < query.limit()
+                || (pendingSinceNanos.isEmpty() && !hosts.canTakeCalls());
     }
 
     private Matches searchAndAwait(TagIndex index, int tagsMax) {

@@ -167,9 +167,12 @@ public sealed interface LookupQuery<A>
                     .sorted(Comparator.comparing(SemanticMatch::degree)
                             .thenComparingInt(SemanticMatch::distance)
                             .thenComparing(SemanticMatch::tag))
-                    .limit(query.limit())
                     .toList();
-            return new SemanticAnswer(bestFirst, fresh.ontologyVersion(), true, fresh.diagnostics());
+            return new SemanticAnswer(
+                    SemanticAnswers.limit(bestFirst, query.limit()),
+                    fresh.ontologyVersion(),
+                    true,
+                    fresh.diagnostics());
         }
 
         @Override

@@ -2,12 +2,16 @@
 package io.tagbahn.client.internal.transport;
 
 import io.tagbahn.client.SemanticAnswer;
+import io.tagbahn.client.SemanticMatch;
+import io.tagbahn.model.Availability;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
+import io.tagbahn.model.Instance;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 
-/** Copies a {@link SemanticAnswer} with other marks. */
+/** Marks and limits a {@link SemanticAnswer}. */
 public final class SemanticAnswers {
 
     private SemanticAnswers() {}
@@ -21,5 +25,14 @@ public final class SemanticAnswers {
         all.add(diagnostic);
         return new SemanticAnswer(
                 answer.matches(), answer.ontologyVersion(), answer.degradedReason(), all, answer.freshness());
+    }
+
+    /** Applies a query's limit as the registry does. See {@link Availability#limit}. */
+    public static List<SemanticMatch> limit(Collection<SemanticMatch> bestFirst, int limit) {
+        return Availability.limit(bestFirst, limit, SemanticAnswers::canTakeCalls);
+    }
+
+    public static boolean canTakeCalls(SemanticMatch match) {
+        return match.instances().stream().anyMatch(Instance::canTakeCalls);
     }
 }
