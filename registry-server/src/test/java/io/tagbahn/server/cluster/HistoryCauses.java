@@ -20,7 +20,7 @@ final class HistoryCauses {
     static final Duration CATCH_UP = Duration.ofSeconds(3);
 
     /** The time in which the others detect a failed node and take over, or in which a node joins or returns. */
-    private static final Duration TAKEOVER = Duration.ofSeconds(10);
+    static final Duration TAKEOVER = Duration.ofSeconds(10);
 
     private final History history;
     private final SimulatedCluster cluster;
@@ -46,8 +46,6 @@ final class HistoryCauses {
     /** A failure can keep a leaving node from handing over its data in time. It then stops anyway, which is another failure. */
     void leaves(SimulatedCluster.SimulatedNode node) {
         startsOrStops(node.id);
-        // A query may need a record that is being handed over, or may have asked the node just as it stopped.
-        add(history.cause(Effect.INCOMPLETE_QUERIES), Duration.ZERO);
         cluster.at(node.cluster.context().config().handover(), () -> {
             if (node.isRunning() && !failed.isEmpty()) {
                 fails(node.id, Duration.ZERO);

@@ -104,7 +104,7 @@ final class HistoryReads {
         return readers.stream().mapToLong(node -> node.cache.stats().hits()).sum();
     }
 
-    private void readAnything(SimulatedNode node) {
+    void readAnything(SimulatedNode node) {
         readers.add(node);
         List<String> tags = HistoryWorkload.TAGS;
         switch (random.nextInt(16)) {

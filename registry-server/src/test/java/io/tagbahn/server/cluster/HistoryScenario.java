@@ -183,6 +183,32 @@ final class HistoryScenario {
         restart(node);
     }
 
+    /**
+     * Restarts a node gracefully under heavy traffic. Another node hears late that the handover has begun, which delays it, and
+     * keeps asking the leaving node until after it has stopped.
+     */
+    void restartWhileGossipIsLost(SimulatedNode node, SimulatedNode uninformed) {
+        history.event("stop " + node.id);
+        causes.leaves(node);
+        cluster.members.network().cutDatagramsTo(SwimCluster.address(uninformed.number));
+        node.cluster.decommission().beginLeaving();
+        workload.burst(Duration.ofMillis(300));
+        cluster.members.network().heal();
+        cluster.runUntil(() -> !uninformed.cluster.view().pendingRing().contains(node.id), RECOVERY_MAX);
+
+        cluster.members.network().cutDatagramsTo(SwimCluster.address(uninformed.number));
+        cluster.leave(node.id);
+        expected--;
+        while (node.isRunning()) {
+            workload.burst(Duration.ofMillis(200));
+        }
+        workload.burst(Duration.ofMillis(100));
+        cluster.members.network().heal();
+
+        restart(node);
+        awaitRecovery();
+    }
+
     private Stream<ReplicaPlan> plans() {
         return cluster.running().stream().map(node -> node.cluster.view().plan());
     }

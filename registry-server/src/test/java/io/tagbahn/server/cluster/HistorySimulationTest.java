@@ -149,6 +149,23 @@ class HistorySimulationTest {
         assertThat(report.mustLack()).isGreaterThan(1_000);
     }
 
+    /** The first seed has one replica, so that no other owner on the current ring can stand in. */
+    @Seeds(count = 3)
+    void rollingRestartLeavesLookupsAndQueriesComplete(long seed) {
+        HistoryScenario scenario = new HistoryScenario(seed, 1 + Math.floorMod(seed - 1, 3));
+        scenario.start();
+
+        for (int i = 0; i < 2; i++) {
+            // Until then, the earlier starts would excuse the marks.
+            scenario.cluster.run(HistoryCauses.TAKEOVER.plusSeconds(1));
+            scenario.restartWhileGossipIsLost(scenario.cluster.node("n" + i), scenario.cluster.node("n4"));
+        }
+
+        Report report = scenario.finish();
+        assertThat(report.violations()).isEmpty();
+        assertThat(report.mustHold()).isGreaterThan(1_000);
+    }
+
     /** A former home keeps a record for which it no longer gets heartbeats. */
     @Tag("slow")
     @ParameterizedTest(name = "seed {0}")

@@ -123,6 +123,15 @@ final class HistoryWorkload {
         });
     }
 
+    /** Runs the cluster with a read in every millisecond, and replaces the canary as fast as it can. */
+    void burst(Duration length) {
+        for (long i = 0; i < length.toMillis(); i++) {
+            replaceCanary();
+            clients.anyNode().ifPresent(reads::readAnything);
+            clients.cluster.run(Duration.ofMillis(1));
+        }
+    }
+
     /** Stops changing instances. Heartbeats and reads go on. */
     void stopWriting() {
         writing = false;

@@ -143,7 +143,7 @@ public final class SimulatedCluster {
     /** The longest time that nodes started later take to load their ontologies; 0 to load them at once. */
     long loadNanosMax;
 
-    /** The nodes whose port refuses connections, because their process was killed. */
+    /** The nodes whose port refuses connections, because they were killed or have left. */
     final Set<String> refused = new HashSet<>();
 
     /** The nodes that, like those of earlier releases, cannot count or select records. */
@@ -626,8 +626,7 @@ public final class SimulatedCluster {
     void leave(String id) {
         SimulatedNode node = node(id);
         node.cluster.decommission().beginLeaving();
-        long endNanos = nowNanos() + Duration.ofSeconds(10).toNanos();
-        leaveOnceTakenOver(node, endNanos);
+        leaveOnceTakenOver(node, nowNanos() + Duration.ofSeconds(10).toNanos());
     }
 
     private void leaveOnceTakenOver(SimulatedNode node, long endNanos) {
@@ -640,6 +639,7 @@ public final class SimulatedCluster {
                 node.cluster.decommission().resign().thenRun(() -> {
                     nodes.remove(node.id, node);
                     node.process.leave();
+                    refused.add(node.id);
                     at(Duration.ofSeconds(2), node::close);
                 });
             } else {

@@ -96,23 +96,36 @@ final class SimulatedLink implements RemoteReplica {
             }
         });
         if (cluster.refused.contains(to)) {
-            send(() -> from.process.run(
-                    () -> answer.completeExceptionally(new Unreachable("connection refused by " + to))));
+            refuse(answer);
             return answer;
         }
-        send(() -> reach(node -> question.apply(node)
-                .whenComplete((value, error) -> send(() -> from.process.run(() -> {
-                    if (answer.isDone()) {
-                        return;
-                    }
-                    silence.responded();
-                    if (error == null) {
-                        answer.complete(value);
-                    } else {
-                        answer.completeExceptionally(error);
-                    }
-                })))));
+        send(() -> {
+            if (cluster.refused.contains(to)) { // the process has ended meanwhile
+                refuse(answer);
+            } else {
+                reach(node -> respond(question.apply(node), answer));
+            }
+        });
         return answer;
+    }
+
+    private void refuse(CompletableFuture<?> answer) {
+        send(() ->
+                from.process.run(() -> answer.completeExceptionally(new Unreachable("connection refused by " + to))));
+    }
+
+    private <T> void respond(CompletionStage<T> response, CompletableFuture<T> answer) {
+        response.whenComplete((value, error) -> send(() -> from.process.run(() -> {
+            if (answer.isDone()) {
+                return;
+            }
+            silence.responded();
+            if (error == null) {
+                answer.complete(value);
+            } else {
+                answer.completeExceptionally(error);
+            }
+        })));
     }
 
     private CompletionStage<CopyPage> fitting(CompletionStage<CopyPage> answer) {

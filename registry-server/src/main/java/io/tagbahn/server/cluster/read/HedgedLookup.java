@@ -163,28 +163,36 @@ public final class HedgedLookup {
         return of.next < owners.size() ? owners.get(of.next++).replica() : null;
     }
 
-    /** Returns an entry's owners in the order to ask them. This node is first unless others are preferred. */
+    /**
+     * Returns an entry's owners in the order to ask them. This node is first unless others are preferred. The successors of
+     * leaving owners are last, because they may still be copying the entry.
+     */
     private List<Candidate> owners(String entry) {
         List<Candidate> owners = new ArrayList<>();
-        for (String owner : view.owners(entry)) {
-            Candidate near = known.get(owner);
-            if (near == null) {
-                Optional<Replica> replica = peers.get(owner, view);
-                if (replica.isEmpty()) {
-                    continue;
-                }
-                near = new Candidate(replica.get(), usability(replica.get()), view.distance(owner));
-                known.put(owner, near);
-            }
-            owners.add(near);
-        }
+        addCandidates(view.owners(entry), owners);
         if (owners.size() > 1 && hotKeys.isHot(entry, ticker.getAsLong())) {
             Collections.rotate(owners, hotKeys.turn() % owners.size());
             owners.sort(ANY);
         } else {
             owners.sort(NEAREST);
         }
+        addCandidates(view.successors(entry), owners);
         return owners;
+    }
+
+    private void addCandidates(List<String> nodes, List<Candidate> candidates) {
+        for (String node : nodes) {
+            Candidate candidate = known.get(node);
+            if (candidate == null) {
+                Optional<Replica> replica = peers.get(node, view);
+                if (replica.isEmpty()) {
+                    continue;
+                }
+                candidate = new Candidate(replica.get(), usability(replica.get()), view.distance(node));
+                known.put(node, candidate);
+            }
+            candidates.add(candidate);
+        }
     }
 
     private int usability(Replica owner) {

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param deregistered those of the absent instances that have a tombstone
  * @param unread the instances that did not fit into a response
  * @param unknown the instances that no home could vouch for
- * @param unanswered the instances of which some home did not respond, so that a write in progress may be missing
+ * @param unanswered the instances of which a home that is not leaving did not respond, so that a write in progress may be missing
  */
 public record RecordBatch(
         List<Change.RecordCopy> present,
@@ -71,7 +71,10 @@ public record RecordBatch(
                 // A joining node may have records from before a deletion.
                 if (!view.isJoining(home) || view.isAlone()) {
                     byHome.computeIfAbsent(home, node -> new ArrayList<>()).add(id);
-                    known.awaited++;
+                    // A leaving home may stop at any moment, and its successor gets the same writes.
+                    if (!view.isLeaving(home)) {
+                        known.awaited++;
+                    }
                 }
             }
         }
@@ -81,7 +84,7 @@ public record RecordBatch(
                 .ifPresent(replica ->
                         calls.add(replica.copiesOf(home, asked, deadlineNanos).thenAccept(page -> {
                             synchronized (evidence) {
-                                add(page, asked, evidence);
+                                add(page, home, view, asked, evidence);
                             }
                         }))));
         return Futures.all(calls).thenApply(done -> {
@@ -91,15 +94,21 @@ public record RecordBatch(
         });
     }
 
-    private static void add(CopyPage page, List<InstanceId> asked, Map<InstanceId, Evidence> evidence) {
+    private static void add(
+            CopyPage page, String home, ClusterView view, List<InstanceId> asked, Map<InstanceId, Evidence> evidence) {
         Optional<InstanceId> last = page.next().flatMap(ScanCursor::after);
         boolean complete = page.node().bootstrapped() && !page.node().hasLostData();
+        // A node that is copying a larger share still has all of its current one.
+        boolean hasCurrentShare =
+                page.node().completeRings().contains(view.listableRings().get(0).hash());
         boolean beyond = false;
         for (InstanceId id : asked) {
             Evidence known = Objects.requireNonNull(evidence.get(id));
             known.unread |= beyond;
-            known.vouched |= complete;
-            known.awaited--;
+            known.vouched |= complete || (hasCurrentShare && view.isCurrentHome(home, id));
+            if (!view.isLeaving(home)) {
+                known.awaited--;
+            }
             beyond |= last.isPresent() && last.get().equals(id);
         }
         for (Change change : page.changes()) {

@@ -104,7 +104,8 @@ public final class ScatterGather<P, A> {
 
     /**
      * Returns a set of nodes that, as far as is known, covers a ring completely. It tries the current ring first, then
-     * previous ones, which stay complete during the state transfer after a crash.
+     * previous ones, which stay complete during the state transfer after a crash, and then the ring that takes over from a
+     * leaving node.
      */
     private Optional<Set<String>> completeCover() {
         for (ClusterView.ListableRing ring : view.listableRings()) {

@@ -160,6 +160,9 @@ public final class ClusterView {
                 listableRings.add(new ListableRing(placement));
             }
         }
+        if (reachable.values().stream().anyMatch(member -> member.stage() == NodeStage.LEAVING)) {
+            listableRings.add(new ListableRing(pending));
+        }
         this.writeOwners = List.copyOf(writeRings);
         this.writeHomes = writeRings.stream()
                 .map(Placement::ring)
@@ -327,6 +330,12 @@ public final class ClusterView {
         return member != null && member.stage() == NodeStage.JOINING;
     }
 
+    /** Returns true if the member is handing over its data. It stops serving reads a moment before the others hear that it has left. */
+    public boolean isLeaving(String node) {
+        ClusterMember member = reachable.get(node);
+        return member != null && member.stage() == NodeStage.LEAVING;
+    }
+
     /** Returns true if this node sees other members, and has not copied their data and tables yet. */
     public boolean isJoiningOthers() {
         return reachable.size() > 1 && isJoining(self);
@@ -397,6 +406,19 @@ public final class ClusterView {
         return current.owns(self, entry);
     }
 
+    /** Returns the nodes that take over an entry from its leaving owners. */
+    public List<String> successors(String entry) {
+        if (isStable()) {
+            return List.of();
+        }
+        List<String> owners = owners(entry);
+        return owners.stream().anyMatch(this::isLeaving)
+                ? pendingOwners(entry).stream()
+                        .filter(node -> !owners.contains(node))
+                        .toList()
+                : List.of();
+    }
+
     /** Returns the owners on the pending ring. */
     public List<String> pendingOwners(String entry) {
         return pending.owners(entry);
@@ -410,6 +432,11 @@ public final class ClusterView {
     /** Returns true if this node is a home of the instance on the current or the pending ring. */
     public boolean isHome(InstanceId id) {
         return pendingHomes.owns(self, id.value()) || currentHomes.owns(self, id.value());
+    }
+
+    /** Returns true if a node is a home of the instance on the current ring. */
+    public boolean isCurrentHome(String node, InstanceId id) {
+        return currentHomes.owns(node, id.value());
     }
 
     /** Returns true if this node is the instance's first home on the current ring. */
@@ -499,7 +526,10 @@ public final class ClusterView {
         return new Placement(ring, HOMES);
     }
 
-    /** Returns the rings usable for listings: the current one, then previous ones, newest first. */
+    /**
+     * Returns the rings usable for listings: the current one, then previous ones, newest first. While a member is
+     * {@linkplain #isLeaving leaving}, the pending ring comes last.
+     */
     public List<ListableRing> listableRings() {
         return listableRings;
     }
