@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -90,6 +91,47 @@ final class OverridesCommandTest {
         assertThat(run(team, "set-weight blue --clear").exitCode()).isEqualTo(1);
         register("cards", "green");
         assertThat(run(team, "set-weight blue --clear").exitCode()).isZero();
+    }
+
+    @Test
+    void incompleteCountOfAServiceGivesATokenNoRightToItsOverrides() {
+        String team = shop.token("operate tag-prefix=urn:cards:");
+        leaveOverride("cards", "blue", "set-weight 0");
+        register("cards", "green");
+        assertThat(run(team, "set-weight green 0").exitCode()).isZero();
+        shop.succeed("deregister green");
+        shop.succeed("register --once --ttl 1h --name cards --address 10.0.0.2:80 --tag urn:cards:eu");
+        shop.restart();
+
+        try (TestingNode recovering =
+                TestingNode.start(copyAsAfterACrash(), Map.of("access.mode", "tokens", "lease.default", "5m"))) {
+            shop.awaitReady(recovering);
+
+            assertThat(TestingShop.run(recovering, team, "set-weight blue --clear")
+                            .err())
+                    .contains("only part of the requested data");
+            assertThat(TestingShop.run(recovering, team, "set-weight green --clear")
+                            .exitCode())
+                    .isZero();
+        }
+    }
+
+    /** Copies the data directory of the running node, and starts over if the node replaces a file meanwhile. */
+    private Path copyAsAfterACrash() {
+        Path source = folder.resolve("node");
+        return await().ignoreExceptions()
+                .until(
+                        () -> {
+                            Path copy =
+                                    Files.createTempDirectory(folder, "crashed").resolve("node");
+                            try (Stream<Path> files = Files.walk(source)) {
+                                for (Path file : files.toList()) {
+                                    Files.copy(file, copy.resolve(source.relativize(file)));
+                                }
+                            }
+                            return copy;
+                        },
+                        Files::isDirectory);
     }
 
     @Test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.gateway;
 
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceCounts;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
@@ -13,6 +14,7 @@ import io.tagbahn.model.TokenLimits;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.cluster.read.ServiceCensus;
 import io.tagbahn.server.listing.OverrideReasons;
 import io.tagbahn.server.listing.RegistrationView;
@@ -64,10 +66,11 @@ public final class Overrides {
     CompletionStage<Boolean> mayClearDeparted(InstanceId id, long deadlineNanos) {
         return cluster()
                 .override(StoreKeys.key(caller.namespace(), id))
-                .thenCombine(
-                        servicesOperatedByTags(deadlineNanos),
-                        (found, operated) -> mayOperateDeparted(
-                                id, found.map(OverrideReasons::unmarked).orElse(StatusOverride.NONE), operated));
+                .thenApply(found -> found.map(OverrideReasons::unmarked).orElse(StatusOverride.NONE))
+                .thenCompose(override -> mayOperateDeparted(id, override, Set.of())
+                        ? CompletableFuture.completedFuture(true)
+                        : servicesOperatedByTags(deadlineNanos)
+                                .thenApply(operated -> mayOperateDeparted(id, override, operated)));
     }
 
     private boolean seesAll() {
@@ -107,7 +110,7 @@ public final class Overrides {
         ServiceCensus census = cluster().census(caller.namespace(), deadlineNanos);
         return census.count(this::mayOperate)
                 .thenCombine(
-                        census.countAll(),
+                        census.countAll().thenApply(Overrides::requireComplete),
                         (own, all) -> own.byService().entrySet().stream()
                                 .filter(service -> service.getValue().total()
                                         >= all.byService()
@@ -115,6 +118,14 @@ public final class Overrides {
                                                 .total())
                                 .map(Map.Entry::getKey)
                                 .collect(Collectors.toSet()));
+    }
+
+    /** An instance that is missing from the count may be outside the token's limits. */
+    private static ServiceCensus.Result requireComplete(ServiceCensus.Result counts) {
+        if (counts.degradedReason() == DegradedReason.INCOMPLETE) {
+            throw ReadGap.PARTIAL_DATA.error();
+        }
+        return counts;
     }
 
     private Cluster cluster() {
