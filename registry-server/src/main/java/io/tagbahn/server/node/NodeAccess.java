@@ -81,8 +81,8 @@ final class NodeAccess implements AutoCloseable {
     }
 
     private void pollTls(ReloadingTls certificates) {
-        certificates.refresh();
         tlsWatch.after(TLS_POLL, () -> pollTls(certificates));
+        certificates.refresh();
     }
 
     private static ReloadingTls tls(TlsFiles tlsFiles, Optional<ClusterKeys> keys, InstantSource clock) {
