@@ -109,6 +109,7 @@ final class HttpAccessTest {
                 new Call("GET /v1/owners", "?tag=payments", "", 401, 200, 200),
                 new Call("GET /v1/entries", "", "", 401, 200, 200),
                 new Call("GET /v1/summary", "", "", 401, 200, 200),
+                new Call("GET /v1/overrides", "", "", 401, 200, 200),
                 new Call("POST /v1/plan", "", topology, 401, 200, 200),
                 new Call("GET /v1/callers", "", "", 401, 200, 200),
                 new Call("GET /v1/services", "", "", 401, 200, 200),

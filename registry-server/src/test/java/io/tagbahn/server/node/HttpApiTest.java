@@ -507,6 +507,7 @@ final class HttpApiTest {
                 "/v1/entries?limit=1",
                 "/v1/services?limit=1",
                 "/v1/summary?limit=1",
+                "/v1/overrides",
                 "/v1/instances?limit=1",
                 "/v1/concepts",
                 "/v1/ontologies",
