@@ -274,8 +274,8 @@ final class CanTakeCallsTest {
     }
 
     private static Object dig(String name) throws IOException {
-        SimpleResolver resolver = new SimpleResolver(
-                new InetSocketAddress("127.0.0.1", shop.node().dnsPort()));
+        SimpleResolver resolver = new SimpleResolver(new InetSocketAddress(
+                InetAddress.getLoopbackAddress(), shop.node().dnsPort()));
         return resolver.send(Message.newQuery(newRecord(Name.fromString(name, Name.root), Type.SRV, DClass.IN)))
                 .getSection(Section.ANSWER);
     }
