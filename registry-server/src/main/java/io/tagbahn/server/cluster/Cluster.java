@@ -447,8 +447,8 @@ public final class Cluster implements AutoCloseable {
     // ------------------------------------------------------------ shutdown
 
     /** Hands over this node's data and leaves the cluster. Blocks; see {@link Decommission#leave}. */
-    public void leave() {
-        decommission.leave();
+    public void leave(Runnable stopServing) {
+        decommission.leave(stopServing);
     }
 
     Decommission decommission() {

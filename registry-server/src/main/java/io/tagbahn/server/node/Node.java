@@ -550,8 +550,7 @@ public final class Node implements AutoCloseable {
             logCounters();
             // The handover needs the node's threads. Without it, the other nodes see a crash.
             if (resources.watchdog().isLive()) {
-                cluster().leave();
-                guard.phase(Phase.STOPPING);
+                cluster().leave(() -> guard.phase(Phase.STOPPING));
                 callers.handOver();
             } else {
                 log.warn("node {} has a stalled thread, so it stops without a handover and counts as failed", id);

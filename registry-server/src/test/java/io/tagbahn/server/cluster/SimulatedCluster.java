@@ -383,7 +383,7 @@ public final class SimulatedCluster {
             return delivered;
         }
 
-        private void close() {
+        void close() {
             health.ifPresent(HealthChecker::close);
             cluster.close();
         }
@@ -625,26 +625,6 @@ public final class SimulatedCluster {
     /** Decommissions a node: it announces its leave and stops once the others have taken over. */
     void leave(String id) {
         SimulatedNode node = node(id);
-        node.cluster.decommission().beginLeaving();
-        leaveOnceTakenOver(node, nowNanos() + Duration.ofSeconds(10).toNanos());
-    }
-
-    private void leaveOnceTakenOver(SimulatedNode node, long endNanos) {
-        if (!node.isRunning()) {
-            nodes.remove(node.id, node);
-            return;
-        }
-        node.cluster.decommission().othersHaveTakenOver(deadline()).whenComplete((done, error) -> {
-            if ((error == null && done) || nowNanos() > endNanos) {
-                node.cluster.decommission().resign().thenRun(() -> {
-                    nodes.remove(node.id, node);
-                    node.process.leave();
-                    refused.add(node.id);
-                    at(Duration.ofSeconds(2), node::close);
-                });
-            } else {
-                node.later(Duration.ofMillis(50), () -> leaveOnceTakenOver(node, endNanos));
-            }
-        });
+        new SimulatedLeave(this, node, () -> nodes.remove(id, node)).start();
     }
 }

@@ -91,4 +91,8 @@ record SimulatedServices(NamespaceReplicator replicator, WatchHub hub, Services 
     BackupService backup() {
         return all.backup();
     }
+
+    void stop() {
+        all().guard().phase(Phase.STOPPING);
+    }
 }

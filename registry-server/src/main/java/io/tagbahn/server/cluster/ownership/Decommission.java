@@ -35,8 +35,10 @@ public final class Decommission {
     /**
      * Hands over this node's data and leaves the membership. Blocks for up to {@link ClusterConfig#handover}, so it must
      * not run on a thread that serves requests.
+     *
+     * @param stopServing runs before the others hear of the departure, after which they send this node no changes to ontologies or tokens
      */
-    public void leave() {
+    public void leave(Runnable stopServing) {
         if (!context.view().isAlone()) {
             long endNanos = context.deadlineAfter(context.config().handover());
             beginLeaving();
@@ -48,6 +50,7 @@ public final class Decommission {
             }
             resign().toCompletableFuture().join();
         }
+        stopServing.run();
         depart();
     }
 
@@ -66,7 +69,7 @@ public final class Decommission {
         return context.ownership().voters().resign();
     }
 
-    /** Tells the other nodes that this one has left. It may still get requests while that news spreads. */
+    /** Tells the other nodes that this one has left. It may still get their requests while that news spreads. */
     public void depart() {
         LeaseCheckpoint.Stop stop =
                 context.ownership().hasEverything() ? LeaseCheckpoint.Stop.COMPLETE : LeaseCheckpoint.Stop.PARTIAL;
