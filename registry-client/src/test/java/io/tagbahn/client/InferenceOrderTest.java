@@ -5,22 +5,28 @@ import static io.tagbahn.client.TestNodes.await;
 import static io.tagbahn.client.TestShop.ports;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.client.internal.transport.Failures;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.rpc.RpcLimits;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.thrift.CatalogPage;
 import io.tagbahn.thrift.Discovery;
+import io.tagbahn.thrift.ServiceNamesResult;
 import io.tagbahn.thrift.ServicePeer;
 import io.tagbahn.thrift.TagDiscoveryResult;
 import io.tagbahn.thrift.WatchQuery;
 import io.tagbahn.thrift.WatchResult;
+import io.tagbahn.wire.WireErrors;
 import io.tagbahn.wire.WireInstance;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,6 +42,10 @@ class InferenceOrderTest {
     private final CompletableFuture<CatalogPage> change = new CompletableFuture<>();
 
     private final CatalogPage replacement = new CatalogPage(List.of(tag(3)), List.of(tag(1)), "changed", false, false);
+
+    /** Counts the requests for all tags, but not those that only test whether the node lists them. */
+    private final AtomicInteger listings = new AtomicInteger();
+
     private RpcServer server;
     private RegistryClient client;
 
@@ -49,7 +59,16 @@ class InferenceOrderTest {
                                         ? change
                                         : CompletableFuture.completedFuture(new CatalogPage(
                                                 List.of(tag(1), tag(2)), List.of(), "listed", false, true)))
-                                .thenApply(new Discovery.catalog_result()::setSuccess))
+                                .thenApply(new Discovery.catalog_result()::setSuccess)
+                                .exceptionally(
+                                        error -> WireErrors.fail(new Discovery.catalog_result(), Failures.of(error))
+                                                .orElseThrow()))
+                .<Discovery.serviceNames_args, Discovery.serviceNames_result>method(
+                        "serviceNames", Discovery.serviceNames_args::new, (arguments, call) -> {
+                            listings.addAndGet(arguments.getQuery().getLimit() == 1 ? 0 : 1);
+                            return CompletableFuture.completedFuture(new Discovery.serviceNames_result()
+                                    .setSuccess(new ServiceNamesResult(List.of(tag(1), tag(2)))));
+                        })
                 .<Discovery.watch_args, Discovery.watch_result>method(
                         "watch", Discovery.watch_args::new, (arguments, call) -> watch(arguments.getQuery()))
                 .<Discovery.tagDiscover_args, Discovery.tagDiscover_result>method(
@@ -101,6 +120,20 @@ class InferenceOrderTest {
 
         await().untilAsserted(() -> assertThat(ports(copy.discover(QUERY))).containsExactly(2));
         await().until(() -> copy.discover(QUERY).freshness().stale());
+    }
+
+    /** A node refuses the changes if a peer whose log it follows does not respond, and takes a new snapshot from other peers. */
+    @Test
+    void refusedChangesAreReplacedByANewSnapshot() {
+        change.completeExceptionally(new NotReady("a node did not respond", Optional.empty()));
+        SemanticIndex index = SemanticIndex.over(client, List.of());
+
+        for (int lookup = 0; lookup < 2; lookup++) {
+            SemanticAnswer answer = index.discover(QUERY);
+            assertThat(ports(answer)).containsExactly(2);
+            assertThat(answer.degraded()).isFalse();
+        }
+        assertThat(listings).hasValue(0);
     }
 
     @Test

@@ -93,6 +93,10 @@ public final class CatalogMirror {
 
     private OptionalLong deniedNanos = OptionalLong.empty();
     private boolean isTooLarge;
+
+    /** Whether this read may still replace refused changes by a new snapshot. Doing so only once makes the read end. */
+    private boolean mayRestart;
+
     private int failures;
     private long respondedNanos;
 
@@ -185,6 +189,7 @@ public final class CatalogMirror {
         }
         long beganNanos = polling.nanos().getAsLong();
         isTooLarge = false;
+        mayRestart = true;
         CompletionStage<Void> read = isWithin(deniedNanos, DENIED_PAUSE) ? listAll() : readPages(wait);
         read.whenComplete((done, error) -> finish(beganNanos, result, error));
     }
@@ -250,7 +255,17 @@ public final class CatalogMirror {
         CompletionStage<Optional<Response>> response = following
                 ? polling.calls().longPoll(wait.plus(PAGE).multipliedBy(2), new RegistryCalls.NodeAffinity(), call)
                 : polling.calls().call(config.callTimeout(), Criticality.NORMAL, call);
-        return response.thenCompose(page -> page.isPresent() ? applyPage(page.get()) : listAll());
+        return response.thenCompose(page -> page.isPresent() ? applyPage(page.get()) : readAfterRefusal());
+    }
+
+    /** A position needs the nodes that it began with. A new snapshot avoids one that has failed, and unlike a listing yields a position. */
+    private CompletionStage<Void> readAfterRefusal() {
+        if (!mayRestart || position.isEmpty() || isWithin(deniedNanos, DENIED_PAUSE)) {
+            return listAll();
+        }
+        mayRestart = false;
+        startOver();
+        return readPages(Duration.ZERO);
     }
 
     /** Returns empty if the node refuses only the catalog. If it refuses listings too, the call fails over as usual. */
