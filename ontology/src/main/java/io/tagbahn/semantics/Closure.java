@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The compiled subsumption hierarchy of a set of ontologies: which terms are narrower than which. Immutable and
@@ -56,13 +57,15 @@ public final class Closure {
     private final Hierarchy predicates;
     private final boolean hasSwaps;
     private final BitSet namedSwapped;
-    private final TermSuggester suggester;
     private final PlainNames plainNames;
     private final Segment plainNameTerms;
     private final Concepts concepts;
     private final ConceptHistory history;
     private final Map<String, Set<String>> domains;
     private final Map<String, Set<String>> ranges;
+
+    /** Built at its first use in a reasoner's closures, because each run makes a new one and few need it. */
+    private volatile @Nullable TermSuggester suggester;
 
     private Closure(
             Collection<Ontology> ontologies,
@@ -126,8 +129,6 @@ public final class Closure {
         this.terms = new Hierarchy(edges.broader(), edges.types());
         this.predicates = terms.withTypes(edges.noTypes());
         this.namedSwapped = hasSwaps ? predicates.classesUnder(this::isNamedSwapped) : new BitSet();
-        this.suggester = new TermSuggester(
-                mentioned.stream().filter(term -> !PlainNames.isTerm(term)).toList());
         this.plainNames = new PlainNames(names);
         this.plainNameTerms = new Segment(this, plainNames.sortedTerms());
         this.concepts = new Concepts(this, ordered);
@@ -203,7 +204,18 @@ public final class Closure {
 
     /** Suggests the known term that an unknown one is probably a misspelling of. */
     public Optional<Iri> probablyMeant(Iri unknown) {
-        return suggester.nearest(unknown.value()).map(Iri::new);
+        return suggester().nearest(unknown.value()).map(Iri::new);
+    }
+
+    /** Threads that race build equal ones. */
+    private TermSuggester suggester() {
+        TermSuggester known = suggester;
+        if (known == null) {
+            known = new TermSuggester(
+                    mentioned.stream().filter(term -> !PlainNames.isTerm(term)).toList());
+            suggester = known;
+        }
+        return known;
     }
 
     /** Returns the declared domains of a property. */
@@ -236,7 +248,9 @@ public final class Closure {
      */
     @Internal
     public static Closure of(Collection<Ontology> ontologies, OntologyScope scope, ConceptHistory history) {
-        return new Closure(ontologies, scope, List.of(), List.of(), Optional.empty(), history);
+        Closure closure = new Closure(ontologies, scope, List.of(), List.of(), Optional.empty(), history);
+        closure.suggester(); // now, so that no request to a node waits for it
+        return closure;
     }
 
     /** Adds the axioms that a reasoner derived from the ontologies. They do not change the {@link #version}. */

@@ -29,7 +29,7 @@ public final class TagReasoner {
     public TagReasoner(Reasoning reasoning, Collection<Ontology> ontologies, OntologyScope scope) {
         this.reasoning = reasoning;
         this.ontologies = reasoning.documents(ontologies);
-        this.stated = Closure.of(this.ontologies, scope);
+        this.stated = Closure.withDerived(this.ontologies, scope, List.of());
     }
 
     /** Returns whether a reasoner reads a tag. It reads no axiom, so that no registration changes the schema. */
@@ -43,7 +43,13 @@ public final class TagReasoner {
     }
 
     private static boolean isSchemaTerm(Iri term) {
-        return Vocabulary.isReserved(term.value()) || term.value().startsWith(Vocabulary.SKOS);
+        String iri = term.value();
+        return Vocabulary.isReserved(iri) || iri.startsWith(Vocabulary.SKOS) || isTermOfRules(iri);
+    }
+
+    /** The OWL rules, ours and Jena's, keep what they know about the schema in terms of their own. */
+    private static boolean isTermOfRules(String iri) {
+        return iri.startsWith("urn:tagbahn:reasoning:") || iri.startsWith("urn:x-hp-");
     }
 
     /** Returns the closure of the ontologies alone, without any conclusion of the reasoner. */

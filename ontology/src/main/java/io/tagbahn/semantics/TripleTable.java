@@ -50,10 +50,15 @@ final class TripleTable {
             memory.charge((long) Integer.BYTES * grown);
             cells = Arrays.copyOf(cells, grown);
         }
-        cells[rows * POSITIONS] = number(triple.getSubject());
-        cells[rows * POSITIONS + 1] = number(triple.getPredicate());
+        cells[rows * POSITIONS] = numberAt(0, triple.getSubject());
+        cells[rows * POSITIONS + 1] = numberAt(1, triple.getPredicate());
         cells[rows * POSITIONS + 2] = number(triple.getObject());
         rows++;
+    }
+
+    /** Most triples repeat the subject of the one before, and many its predicate. Comparing is cheaper than hashing. */
+    private int numberAt(int position, Node term) {
+        return rows > 0 && terms[cell(rows - 1, position)].equals(term) ? cell(rows - 1, position) : number(term);
     }
 
     private int number(Node term) {

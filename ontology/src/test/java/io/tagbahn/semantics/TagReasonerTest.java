@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Tag;
 import java.nio.charset.StandardCharsets;
@@ -102,6 +103,31 @@ class TagReasonerTest {
     }
 
     @Test
+    void noTagFeedsTheInternalRulesOfOwl() {
+        Ontology restricted = new OntologyParser()
+                .parse(
+                        new Iri("https://shop.example/wallets"),
+                        RdfFormat.TURTLE,
+                        ("@prefix : <" + NS + "> . @prefix owl: <" + Vocabulary.OWL + "> ."
+                                        + " :wallet owl:equivalentClass [ owl:onProperty :holds ; owl:someValuesFrom :money ] .")
+                                .getBytes(StandardCharsets.UTF_8));
+        List<String> facts = Stream.of(
+                        ":shipping <urn:tagbahn:reasoning:some> :money",
+                        ":shipping <urn:tagbahn:reasoning:within> :holds")
+                .map(TagReasonerTest::tag)
+                .filter(TagReasoner::isFact)
+                .map(Tag::spelling)
+                .toList();
+
+        Closure closure = new TagReasoner(Reasoning.owl().withTags(), List.of(restricted), OntologyScope.EVERYTHING)
+                .conclude(facts, MemoryBudget.UNLIMITED)
+                .closure();
+
+        assertThat(closure.isUnder(new Iri(NS + "shipping"), new Iri(NS + "wallet")))
+                .isFalse();
+    }
+
+    @Test
     void noLiteralStopsTheInferenceForTheOthers() {
         List<String> tags =
                 new ArrayList<>(List.of(ACME, ONE_DAY, ":odd :settlementDays \"1\"@en", ":odd :settlementDays :EUR"));
@@ -161,6 +187,15 @@ class TagReasonerTest {
         assertThatThrownBy(() -> match(dividing, "payment", ":instant :settlementDays \"0\"^^xsd:integer"))
                 .isInstanceOf(InvalidArgument.class)
                 .hasMessageContainingAll("perDay", NS + "instant");
+    }
+
+    @Test
+    void conclusionsSuggestTheTermThatWasMisspelt() {
+        Closure closure = new TagReasoner(FAST.withTags(), ONTOLOGIES, OntologyScope.EVERYTHING)
+                .conclude(List.of(), MemoryBudget.UNLIMITED)
+                .closure();
+
+        assertThat(closure.probablyMeant(new Iri(NS + "paymnt"))).contains(new Iri(NS + "payment"));
     }
 
     @Test
