@@ -19,6 +19,7 @@ import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.Reasoning;
 import java.io.ByteArrayInputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
@@ -27,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -36,23 +38,28 @@ import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.apache.jena.rdf.model.InfModel;
 import org.apache.jena.rdf.model.ModelFactory;
 import org.apache.jena.vocabulary.RDF;
 
 /**
- * Measures the CPU that inference in the client takes, against a node in another process. One call is one round.
+ * Measures the CPU that inference in the client takes, against a node in another process.
  *
  * <pre>
- * bench/run InferenceBench LAUNCHER lookups   repeated lookups among 1,000 and 100,000 tags, and new tags under a copy
- * bench/run InferenceBench LAUNCHER first     the first answer of a new JVM, paired five times with a bare Jena program
+ * bench/run InferenceBench LAUNCHER lookups           repeated lookups among 1,000 and 100,000 tags, and new tags under a copy
+ * bench/run InferenceBench LAUNCHER --against OTHER   the same, paired five times with the node and client of another distribution
+ * bench/run InferenceBench LAUNCHER fifty             fifty simultaneous lookups among 100,000 tags
+ * bench/run InferenceBench LAUNCHER first             the first answer of a new JVM, paired five times with a bare Jena program
  * </pre>
  *
- * <p>{@code lookups} also runs with the jars of release 0.2.0 on the class path.
+ * <p>{@code lookups} must use only the API of release 0.2.0, because {@code --against} runs it with the jars of each distribution.
  */
 public final class InferenceBench {
 
@@ -64,6 +71,13 @@ public final class InferenceBench {
     private static final int WARM_UP_SAMPLES = 3;
     private static final int FACTS = 10_000;
     private static final int PAIRS = 5;
+
+    /** Finds the figures that {@code --against} compares, in the output of {@code lookups}. */
+    private static final Pattern COMPARED = Pattern.compile(
+            "100000 tags, index: (\\S+) ms of the client's CPU and (\\S+) ms.* (\\S+) MB allocated", Pattern.DOTALL);
+
+    private static final List<String> COMPARED_NAMES =
+            List.of("the client's CPU per lookup", "the node's CPU per lookup", "the allocation per new tag");
 
     private final Process node;
     private final String address;
@@ -82,10 +96,14 @@ public final class InferenceBench {
                     + cpuMillis(ProcessHandle.current()));
             return;
         }
+        if (args.length == 3 && args[1].equals("--against") && isLauncher(args[0]) && isLauncher(args[2])) {
+            compare(Path.of(args[0]), Path.of(args[2]));
+            return;
+        }
         if (args.length != 2
-                || !Files.isExecutable(Path.of(args[0]))
-                || !List.of("lookups", "first").contains(args[1])) {
-            System.err.println("usage: bench/run InferenceBench LAUNCHER lookups|first");
+                || !isLauncher(args[0])
+                || !List.of("lookups", "fifty", "first").contains(args[1])) {
+            System.err.println("usage: bench/run InferenceBench LAUNCHER lookups|fifty|first|--against LAUNCHER");
             System.exit(2);
         }
         Process node = new ProcessBuilder(
@@ -102,15 +120,72 @@ public final class InferenceBench {
             String address = firstLine(node).replace("ready ", "");
             try (RegistryClient client = connect(address)) {
                 InferenceBench bench = new InferenceBench(node, address, client);
-                if (args[1].equals("first")) {
-                    bench.measureFirstAnswer();
-                } else {
-                    bench.measureLookups();
+                switch (args[1]) {
+                    case "first" -> bench.measureFirstAnswer();
+                    case "fifty" -> bench.measureFiftyAtOnce();
+                    default -> bench.measureLookups();
                 }
             }
         } finally {
             node.destroyForcibly().onExit().join();
         }
+    }
+
+    private static boolean isLauncher(String path) {
+        return Files.isExecutable(Path.of(path));
+    }
+
+    private static void compare(Path launcher, Path other) throws IOException {
+        double[][] ratios = new double[COMPARED_NAMES.size()][PAIRS];
+        for (int pair = 0; pair < PAIRS; pair++) {
+            MatchResult before = runLookups(other);
+            MatchResult after = runLookups(launcher);
+            for (int figure = 0; figure < ratios.length; figure++) {
+                ratios[figure][pair] =
+                        Double.parseDouble(after.group(figure + 1)) / Double.parseDouble(before.group(figure + 1));
+            }
+        }
+        for (int figure = 0; figure < ratios.length; figure++) {
+            Arrays.sort(ratios[figure]);
+            System.out.printf(
+                    "ratio of %s: median %.3f, from %.3f to %.3f%n",
+                    COMPARED_NAMES.get(figure),
+                    ratios[figure][PAIRS / 2],
+                    ratios[figure][0],
+                    ratios[figure][PAIRS - 1]);
+        }
+    }
+
+    /** Runs {@code lookups} in a new JVM, with the jars of the launcher's distribution. */
+    private static MatchResult runLookups(Path launcher) throws IOException {
+        // bench/run puts the lab's own classes first.
+        String classPath = System.getProperty("java.class.path").split(File.pathSeparator, -1)[0]
+                + File.pathSeparator
+                + launcher.toRealPath().resolveSibling("../lib").normalize()
+                + File.separator
+                + "*";
+        Process child = startJvm(
+                List.of("-Xmx256m", "-Duser.language=en", "-Duser.country=US", "-cp", classPath),
+                launcher.toString(),
+                "lookups");
+        String output = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        child.onExit().join();
+        System.out.printf("%s%n%s", launcher, output);
+        return COMPARED.matcher(output)
+                .results()
+                .findFirst()
+                .orElseThrow(() -> new IOException("the round with " + launcher + " failed"));
+    }
+
+    private static Process startJvm(List<String> options, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(options);
+        command.add(InferenceBench.class.getName());
+        command.addAll(List.of(arguments));
+        return new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
     }
 
     private static String firstLine(Process process) throws IOException {
@@ -144,21 +219,44 @@ public final class InferenceBench {
         return "<" + SHOP + subject + "> a <" + SHOP + "card>";
     }
 
-    private void measureLookups() {
+    private void registerPayments() {
         String axiom = "<" + SHOP + "card> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <" + SHOP + "payment> .";
         client.ontologies()
                 .put(new OntologyFile(new Iri(SHOP), RdfFormat.TURTLE, axiom.getBytes(StandardCharsets.UTF_8)));
         register(10, 1, i -> cardPayment("p" + i));
+    }
+
+    private void registerOtherTags(int count) {
+        register(count, 990, i -> "<" + SHOP + "s" + count + "-" + i + "> <" + SHOP + "sells> <" + SHOP + "books>");
+    }
+
+    private void measureFiftyAtOnce() {
+        registerPayments();
+        registerOtherTags(99_990);
+        SemanticIndex index = SemanticIndex.over(client, Reasoning.rdfs());
+        for (String kind : List.of("first", "repeated")) {
+            long beganNanos = System.nanoTime();
+            Stream.generate(() -> index.discoverAsync(PAYMENT).toCompletableFuture())
+                    .limit(50)
+                    .toList()
+                    .forEach(answer -> check(answer.join()));
+            System.out.printf(
+                    "50 %s lookups succeeded within %d ms, in a heap of %d MiB%n",
+                    kind,
+                    Duration.ofNanos(System.nanoTime() - beganNanos).toMillis(),
+                    Runtime.getRuntime().maxMemory() >> 20);
+        }
+    }
+
+    private void measureLookups() {
+        registerPayments();
         SemanticIndex warming = SemanticIndex.over(client);
         for (int i = 0; i < WARM_UP_SAMPLES; i++) {
             repeat(() -> warming.discover(PAYMENT));
             repeat(() -> client.semanticDiscover(PAYMENT));
         }
         for (int total : List.of(1_000, 100_000)) {
-            register(
-                    total == 1_000 ? 990 : 99_000,
-                    990,
-                    i -> "<" + SHOP + "s" + total + "-" + i + "> <" + SHOP + "sells> <" + SHOP + "books>");
+            registerOtherTags(total == 1_000 ? 990 : 99_000);
             SemanticIndex index = SemanticIndex.over(client, Reasoning.rdfs());
             measure(total + " tags, semanticDiscover", () -> client.semanticDiscover(PAYMENT));
             measure(total + " tags, index", () -> index.discover(PAYMENT));
@@ -186,12 +284,15 @@ public final class InferenceBench {
         long endNanos = System.nanoTime() + SAMPLE.toNanos();
         int count = 0;
         for (; count < 10 || System.nanoTime() - endNanos < 0; count++) {
-            SemanticAnswer answer = lookup.get();
-            if (answer.degraded() || answer.matches().size() != 10) {
-                throw new IllegalStateException("wrong answer: " + answer);
-            }
+            check(lookup.get());
         }
         return count;
+    }
+
+    private static void check(SemanticAnswer answer) {
+        if (answer.degraded() || answer.matches().size() != 10) {
+            throw new IllegalStateException("wrong answer: " + answer);
+        }
     }
 
     /** Registers 20 matching tags a second. */
@@ -257,15 +358,7 @@ public final class InferenceBench {
 
     /** Returns the number of selected providers and the CPU time of a new JVM. */
     private static String[] runChild(String argument) throws IOException {
-        Process child = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        InferenceBench.class.getName(),
-                        "--child",
-                        argument)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+        Process child = startJvm(List.of("-cp", System.getProperty("java.class.path")), "--child", argument);
         String line = firstLine(child);
         child.onExit().join();
         return line.split(" ", -1);
