@@ -4,11 +4,11 @@ package io.tagbahn.net;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.tagbahn.text.Plural;
 import java.time.Duration;
@@ -96,9 +96,10 @@ public final class OpenConnections<C> {
     /** Returns a bootstrap for the listening socket, to which the server adds the options and the handler of its connections. */
     public ServerBootstrap bootstrap(EventLoops loops) {
         AcceptHandler accepting = new AcceptHandler();
+        ChannelFactory<ListeningChannel> channels = ListeningChannel::new;
         return new ServerBootstrap()
                 .group(loops.group())
-                .channel(NioServerSocketChannel.class)
+                .channelFactory(channels)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.RECVBUF_ALLOCATOR, accepting.rounds)
@@ -165,6 +166,8 @@ public final class OpenConnections<C> {
     /**
      * Stops accepting, waits up to {@code drain} for calls in flight, then closes all connections. If another thread is
      * already closing, waits for it. Must not be called on an event loop.
+     *
+     * @param acceptor the channel that the {@link #bootstrap} has bound
      */
     public void close(Channel acceptor, Duration drain) {
         if (!closing.compareAndSet(false, true)) {
@@ -172,7 +175,7 @@ public final class OpenConnections<C> {
             return;
         }
         try {
-            acceptor.close().awaitUninterruptibly(CLOSE_BOUND.toMillis());
+            ((ListeningChannel) acceptor).release().awaitUninterruptibly(CLOSE_BOUND.toMillis());
             open.forEach((channel, connection) -> channel.eventLoop().execute(() -> server.drain(connection)));
             if (!awaitConnections(drain)) {
                 log.info("closing {} with calls in flight", Plural.of(open.size(), "connection"));

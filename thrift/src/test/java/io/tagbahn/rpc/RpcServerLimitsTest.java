@@ -28,6 +28,7 @@ import org.apache.thrift.protocol.TStruct;
 import org.apache.thrift.protocol.TType;
 import org.apache.thrift.transport.TMemoryBuffer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -462,6 +463,14 @@ class RpcServerLimitsTest {
             assertThat(raw.receive(WireForm.FRAMED_BINARY).owner()).isEqualTo("hold");
             assertThat(raw.closedByServer()).isTrue();
             closing.join();
+            assertThatThrownBy(node::raw).isInstanceOf(IOException.class);
+        }
+    }
+
+    @RepeatedTest(20)
+    void closedServerRefusesConnectionsAtOnce() {
+        try (ServerCase node = new ServerCase(LIMITS)) {
+            node.server.close();
             assertThatThrownBy(node::raw).isInstanceOf(IOException.class);
         }
     }
