@@ -18,6 +18,7 @@ import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.NoPeersAvailable;
+import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.testing.RegistryCluster;
 import java.io.IOException;
@@ -169,6 +170,7 @@ class EcosystemTest {
         InstanceId coupons = registry.register("coupons", plain).instance().id();
         Registration refunds = registry.register("refunds", plain);
         await().atMost(PATIENCE)
+                .ignoreException(OutcomeUnknown.class)
                 .untilAsserted(() -> assertThat(callers())
                         .filteredOn(CallerRow::watching)
                         .map(CallerRow::query)
@@ -182,6 +184,7 @@ class EcosystemTest {
         refunds.close();
 
         await().atMost(PATIENCE)
+                .ignoreException(OutcomeUnknown.class)
                 .untilAsserted(() -> assertThat(callers())
                         .filteredOn(CallerRow::unmet)
                         .flatMap(CallerRow::unavailableServices)
