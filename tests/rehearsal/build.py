@@ -8,7 +8,7 @@ from pathlib import Path
 
 from machine import HERE, ROOT, SMALL_JVM, run, write
 
-PREVIOUS_RELEASE = "d340ca40"
+PREVIOUS_RELEASE = "f9fd6a50"
 
 
 def programs(launcher: Path) -> None:
@@ -28,8 +28,12 @@ def programs(launcher: Path) -> None:
     _write_class_path("java", [*client, _library("grpc")])
     _write_class_path("spring", [*client, _library("spring-cloud")])
     _write_class_path("eureka", [])
+    _write_class_path("consul", [])
+    shutil.copytree(distribution / "lib", "lib")
+    write("jena.args", f'-cp "{":".join(map(str, [Path.cwd() / "classes", *Path.cwd().glob("lib/*.jar")]))}"')
     javac = ["javac", *(f"-J{option}" for option in SMALL_JVM), "-proc:none", "-d", "classes"]
     run([*javac, "@java.args", "Callers.java"])
+    run([*javac, "@jena.args", "JenaCaller.java"])
     run([*javac, "@eureka.args", ROOT / "tests/third-party/spring/apps/SpringApp.java"])
 
 

@@ -6,6 +6,7 @@ import enum
 import functools
 import http.client
 import re
+import ssl
 import subprocess
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
@@ -17,10 +18,11 @@ TIMEOUT_SECONDS = 20
 BALANCER = "127.0.0.1:8500"
 DNS_CACHE = "127.0.0.2"
 # These programs send no name, so the registry tells them apart by address, as it would on separate hosts.
-ADDRESSES = {"haproxy": "127.0.5.1", "traefik": "127.0.5.2", "prometheus": "127.0.5.3"}
+ADDRESSES = {"haproxy": "127.0.5.1", "traefik": "127.0.5.2", "prometheus": "127.0.5.3", "spring-consul": "127.0.5.4"}
 
 # The clients keep this service registered, and nobody calls it. It is large enough to trigger self-preservation.
 STOCK = [f"127.0.3.{number}:8080" for number in range(1, 41)]
+STOCK_TAG = "https://shop.example/ns#product-search"
 
 
 class Needs(enum.Enum):
@@ -38,11 +40,15 @@ class Needs(enum.Enum):
 class Caller:
     name: str
     call: Callable[[str], str]
-    """Sends one request to a target, and returns the id of the instance that answered. Raises OSError if none did."""
+    """Sends one request to a target, and returns the name of the instance that answered, or raises OSError."""
     start: Callable[[Registry], object] = lambda _: None
     needs: Needs = Needs.NOTHING
     follows_weights: bool = False
     targets: Sequence[str] = ("cards", "payment")
+    recovery_seconds: float = 0
+    """How long the caller can take to notice that the nodes that it needs are back."""
+    registers: bool = False
+    """Whether it registers under its name only once, so that the registry must never lose that instance."""
 
     def reaches(self, target: str) -> bool:
         try:
@@ -55,8 +61,13 @@ class Caller:
         machine.wait_until(f"{self.name} reaches {target}", lambda: self.reaches(target))
 
 
-def get(port: int, path: str, host: str = "127.0.0.1") -> str:
-    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", port, timeout=TIMEOUT_SECONDS)) as connection:
+def get(port: int, path: str, host: str = "127.0.0.1", tls: ssl.SSLContext | None = None) -> str:
+    connection = (
+        http.client.HTTPSConnection("127.0.0.1", port, timeout=TIMEOUT_SECONDS, context=tls)
+        if tls
+        else http.client.HTTPConnection("127.0.0.1", port, timeout=TIMEOUT_SECONDS)
+    )
+    with contextlib.closing(connection):
         try:
             connection.request("GET", path, headers={"Host": host})
             response = connection.getresponse()
@@ -151,7 +162,7 @@ def start_balancer(registry: Registry) -> None:
     servers = "\n".join(f"server {node.name} {node.host}:8500" for node in registry.nodes)
     config = f"""
         listen registry
-            bind {BALANCER},{balancer_for("traefik")},{balancer_for("prometheus")}
+            bind {BALANCER},{balancer_for("traefik")},{balancer_for("prometheus")},{balancer_for("spring-consul")}
             mode http
             timeout connect 5s
             timeout check 5s
@@ -222,17 +233,42 @@ def start_spring(registry: Registry) -> None:
     spring("spring", 7006, "spring", {**tagbahn_properties(registry, "checkout"), **own})
 
 
+def start_spring_consul(registry: Registry) -> None:
+    consul = {
+        "host": ADDRESSES["spring-consul"],
+        "discovery.hostname": ADDRESSES["spring-consul"],
+        "health-indicator.include-services-query": False,
+        "discovery.query-passing": True,
+        "discovery.heartbeat.enabled": True,
+        "discovery.heartbeat.ttl": f"{LEASE_SECONDS}s",
+        "discovery.heartbeat.interval-ratio": 0.3,
+        **({"discovery.acl-token": registry.token} if registry.token else {}),
+    }
+    properties = {
+        "spring.application.name": "spring-consul",
+        "spring.cloud.loadbalancer.cache.ttl": "1s",
+        **{f"spring.cloud.consul.{key}": value for key, value in consul.items()},
+    }
+    spring("spring-consul", 7011, "consul", properties)
+
+
 def start_clients(registry: Registry) -> None:
     """Starts the Java, Python and Node.js programs. They run whichever callers are selected, to register stock."""
     java = ["java", *machine.SMALL_JVM, "-Xmx192m", "-Dsun.net.httpserver.nodelay=true", "@../java.args", "Callers"]
-    machine.start("java", [*java, "7008", f"http://{BALANCER}", *STOCK[0::3]], registry.variables())
-    machine.start("python", ["/usr/bin/python3", "../caller.py", "7009", *STOCK[1::3]], registry.variables())
-    machine.start("node", ["node", "../caller.mjs", "7010", *STOCK[2::3]], registry.variables())
+    variables = {**registry.variables(), "STOCK_TAG": STOCK_TAG}
+    machine.start("java", [*java, "7008", f"http://{BALANCER}", *STOCK[0::3]], variables)
+    machine.start("python", ["/usr/bin/python3", "../caller.py", "7009", *STOCK[1::3]], variables)
+    machine.start("node", ["node", "../caller.mjs", "7010", *STOCK[2::3]], variables)
 
 
-def start_router(registry: Registry) -> None:
+def start_jena(registry: Registry) -> None:
+    java = ["java", *machine.SMALL_JVM, "-Xmx192m", "-Dsun.net.httpserver.nodelay=true", "@../jena.args", "JenaCaller"]
+    machine.start("jena", [*java, "7012", machine.ROOT / "examples/shop/fast.rules"], registry.variables())
+
+
+def router(name: str, port: int, registry: Registry, *options: str) -> machine.Process:
     variables = {**registry.variables(), "TAGBAHN_JVM_OPTS": " ".join(["-Xmx192m", *machine.SMALL_JVM])}
-    machine.start("router", [registry.release, "route", "--listen", "127.0.0.1:7007"], variables)
+    return machine.start(name, [registry.release, "route", "--listen", f"127.0.0.1:{port}", *options], variables)
 
 
 CALLERS = {
@@ -246,9 +282,13 @@ CALLERS = {
         # Traefik reads Consul's catalog, which lists no concepts.
         Caller("traefik", by_path(7004), start_traefik, targets=["cards"]),
         Caller("orbitz", by_path(7008, "orbitz")),
+        # The balancer checks the nodes every 2 s, and Spring keeps a result for 1 s.
+        Caller("spring-consul", by_path(7011), start_spring_consul, Needs.ONE_NODE, recovery_seconds=5, registers=True),
         Caller("eureka", by_path(7005), start_eureka, follows_weights=True),
-        Caller("router", by_host(7007), start_router, follows_weights=True),
+        Caller("router", by_host(7007), functools.partial(router, "router", 7007), follows_weights=True),
         Caller("java", by_path(7008, "java"), follows_weights=True),
+        # Its rule selects the instances of cards and wallet, by the facts that they register.
+        Caller("jena", by_path(7012), start_jena, follows_weights=True, targets=["payment"]),
         Caller("spring", by_path(7006), start_spring, follows_weights=True),
         Caller("grpc", by_path(7008, "grpc"), follows_weights=True),
         Caller("python", by_path(7009), follows_weights=True),

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Shows, without Tagbahn, which requests the callers lose by their own design."""
 
+import json
 import socket
 import struct
 import threading
@@ -8,7 +9,7 @@ import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import machine
-from callers import CALLERS, Caller, Needs, by_path, example, haproxy
+from callers import ADDRESSES, CALLERS, Caller, Needs, by_path, example, haproxy
 from registry import Registry
 
 NOERROR, SERVFAIL = 0, 2
@@ -46,6 +47,24 @@ class NameServer:
             self._socket.sendto(b"".join([header, question, *answers, *additional]), client)
 
 
+def _start_consul(servers: list[NameServer]) -> None:
+    """Stands in for the balancer: lists one instance of every service, unless all name servers fail."""
+    instance = {"Node": {}, "Service": {"ID": "stub", "Address": "127.0.0.1", "Port": 8080}, "Checks": []}
+
+    class Consul(BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            self.send_response_only(200 if any(server.code == NOERROR for server in servers) else 503)
+            self.end_headers()
+            self.wfile.write(json.dumps([instance] if self.path.startswith("/v1/health/") else {}).encode())
+
+        def do_PUT(self) -> None:
+            self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            self.do_GET()
+
+    stub = ThreadingHTTPServer((ADDRESSES["spring-consul"], 8500), Consul)
+    threading.Thread(target=stub.serve_forever, daemon=True).start()
+
+
 def _record(name: bytes, record_type: int) -> bytes:
     data = RECORD_DATA[record_type]
     return name + struct.pack("!2HIH", record_type, 1, 1, len(data)) + data
@@ -55,6 +74,7 @@ def run(registry: Registry) -> tuple[str, bool]:
     """Puts name servers at the nodes' addresses. Returns the report, and whether each caller needs what it claims."""
     servers = [NameServer(node.host) for node in registry.nodes]
     threading.Thread(target=ThreadingHTTPServer(("127.0.0.1", 8080), Service).serve_forever, daemon=True).start()
+    _start_consul(servers)
     callers = [caller for caller in CALLERS.values() if caller.needs is not Needs.NOTHING]
     for caller in callers:
         caller.start(registry)
@@ -62,7 +82,7 @@ def run(registry: Registry) -> tuple[str, bool]:
     with_hold = _start_haproxy("with-hold", 7201, registry, {})
     without_hold = _start_haproxy("without-hold", 7202, registry, {"hold other .*": ""})
 
-    lines, passed = [f"controls: failures in {REQUESTS} requests, with stub name servers in place of the nodes"], True
+    lines, passed = [f"controls: failures in {REQUESTS} requests, with stub servers in place of the nodes"], True
     for failing in 0, 1, len(servers):
         for server in servers[:failing]:
             server.code = SERVFAIL
@@ -72,7 +92,7 @@ def run(registry: Registry) -> tuple[str, bool]:
             for caller in callers:
                 lost[caller.name] += not caller.reaches("cards")
         counts = ", ".join(f"{name} {count}" for name, count in lost.items())
-        lines.append(f"SERVFAIL from {failing} of {len(servers)} servers: {counts}")
+        lines.append(f"Errors from {failing} of {len(servers)} servers: {counts}")
         for caller in callers:
             if caller.needs.is_met(len(servers) - failing, len(servers)) == bool(lost[caller.name]):
                 lines.append(f"FAILED: that contradicts {caller.needs} of {caller.name}")

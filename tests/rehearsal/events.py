@@ -2,11 +2,11 @@
 """What happens to the registry. Each sleep is the duration of a fault."""
 
 import time
-from signal import SIGCONT, SIGKILL, SIGSTOP, SIGTERM
+from signal import SIGKILL, SIGTERM
 
 import machine
 from registry import LEASE_SECONDS, Connection
-from report import describe
+from report import clock
 from shop import Shop
 from traffic import since
 
@@ -22,7 +22,7 @@ def upgrade(shop: Shop) -> None:
     for step, launcher in ("upgrade", registry.release), ("rollback", previous), ("upgrade again", registry.release):
         for node in registry.nodes:
             node.launcher = launcher
-        rolling_restart(shop, step)
+        _restart_each(shop, step)
 
 
 def crash(shop: Shop) -> None:
@@ -38,14 +38,19 @@ def pause(shop: Shop) -> None:
     shop.begin("pause")
     alone = len(shop.registry.nodes) == 1
     for node in shop.victims:
-        node.process.send_signal(SIGSTOP)
-        time.sleep(PAST_SELF_PRESERVATION_SECONDS if alone else PAST_A_LEASE_SECONDS)
-        node.process.send_signal(SIGCONT)
-        shop.registry.await_ready()
+        shop.registry.pause(node, PAST_SELF_PRESERVATION_SECONDS if alone else PAST_A_LEASE_SECONDS)
     shop.replace_instance()
 
 
-def rolling_restart(shop: Shop, step: str = "rolling restart") -> None:
+def rolling_restart(shop: Shop) -> None:
+    _restart_each(shop, "rolling restart")
+    for probe in shop.probes:
+        for kind, lookups in probe.lookups.items():
+            if marked := [lookup for lookup in since(shop.rows[-1].began, lookups) if lookup.answer == "marked"]:
+                shop.fail(f"{probe.node.name} marked {len(marked)} lookups by {kind}, from {clock(marked[0].began)}")
+
+
+def _restart_each(shop: Shop, step: str) -> None:
     shop.begin(step)
     for node in shop.registry.nodes:
         shop.registry.stop([node], SIGTERM)
@@ -87,11 +92,4 @@ def upload(shop: Shop) -> None:
     status, response = connection.request(f"/v1/ontologies/-?iri={iri}", "PUT", header + concepts)
     if status // 100 != 2:
         shop.fail(f"the upload failed: {status} {response}")
-    shop.replace_instance()
-
-    began = shop.rows[-1].began
-    for probe in shop.probes:
-        if unready := [outcome for outcome in since(began, probe.readiness) if outcome.error]:
-            shop.fail(f"readiness probes: {describe(unready)}")
-        if refused := sum(lookup.answer == "refused" for lookup in since(began, probe.lookups)):
-            shop.fail(f"{probe.node.name} refused {refused} lookups by name")
+    shop.replace_instance(complete_by=["name", "tag"])

@@ -56,7 +56,10 @@ def start(name: str, command: Command, variables: Mapping[str, str] | None = Non
     """Starts a program, and appends its output to NAME.log."""
     with open(f"{name}.log", "a") as log:
         environment = {**os.environ, **(variables or {})}
-        return subprocess.Popen(command, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        # Linux shares the CPU equally among sessions, so a JVM that starts does not starve the other programs.
+        return subprocess.Popen(
+            command, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True
+        )
 
 
 def holds_within(seconds: float, condition: Callable[[], object]) -> bool:
@@ -68,6 +71,6 @@ def holds_within(seconds: float, condition: Callable[[], object]) -> bool:
     return True
 
 
-def wait_until(description: str, condition: Callable[[], object]) -> None:
-    if not holds_within(PATIENCE_SECONDS, condition):
-        raise RuntimeError(f"timed out waiting until {description}")
+def wait_until(description: str, condition: Callable[[], object], seconds: float = PATIENCE_SECONDS) -> None:
+    if not holds_within(seconds, condition):
+        raise RuntimeError(f"timed out after {seconds} s of waiting until {description}")

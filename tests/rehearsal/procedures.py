@@ -25,24 +25,24 @@ ROUNDS_MAX = 10
 
 
 def canary(shop: Shop) -> None:
-    raise_old_version, give_half = _commands(RELEASE_GUIDE, "Release a new version")
-    (roll_back,) = _commands(RELEASE_GUIDE, "Roll back")
+    raise_old_version, give_half, *_ = _commands(RELEASE_GUIDE, "Release a new version")
+    roll_back, *_ = _commands(RELEASE_GUIDE, "Roll back")
 
     shop.begin("canary at 5%")
     stable = _keep_one_instance(shop)
     shop.registry.operate(*raise_old_version)
     new = shop.deploy("cards", version=2)
-    _check_share(shop, new, 0.05)
+    if not shop.short:
+        _check_share(shop, new, 0.05)
 
     shop.begin("canary at 50%")
     shop.registry.operate(*give_half)
-    flows = shop.flows_to("cards", "payment")
-    shop.await_flows(flows, f"call {new.id}", lambda answers: new.id in answers)
+    shop.await_calls(new)
     _check_share(shop, new, 0.5)
 
     shop.begin("canary rolled back")
     shop.registry.operate(*roll_back)
-    _check_move(shop, flows, stable.id)
+    _check_move(shop, shop.flows_to("cards", "payment"), stable.name)
     _restore_cards(shop, new)
 
 
@@ -62,7 +62,7 @@ def move_concept(shop: Shop) -> None:
         flow.stop()
     shop.begin("concept moved")
     shop.registry.operate(*stop_cards)
-    _check_move(shop, shop.flows_to("payment"), wallet.id)
+    _check_move(shop, shop.flows_to("payment"), wallet.name)
     _restore_cards(shop, wallet)
     for flow in by_name:
         shop.add_flow(flow.caller, flow.target)
@@ -112,8 +112,7 @@ def _commands(page: str, heading: str) -> list[list[str]]:
 def _keep_one_instance(shop: Shop) -> Instance:
     """The guide's weights are for one instance of the old version."""
     spare = shop.cards.pop()
-    shop.deregister(spare)
-    shop.stop_when_unused(spare, shop.cards[0])
+    shop.withdraw([spare], shop.cards[0])
     return shop.cards[0]
 
 
@@ -121,8 +120,7 @@ def _restore_cards(shop: Shop, extra: Instance) -> None:
     """Returns to two instances of cards with their own weights."""
     shop.registry.operate("set-weight", shop.cards[0].id, "--clear")
     shop.cards.append(shop.deploy("cards"))
-    shop.deregister(extra)
-    shop.stop_when_unused(extra, shop.cards[1])
+    shop.withdraw([extra], shop.cards[1])
 
 
 def _check_share(shop: Shop, instance: Instance, share: float) -> None:
@@ -134,11 +132,11 @@ def _check_share(shop: Shop, instance: Instance, share: float) -> None:
             for _ in range(ROUNDS_MAX):
                 flow.burst(round(EXPECTED_CALLS_PER_ROUND / share))
                 answers = flow.answers(began)
-                actual = answers.count(instance.id) / max(1, len(answers))
+                actual = answers.count(instance.name) / max(1, len(answers))
                 if abs(actual - share) <= SHARE_TOLERANCE * share:
                     break
             else:
-                shop.fail(f"{flow} sent {actual:.1%} of {len(answers)} calls to {instance.id}, not {share:.0%}")
+                shop.fail(f"{flow} sent {actual:.1%} of {len(answers)} calls to {instance.name}, not {share:.0%}")
             measured.append(f"{flow.caller.name} {actual:.1%}")
     if measured:
         shop.rows[-1].notes.append(", ".join(measured))

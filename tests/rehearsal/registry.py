@@ -5,11 +5,14 @@ import http.client
 import json
 import signal
 import ssl
+import time
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
+import certificates
 import machine
+from outages import JOIN_SECONDS, LAUNCH_SECONDS, RESUME_SECONDS, STOP_SECONDS, Outages
 
 LEASE_SECONDS = 10
 HOSTS = {"single": ["127.0.1.1"], "cluster": ["127.0.1.1", "127.0.1.2", "127.0.1.3"]}
@@ -20,8 +23,6 @@ compat.consul=true
 compat.eureka=true
 compat.eureka-warm-up={LEASE_SECONDS + 2}s
 compat.trusted-proxies=127.0.0.1
-# The callers share the machine with the nodes, and their load is not what is tested.
-admission.mode=observe
 """
 SECURITY = """
 cluster.keys-dir=keys/every-node
@@ -37,6 +38,7 @@ class Node:
         self.name = f"node-{number}"
         self.host = host
         self.launcher = launcher
+        self.outages = Outages()
         # The third node has no room for the large taxonomy. A small heap would do the same, but less predictably.
         self._limits = ["--set=ontology.document-bytes=256KiB"] if number == 3 else []
 
@@ -99,57 +101,70 @@ class Registry:
         credentials = {"TAGBAHN_TOKEN_FILE": token_file, "TAGBAHN_TLS_CA": "ca.pem"} if self.secured else {}
         return {"TAGBAHN_REGISTRY": self.addresses, "LEASE_SECONDS": str(LEASE_SECONDS), **credentials}
 
-    def operate(self, *arguments: str | Path) -> str:
-        """Runs the tagbahn command as the operator."""
-        return machine.run([self.nodes[0].launcher, *arguments], self.variables("operator.token"))
+    def operate(self, *arguments: str | Path, token_file: str = "operator.token") -> str:
+        """Runs the tagbahn command."""
+        return machine.run([self.nodes[0].launcher, *arguments], self.variables(token_file))
+
+    def create_token(self, file: str, rule: str) -> str:
+        self.operate("token", "create", "--allow", rule, "--out", file)
+        return self._await_token(file)
 
     def start(self, nodes: Sequence[Node]) -> None:
+        """Starts the nodes that are down, and waits until all nodes are ready."""
         for node in nodes:
             node.start()
-        self.await_ready()
+        for node in nodes:
+            self.await_status(node, "/health/live", 200, seconds=LAUNCH_SECONDS)
+        self._await_ready()
 
     def stop(self, nodes: Sequence[Node], how: signal.Signals) -> None:
         for node in nodes:
+            node.outages.begin()
             node.process.send_signal(how)
         for node in nodes:
-            node.process.wait(machine.PATIENCE_SECONDS)
+            node.process.wait(STOP_SECONDS)
 
-    def await_ready(self) -> None:
+    def pause(self, node: Node, seconds: float) -> None:
+        node.outages.begin()
+        node.process.send_signal(signal.SIGSTOP)
+        time.sleep(seconds)
+        node.process.send_signal(signal.SIGCONT)
+        time.sleep(RESUME_SECONDS)
+        self._await_ready()
+
+    def _await_ready(self) -> None:
+        for node in self.nodes:
+            node.outages.end_within(JOIN_SECONDS)
         for node in self.nodes:
             self.await_status(node, "/health/ready", 200)
+            node.outages.end_within(0)
 
-    def await_status(self, node: Node, path: str, status: int) -> None:
-        connection = Connection(self, node, self.token or self.operator_token)
+    def await_status(
+        self, node: Node, path: str, status: int, token: str = "", seconds: float = machine.PATIENCE_SECONDS
+    ) -> None:
+        connection = Connection(self, node, token or self.token)
 
         def has_status() -> bool:
             if node.process.poll() is not None:
                 raise RuntimeError(f"{node.name} exited with {node.process.returncode}")
             return connection.request(path)[0] == status
 
-        machine.wait_until(f"{node.name} answers {path} with {status}", has_status)
+        machine.wait_until(f"{node.name} answers {path} with {status}", has_status, seconds)
 
     def _create_keys(self) -> None:
-        request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes"
-        names = ",".join(f"IP:{node.host}" for node in self.nodes)
-        for command in (
-            f"{request} -subj /CN=CA -addext keyUsage=critical,keyCertSign -keyout ca.key -out ca.pem",
-            f"{request} -subj /CN=Tagbahn -CA ca.pem -CAkey ca.key -keyout tls.key -out tls.crt"
-            f" -addext subjectAltName={names} -addext basicConstraints=CA:FALSE",
-            "keytool -importcert -noprompt -file ca.pem -keystore ca.p12 -storepass changeit",
-        ):
-            machine.run(command.split())
+        certificates.create_authority()
+        certificates.issue("tls", [node.host for node in self.nodes])
         self.tls.load_verify_locations("ca.pem")
         machine.run([self.nodes[0].launcher, "keys", "init", "keys"])
 
     def _create_tokens(self) -> None:
         first = self.nodes[0]
         machine.run([first.launcher, "token", "bootstrap", "--data-dir", first.name, "--out", "operator.token"])
-        self.operator_token = Path("operator.token").read_text().strip()
-        self._await_token()
-        self.operate("token", "create", "--allow", "read,register", "--out", "shop.token")
-        self.token = Path("shop.token").read_text().strip()
-        self._await_token()
+        self.operator_token = self._await_token("operator.token")
+        self.token = self.create_token("shop.token", "read,register")
 
-    def _await_token(self) -> None:
+    def _await_token(self, file: str) -> str:
+        token = Path(file).read_text().strip()
         for node in self.nodes:
-            self.await_status(node, "/v1/services", 200)
+            self.await_status(node, "/v1/services", 200, token)
+        return token

@@ -19,14 +19,17 @@ from callers import CALLERS
 from report import LEGEND
 from stage import EVENTS, Plan
 
-PROCEDURES = ["canary", "move-concept", "migration", "retire"]
-# On one node, a rolling restart is a whole restart, and a power cut is a crash. That leaves time for the procedures.
 STAGES = {
-    "single": [event for event in EVENTS if event not in ("rolling-restart", "power-cut")],
-    "cluster": [event for event in EVENTS if event not in PROCEDURES],
+    # One open node has no certificates or tokens. Its rolling restart is a whole restart, and its power cut is a crash.
+    "single": [event for event in EVENTS if event not in ("renewal", "releases", "rolling-restart", "power-cut")],
+    "cluster": list(EVENTS),
     "controls": [],
 }
-LONG_EVENTS = ["upgrade", "canary", "migration", "retire"]
+SHORT_STAGES = {
+    "single": ["crash", "pause", "whole-restart", "move-concept", "migration", "upload"],
+    "cluster": ["crash", "pause", "rolling-restart", "whole-restart", "power-cut", "canary", "retire", "upload"],
+    "controls": [],
+}
 
 
 def launcher(text: str) -> Path:
@@ -40,7 +43,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument(
         "--short",
         action="store_true",
-        help=f"strike one node instead of each in turn, and leave out: {', '.join(LONG_EVENTS)}",
+        help="strike one node instead of each in turn, shorten the procedures, and leave out some events",
     )
     for option, names in ("--stages", STAGES), ("--events", EVENTS), ("--callers", CALLERS):
         parser.add_argument(option, nargs="+", choices=list(names), metavar="NAME", help="select from: %(choices)s")
@@ -59,16 +62,16 @@ def parse_options() -> argparse.Namespace:
 
 
 def make_plans(options: argparse.Namespace) -> list[Plan]:
-    """Runs each event on its usual stages, unless both the stages and the events are given."""
-    wanted = options.events or [event for event in EVENTS if not (options.short and event in LONG_EVENTS)]
+    usual = SHORT_STAGES if options.short else STAGES
     callers = [name for name in CALLERS if name in (options.callers or CALLERS)]
     plans = []
     for stage in dict.fromkeys(options.stages or STAGES):
-        possible = EVENTS if options.stages and options.events else STAGES[stage]
-        events = [event for event in possible if event in wanted]
+        events = [event for event in STAGES[stage] if event in (options.events or usual[stage])]
         previous = (options.previous or build.previous_release()) if "upgrade" in events else ""
         if events or not options.events:
             plans.append(Plan(stage, events, callers, options.short, str(options.launcher), str(previous)))
+    if not plans:
+        raise SystemExit("None of these events runs on these stages. The stage cluster has every event.")
     return plans
 
 

@@ -3,15 +3,18 @@
 
 import time
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 
 from traffic import Flow, Outcome, Probe, is_excused
 
 LEGEND = """\
-(N)      requests that failed by the caller's own design: with musl and glibc while no node was ready,
-         and with nginx while any node was not. The column dnsmasq is nginx behind that DNS cache.
-lookups  direct lookups that lacked a running instance and were not marked INCOMPLETE"""
+(N)      requests that failed because the rehearsal had stopped or paused the nodes that they need: all nodes for musl,
+         glibc and spring-consul, any node for nginx, and the node that was asked for lookups and ready
+dnsmasq  nginx behind that DNS cache
+lookups  direct lookups by name, tag and concept that were refused, or lacked an instance without the mark INCOMPLETE
+ready    readiness checks"""
 
 
 @dataclass
@@ -26,25 +29,28 @@ class Row:
 
 def render(title: str, rows: Sequence[Row], flows: Sequence[Flow], probes: Sequence[Probe]) -> tuple[str, bool]:
     """Returns the report, and whether the rehearsal has passed."""
-    callers = list(dict.fromkeys(flow.caller.name for flow in flows))
-    table = [[title, "seconds", "requests", *callers, "lookups"]]
+    series: list[tuple[str, Sequence[Outcome], Callable[[Outcome], bool]]] = [
+        *((flow.caller.name, flow.outcomes, partial(is_excused, flow.caller, probes=probes)) for flow in flows),
+        *(("lookups", lookups, probe.is_excused) for probe in probes for lookups in probe.lookups.values()),
+        *(("ready", probe.readiness, probe.is_excused) for probe in probes),
+    ]
+    columns = list(dict.fromkeys(name for name, _, _ in series))
+    table = [[title, "seconds", "requests", *columns]]
     notes: list[str] = []
     problems: list[str] = []
     for row, ended in zip(rows, [*(row.began for row in rows[1:]), time.monotonic()], strict=True):
         sent: Counter[str] = Counter()
         excused: Counter[str] = Counter()
-        failed: dict[str, list[Outcome]] = {name: [] for name in callers}
-        for flow in flows:
-            for request in _between(row.began, ended, flow.outcomes):
-                sent[flow.caller.name] += 1
-                if request.error and is_excused(flow.caller, request, probes):
-                    excused[flow.caller.name] += 1
+        failed: dict[str, list[Outcome]] = {name: [] for name in columns}
+        for name, outcomes, has_cause in series:
+            for request in _between(row.began, ended, outcomes):
+                sent[name] += 1
+                if request.error and has_cause(request):
+                    excused[name] += 1
                 elif request.error:
-                    failed[flow.caller.name].append(request)
-        cells = [_cell(sent[name], len(failed[name]), excused[name]) for name in callers]
-        lookups = [lookup for probe in probes for lookup in _between(row.began, ended, probe.lookups)]
-        failed["lookups"] = [lookup for lookup in lookups if lookup.error]
-        table.append([row.name, f"{ended - row.began:.0f}", str(sent.total()), *cells, str(len(failed["lookups"]))])
+                    failed[name].append(request)
+        cells = [_cell(sent[name], len(failed[name]), excused[name]) for name in columns]
+        table.append([row.name, f"{ended - row.began:.0f}", str(sent.total()), *cells])
 
         losses = [f"{name}: {describe(requests)}" for name, requests in failed.items() if requests]
         problems += [f"FAILED {row.name}: {problem}" for problem in [*losses, *row.problems]]
@@ -56,7 +62,7 @@ def describe(failures: Sequence[Outcome]) -> str:
     """Gives the times of day, to compare with the logs, and the first error."""
     first = min(failures, key=lambda failure: failure.began)
     ended = max(failure.ended for failure in failures)
-    return f"{len(failures)} from {clock(first.began)} to {clock(ended)}, first: {first.error[:200]}"
+    return f"{len(failures)} from {clock(first.began)} to {clock(ended)}, first: {first.error[:400]}"
 
 
 def clock(moment: float) -> str:

@@ -20,6 +20,8 @@ REFUSED = 2
 DRAINED_SECONDS = 45
 # The callers that send no name and share an address. Only their interface tells them apart.
 INTERFACES = {"grpc": "thrift", "nginx": "dns", "dnsmasq": "dns", "musl": "dns", "glibc": "dns"}
+# The short form checks one caller for each way in which the registry learns what a caller needs.
+SHORT_CALLERS = {"musl", "spring-consul", "eureka", "java", "jena"}
 
 
 def retire(shop: Shop) -> None:
@@ -29,9 +31,10 @@ def retire(shop: Shop) -> None:
     prometheus = _start_prometheus(registry)
     options = "--name coupons --id coupons-1 --address 127.0.4.2:8080".split()
     process = machine.start("coupons", [registry.release, "register", *options], registry.variables())
-    unused, crashing = Instance("coupons-1", process), shop.deploy("refunds")
+    unused, crashing = Instance("coupons-1", "coupons-1", process), shop.deploy("refunds")
     for each in shop.callers:
-        _check_refusal(shop, each)
+        if not shop.short or each.name in SHORT_CALLERS:
+            _check_refusal(shop, each)
 
     shop.begin("unused service retired")
     machine.wait_until("Prometheus discovers coupons", lambda: _finds('up{service="coupons"}'))
@@ -44,9 +47,9 @@ def retire(shop: Shop) -> None:
     shop.rows[-1].notes.append(f"ignored callers: {', '.join(sorted(waived)) or 'none'}")
     if _drain(registry, "coupons", waived, has_gaps)[0] != 0:
         shop.fail(f"coupons was not drained with the waivers of {verdict}")
-    time.sleep(DRAINED_SECONDS)
-    shop.deregister(unused)
-    unused.process.kill()
+    drained = time.monotonic() + DRAINED_SECONDS
+    if not shop.short:
+        _remove(shop, unused, drained)
 
     shop.begin("outage pages")
     caller = Connection(registry, registry.nodes[0], registry.token)
@@ -58,9 +61,17 @@ def retire(shop: Shop) -> None:
     asks_and_is_paged()
     crashing.process.kill()
     machine.wait_until("the outage of refunds pages", asks_and_is_paged)
+    if shop.short:
+        _remove(shop, unused, drained)
     if _finds('count_over_time(ALERTS{alertstate="firing", service="coupons"}[1h])'):
         shop.fail("the retirement of coupons raised an alert")
     prometheus.terminate()
+
+
+def _remove(shop: Shop, instance: Instance, moment: float) -> None:
+    time.sleep(max(0, moment - time.monotonic()))
+    shop.deregister(instance)
+    instance.process.kill()
 
 
 def _check_refusal(shop: Shop, caller: Caller) -> None:
@@ -90,7 +101,7 @@ def _names_of(caller: Caller, verdict: Any, registry: Registry) -> set[str]:
     interface = "consul" if caller.name == "traefik" and registry.secured else INTERFACES.get(caller.name)
     if interface:
         return {row["caller"] for row in rows if row["interface"] == interface} - distinct
-    return {row["caller"] for row in rows} & {ADDRESSES.get(caller.name, caller.name)}
+    return {row["caller"] for row in rows} & {caller.name, ADDRESSES.get(caller.name)}
 
 
 def _drain(

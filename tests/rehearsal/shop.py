@@ -3,6 +3,7 @@
 
 import itertools
 import time
+import urllib.parse
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
 
@@ -10,19 +11,27 @@ import machine
 from callers import Caller, start_balancer, start_clients
 from registry import LEASE_SECONDS, Registry
 from report import Row, clock
-from traffic import Flow, Probe, since
+from traffic import LOOKUPS, Flow, Probe, since
 
 # Traefik backs off for up to 90 seconds after a long outage.
 FOLLOW_SECONDS = 100
 CHECKPOINT_SECONDS = 6
 # A caller has stopped calling an instance once this many answers in a row have come from others.
 QUIET_ANSWERS = 20
+NAMESPACE_IRI = "https://shop.example/ns#"
+RDF_TYPE = "http://www.w3.org/1999/02/22-rdf-syntax-ns#type"
 
 
 @dataclass(frozen=True)
 class Instance:
     id: str
+    name: str
+    """What it answers. Unlike an id, a name is never used again."""
     process: machine.Process
+
+    @property
+    def path(self) -> str:
+        return f"/v1/instances/{urllib.parse.quote(self.id, safe='')}"
 
 
 class Shop:
@@ -30,6 +39,7 @@ class Shop:
         self.name = name
         self.registry = registry
         self.callers = callers
+        self.short = short
         self.victims = registry.nodes[:1] if short else registry.nodes
         """The nodes that an event strikes in turn."""
         self.cards: list[Instance] = []
@@ -56,7 +66,7 @@ class Shop:
             caller.await_target(target)
         self.flows = [Flow(caller, target) for caller, target in pairs]
         self.probes = [Probe(registry, node) for node in registry.nodes]
-        machine.wait_until("every node lists all of stock", lambda: not self._incomplete_nodes(0))
+        machine.wait_until("every node lists all of stock", lambda: not self._incomplete_nodes(0, LOOKUPS))
         time.sleep(CHECKPOINT_SECONDS)
 
     def begin(self, step: str) -> None:
@@ -76,17 +86,29 @@ class Shop:
     def flows_to(self, *targets: str) -> list[Flow]:
         return [flow for flow in self.flows if flow.is_running() and flow.target in targets]
 
-    def deploy(self, service: str, version: int = 1) -> Instance:
+    def deploy(self, service: str, version: int = 1, host: str = "", token_file: str = "shop.token") -> Instance:
+        """Starts an instance with a new address and id, or on the given host with the default id."""
         number = next(self._numbers)
         name = f"{service}-{number}"
-        command = ["node", "../service.mjs", service, name, f"127.0.2.{number}", str(version)]
-        instance = Instance(name, machine.start(name, command, self.registry.variables()))
-        self.registry.await_status(self.registry.nodes[0], f"/v1/instances/{name}", 200)
+        id_and_host = ["", host] if host else [name, f"127.0.2.{number}"]
+        tags = _payment_facts(name) if service in ("cards", "wallet") else []
+        command = ["node", "../service.mjs", service, name, *id_and_host, str(version), *tags]
+        process = machine.start(name, command, self.registry.variables(token_file))
+        instance = Instance(f"{service}/{host}:8080" if host else name, name, process)
+        self.registry.await_status(self.registry.nodes[0], instance.path, 200, seconds=FOLLOW_SECONDS)
         return instance
 
     def deregister(self, instance: Instance) -> None:
         instance.process.terminate()
-        self.registry.await_status(self.registry.nodes[0], f"/v1/instances/{instance.id}", 404)
+        self.registry.await_status(self.registry.nodes[0], instance.path, 404)
+
+    def withdraw(self, old: Sequence[Instance], new: Instance) -> None:
+        """Deregisters instances, and stops them once the callers have moved to another."""
+        for instance in old:
+            self.deregister(instance)
+        self.await_move(old, new)
+        for instance in old:
+            instance.process.kill()
 
     def await_flows(self, flows: Collection[Flow], expectation: str, holds: Callable[[list[str]], bool]) -> None:
         """Waits until each flow's answers from now on meet the expectation. A flow can delay the run only once."""
@@ -100,22 +122,25 @@ class Shop:
         for flow in self._stuck:
             self.fail(f"{flow} did not {expectation}")
 
-    def stop_when_unused(self, old: Instance, new: Instance) -> None:
-        """Stops a deregistered instance once the callers have moved to another."""
+    def await_calls(self, instance: Instance) -> None:
+        flows = self.flows_to("cards", "payment")
+        self.await_flows(flows, f"call {instance.name}", lambda answers: instance.name in answers)
+
+    def await_move(self, old: Sequence[Instance], new: Instance) -> None:
+        names = {instance.name for instance in old}
 
         def moved(answers: list[str]) -> bool:
-            return new.id in answers and len(answers) >= QUIET_ANSWERS and old.id not in answers[-QUIET_ANSWERS:]
+            return new.name in answers and len(answers) >= QUIET_ANSWERS and names.isdisjoint(answers[-QUIET_ANSWERS:])
 
         began = time.monotonic()
         flows = self.flows_to("cards", "payment")
-        self.await_flows(flows, f"move from {old.id} to {new.id}", moved)
-        old.process.kill()
+        self.await_flows(flows, f"move from {', '.join(sorted(names))} to {new.name}", moved)
         for flow in flows:
-            delays = [request.began - began for request in since(began, flow.outcomes) if request.answer == old.id]
+            delays = [request.began - began for request in since(began, flow.outcomes) if request.answer in names]
             if delays and delays[-1] > LEASE_SECONDS:
-                self.rows[-1].notes.append(f"{flow} used the deregistered instance for {delays[-1]:.0f} s")
+                self.rows[-1].notes.append(f"{flow} used a withdrawn instance for {delays[-1]:.0f} s")
 
-    def replace_instance(self) -> None:
+    def replace_instance(self, complete_by: Collection[str] = tuple(LOOKUPS)) -> None:
         """Proves that every caller still follows changes, and waits until the registry has recovered.
 
         The old instance deregisters first, so a caller that has found the new one knows of both changes.
@@ -125,14 +150,27 @@ class Shop:
         self.cards.append(self.deploy("cards"))
         # By then a lease that is no longer renewed has expired, and the checkpoints have the replacement.
         settled = time.monotonic() + LEASE_SECONDS
-        self.stop_when_unused(old, self.cards[-1])
+        self.await_move([old], self.cards[-1])
+        old.process.kill()
         settled = max(settled, time.monotonic() + 2)
-        if not machine.holds_within(FOLLOW_SECONDS, lambda: not self._incomplete_nodes(settled)):
-            self.fail(f"no complete result from {', '.join(self._incomplete_nodes(settled))}")
+        if not machine.holds_within(FOLLOW_SECONDS, lambda: not self._incomplete_nodes(settled, complete_by)):
+            self.fail(f"no complete result from {', '.join(self._incomplete_nodes(settled, complete_by))}")
+        for caller in self.callers:
+            if caller.registers:
+                path = f"/v1/services/{caller.name}/instances"
+                self.registry.await_status(self.registry.nodes[0], path, 200, seconds=FOLLOW_SECONDS)
 
-    def _incomplete_nodes(self, moment: float) -> list[str]:
+    def _incomplete_nodes(self, moment: float, kinds: Collection[str]) -> list[str]:
         return [
-            probe.node.name
+            f"{probe.node.name} by {kind}"
             for probe in self.probes
-            if not any(lookup.answer == "complete" for lookup in since(moment, probe.lookups))
+            for kind in kinds
+            if not any(lookup.answer == "complete" for lookup in since(moment, probe.lookups[kind]))
         ]
+
+
+def _payment_facts(name: str) -> list[str]:
+    """Returns tags from which only a reasoner can tell that the instance offers a fast payment."""
+    subject = f"<{NAMESPACE_IRI}{name}>"
+    one = '"1"^^<http://www.w3.org/2001/XMLSchema#integer>'
+    return [f"{subject} <{RDF_TYPE}> <{NAMESPACE_IRI}payment>", f"{subject} <{NAMESPACE_IRI}settlementDays> {one}"]

@@ -12,6 +12,8 @@ import controls
 import events
 import machine
 import procedures
+import releases
+import renewal
 import report
 import retirement
 from callers import CALLERS
@@ -22,9 +24,11 @@ EVENTS: dict[str, Callable[[Shop], None]] = {
     "upgrade": events.upgrade,
     "crash": events.crash,
     "pause": events.pause,
+    "renewal": renewal.renew,
     "rolling-restart": events.rolling_restart,
     "whole-restart": events.whole_restart,
     "power-cut": events.power_cut,
+    "releases": releases.releases,
     "canary": procedures.canary,
     "move-concept": procedures.move_concept,
     "migration": procedures.migration,

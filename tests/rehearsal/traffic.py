@@ -4,14 +4,20 @@
 import bisect
 import threading
 import time
+import urllib.parse
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from callers import STOCK, Caller
+from callers import STOCK, STOCK_TAG, Caller
 from machine import wait_until
 from registry import Connection, Node, Registry
 
 INTERVAL_SECONDS = 0.5
+LOOKUPS = {
+    "name": "/v1/services/stock/instances",
+    "tag": f"/v1/lookups?{urllib.parse.urlencode({'tag': STOCK_TAG})}",
+    "concept": "/v1/matches?concept=product-search",
+}
 
 
 @dataclass(frozen=True)
@@ -43,7 +49,7 @@ class Flow:
         return f"{self.caller.name} calling {self.target}"
 
     def answers(self, moment: float) -> list[str]:
-        """Returns the ids of the instances that have answered since that moment."""
+        """Returns the names of the instances that have answered since that moment."""
         return [outcome.answer for outcome in since(moment, self.outcomes) if not outcome.error]
 
     def burst(self, requests: int) -> None:
@@ -71,48 +77,51 @@ class Flow:
 
 
 class Probe:
-    """Keeps asking a node whether it is ready, and for the instances of stock."""
+    """Keeps asking a node whether it is ready, and for the instances of stock by name, by tag and by concept."""
 
     def __init__(self, registry: Registry, node: Node) -> None:
         self.node = node
         self.readiness: list[Outcome] = []
-        self.lookups: list[Outcome] = []
-        """The answers are "complete", "marked" or "refused". An unmarked result that lacks instances is an error."""
+        self.lookups: dict[str, list[Outcome]] = {kind: [] for kind in LOOKUPS}
+        """The answers are "complete", "marked", "refused" or "wrong". The last two come with an error."""
         self._connection = Connection(registry, node, registry.token)
         threading.Thread(target=self._ask, daemon=True).start()
 
-    def was_ready_during(self, request: Outcome) -> bool:
-        """Judges by the probes from the last one before the request to the first one after it."""
-        first = bisect.bisect(self.readiness, request.began, key=lambda probe: probe.ended) - 1
-        last = bisect.bisect(self.readiness, request.ended, key=lambda probe: probe.began)
-        return not any(probe.error for probe in self.readiness[max(0, first) : last + 1])
+    def is_excused(self, request: Outcome) -> bool:
+        return request.answer == "refused" and self.node.outages.overlap(request.began, request.ended)
 
     def _ask(self) -> None:
         while True:
-            began = time.monotonic()
-            status, body = self._connection.request("/health/ready")
-            error = "" if status == 200 else f"{self.node.name} is not ready: {body}"
-            self.readiness.append(Outcome(began, time.monotonic(), error=error))
-            self._look_up()
+            self.readiness.append(self._check_readiness())
+            for kind, outcomes in self.lookups.items():
+                outcomes.append(self._look_up(kind))
             time.sleep(INTERVAL_SECONDS)
 
-    def _look_up(self) -> None:
-        began, answer, error = time.monotonic(), "", ""
-        status, body = self._connection.request("/v1/services/stock/instances")
-        if status == 0:
-            self.readiness.append(Outcome(began, time.monotonic(), error=f"{self.node.name} did not respond: {body}"))
+    def _check_readiness(self) -> Outcome:
+        began = time.monotonic()
+        status, body = self._connection.request("/health/ready")
+        if status == 200:
+            return Outcome(began, time.monotonic())
+        return Outcome(began, time.monotonic(), "refused", f"{self.node.name} is not ready: {body}")
+
+    def _look_up(self, kind: str) -> Outcome:
+        began = time.monotonic()
+        status, body = self._connection.request(LOOKUPS[kind])
+        ended = time.monotonic()
         if status not in (200, 404):
-            answer = "refused"
-        elif body.get("degraded") and body.get("degradedReason") != "EXPIRY_PAUSED":
-            answer = "marked"
-        elif (count := len(body.get("instances", []))) == len(STOCK):
-            answer = "complete"
-        else:
-            error = f"{self.node.name} listed {count} of {len(STOCK)} instances without the mark INCOMPLETE"
-        self.lookups.append(Outcome(began, time.monotonic(), answer, error))
+            return Outcome(began, ended, "refused", f"{self.node.name} refused a lookup by {kind}: {status} {body}")
+        if body.get("degraded") and body.get("degradedReason") != "EXPIRY_PAUSED":
+            return Outcome(began, ended, "marked")
+        groups = [body, *body.get("tags", []), *body.get("matches", [])]
+        count = sum(len(group.get("instances", [])) for group in groups)
+        if count == len(STOCK):
+            return Outcome(began, ended, "complete")
+        error = f"{self.node.name} listed {count} of {len(STOCK)} instances by {kind}, without the mark INCOMPLETE"
+        return Outcome(began, ended, "wrong", error)
 
 
 def is_excused(caller: Caller, request: Outcome, probes: Sequence[Probe]) -> bool:
-    """Tells whether a request failed while the nodes that its caller needs were not ready."""
-    ready = sum(probe.was_ready_during(request) for probe in probes)
-    return not caller.needs.is_met(ready, len(probes))
+    """Tells whether a request failed during an outage of the nodes that its caller needs."""
+    began = request.began - caller.recovery_seconds
+    available = sum(not probe.node.outages.overlap(began, request.ended) for probe in probes)
+    return not caller.needs.is_met(available, len(probes))

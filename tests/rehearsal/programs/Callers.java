@@ -93,7 +93,7 @@ public final class Callers {
     private static void registerStock(RegistryClient registry, String address) {
         while (true) {
             try {
-                registry.register("stock", address);
+                registry.register("stock", address, System.getenv("STOCK_TAG"));
                 return;
             } catch (OutcomeUnknown | Unreachable e) {
                 System.err.println("registering again after " + e);

@@ -6,7 +6,10 @@ import { Client } from 'tagbahn';
 const [port, ...stock] = process.argv.slice(2);
 const registry = new Client({ caller: 'node' });
 for (const address of stock) {
-  await registry.register('stock', address, { leaseMillis: 1000 * Number(process.env.LEASE_SECONDS) });
+  await registry.register('stock', address, {
+    tags: [String(process.env.STOCK_TAG)],
+    leaseMillis: 1000 * Number(process.env.LEASE_SECONDS),
+  });
 }
 const payments = await registry.watch({ concept: 'payment' });
 

@@ -9,9 +9,10 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 import tagbahn
 
 port, *stock = sys.argv[1:]
+lease_seconds = float(os.environ["LEASE_SECONDS"])
 registry = tagbahn.Client(caller="python")
 for address in stock:
-    registry.register("stock", address, lease_seconds=float(os.environ["LEASE_SECONDS"]))
+    registry.register("stock", address, tags=[os.environ["STOCK_TAG"]], lease_seconds=lease_seconds)
 payments = registry.watch(concept="payment")
 
 
