@@ -31,18 +31,37 @@ final class IncompleteDnsTest {
                 .orElseThrow();
     }
 
+    private static TestingCaller startWithAnInstanceOnEachNode(TestingCluster cluster, int nearWeight) {
+        cluster.startAndSettle("n1", "n2");
+        TestingCaller caller = cluster.at("n1");
+        StringBuilder taxonomy = new StringBuilder("@prefix : <" + SHOP + "#> .\n");
+        IntStream.range(0, 64)
+                .forEach(i -> taxonomy.append(
+                        ":kind" + i + " <http://www.w3.org/2000/01/rdf-schema#subClassOf> :payment .\n"));
+        caller.putOntology(SHOP, taxonomy.toString());
+        caller.register(instance("near", "cards", "10.0.0.1", 80).setWeight(nearWeight), kindOwnedBy(caller, "n1"));
+        caller.register(instance("far", "wallet", "fd00::2", 80), kindOwnedBy(caller, "n2"));
+        return caller;
+    }
+
+    @Test
+    void incompleteResultWithOnlyWeightZeroFailsInsteadOfBeingEmpty(@TempDir Path folder) {
+        try (TestingCluster cluster = new TestingCluster(folder, 1, SETTINGS)) {
+            startWithAnInstanceOnEachNode(cluster, 0);
+            try (TestingDns dns = new TestingDns(cluster.node("n1").dnsAddress().orElseThrow())) {
+                assertThat(dns.udp(PAYMENT, Type.SRV).answers()).hasSize(1);
+
+                cluster.silence("n2");
+
+                assertThat(dns.udpOnce(dns.query(PAYMENT, Type.SRV)).code()).isEqualTo(Rcode.SERVFAIL);
+            }
+        }
+    }
+
     @Test
     void incompleteAnswerIsNotCachedAndDeniesNoName(@TempDir Path folder) {
         try (TestingCluster cluster = new TestingCluster(folder, 1, SETTINGS)) {
-            cluster.startAndSettle("n1", "n2");
-            TestingCaller caller = cluster.at("n1");
-            StringBuilder taxonomy = new StringBuilder("@prefix : <" + SHOP + "#> .\n");
-            IntStream.range(0, 64)
-                    .forEach(i -> taxonomy.append(
-                            ":kind" + i + " <http://www.w3.org/2000/01/rdf-schema#subClassOf> :payment .\n"));
-            caller.putOntology(SHOP, taxonomy.toString());
-            caller.register(instance("near", "cards", "10.0.0.1", 80), kindOwnedBy(caller, "n1"));
-            caller.register(instance("far", "wallet", "fd00::2", 80), kindOwnedBy(caller, "n2"));
+            TestingCaller caller = startWithAnInstanceOnEachNode(cluster, 100);
             String unknown = IncompleteResultsTest.nameOwnedBy(caller, "n1") + ".service.tagbahn.";
             try (TestingDns dns = new TestingDns(cluster.node("n1").dnsAddress().orElseThrow())) {
                 assertThat(dns.udp(PAYMENT, Type.SRV).answers())

@@ -162,11 +162,21 @@ final class Resolver {
         } catch (InvalidArgument | InvalidServiceName e) {
             return CompletableFuture.completedFuture(Resolution.NO_SUCH_NAME);
         }
-        return then(
-                lookup,
-                (found, error) -> error != null
-                        ? failed(error, target)
-                        : toResolution(found.instances(), target, question, max).marked(found));
+        return then(lookup, (found, error) -> {
+            if (error != null) {
+                return failed(error, target);
+            }
+            return isInconclusive(found, target)
+                    ? Resolution.FAILED
+                    : toResolution(found.instances(), target, question, max).marked(found);
+        });
+    }
+
+    /** Returns true if missing data may be why there is no instance to call. Consul's directory decides that itself. */
+    private static boolean isInconclusive(Found found, Target.Instances target) {
+        return found.mayBeIncomplete()
+                && !(target.source() instanceof Target.Listed)
+                && found.instances().stream().noneMatch(Instance::canTakeCalls);
     }
 
     private <T> CompletionStage<T> then(CompletionStage<Found> lookup, BiFunction<Found, Throwable, T> handler) {
