@@ -10,7 +10,10 @@ import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.SemanticIndex;
+import io.tagbahn.client.calls.CallTarget;
+import io.tagbahn.client.calls.InstanceWatch;
 import io.tagbahn.model.ImportMetadata;
+import io.tagbahn.model.Instance;
 import io.tagbahn.semantics.MatchQuery;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,8 +23,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -107,16 +112,18 @@ final class CanTakeCallsTest {
                         "compat.eureka-warm-up",
                         "0s"));
         shop.succeed("namespace create spare");
+        shop.succeed("namespace create unsearched");
         shop.succeed("namespace set default --fallback spare");
         shop.put("shop", forEachWay("""
                 any-NAME: {services: [NAME-substitute]}
                 pay-NAME: {is-a: any-NAME, services: [NAME]}
                 narrow-NAME: {is-a: pay-NAME, services: [NAME-neighbour]}
                 """));
-        router = shop.route(
-                        shop.root(),
-                        "routes:\n" + forEachWay("  - {match: {prefix: /NAME}, to: {concept: pay-NAME}}\n"))
-                .http();
+        String routes = forEachWay("""
+                - {match: {prefix: /concept/NAME}, to: {concept: pay-NAME}}
+                - {match: {prefix: /service/NAME}, to: {service: NAME}}
+                """);
+        router = shop.route(shop.root(), "routes:\n" + routes).http();
         client = shop.client(shop.root(), TestingShop.PATIENCE);
         copy = SemanticCopy.of(client);
     }
@@ -139,15 +146,20 @@ final class CanTakeCallsTest {
         return Integer.toString(healthy.getAddress().getPort());
     }
 
+    private static Map<String, Interface> byTag() {
+        return Map.of(
+                "lookup", service -> get("/v1/lookups?tag=" + service),
+                "watch", service -> get("/v1/watch?tag=" + service));
+    }
+
     private static Map<String, Interface> byName() {
         Map<String, Interface> all = new LinkedHashMap<>();
-        Stream.of(
-                        "/v1/services/%s/instances",
-                        "/v1/lookups?tag=%s", "/v1/watch?tag=%s", "/v1/health/service/%s?passing", "/eureka/apps/%s")
+        Stream.of("/v1/services/%s/instances", "/v1/health/service/%s?passing", "/eureka/apps/%s")
                 .forEach(path -> all.put(path, service -> get(path.formatted(service))));
         Stream.of("%s.service.tagbahn", "%s.service.consul")
                 .forEach(name -> all.put(name, service -> dig(name.formatted(service))));
         all.put("discover", service -> run("discover --name " + service).out());
+        all.put("router", service -> shop.get(router + "/service/" + service));
         return all;
     }
 
@@ -175,7 +187,7 @@ final class CanTakeCallsTest {
                 service ->
                         SemanticIndex.over(client).discover(bestTagOf(service)).instances());
         all.put("copy", service -> copy.discover(bestTagOf(service)).instances());
-        all.put("router", service -> shop.get(router + "/" + service));
+        all.put("router", service -> shop.get(router + "/concept/" + service));
         return all;
     }
 
@@ -203,6 +215,7 @@ final class CanTakeCallsTest {
 
         registerHealthy(service, "spare");
         assertThat(withdrawIfSafe("default")).startsWith("20");
+        assertAllAnswer(service, byTag());
         assertAllAnswer(service, byName());
         assertAllAnswer(service, byConcept());
         assertThat(get("/v1/lookups?explain=true&tag=" + service))
@@ -210,8 +223,26 @@ final class CanTakeCallsTest {
         assertThat(get("/metrics/services")).doesNotContain(unmetSeries(service));
         assertThat(withdrawIfSafe("spare")).startsWith("409");
 
+        // Another service has the name as a tag, which must not keep callers from the fallback.
+        shop.succeed("register --persistent --name proxy --id proxy --address 127.0.0.1:%d --tag %s"
+                .formatted(dead.getLocalPort(), service));
+        assertAllAnswer(service, byName());
+        assertThat(watchedPorts(service)).contains(healthy.getAddress().getPort());
+        shop.succeed("deregister proxy");
+
         shop.succeed("deregister healthy -n spare");
+        registerHealthy(service, "unsearched");
         assertEverythingSaysDown(way);
+        shop.succeed("deregister healthy -n unsearched");
+    }
+
+    /** Returns the first list of a new watch, which the router, Spring and gRPC also use. */
+    private static List<Integer> watchedPorts(String service) throws Exception {
+        try (InstanceWatch watch = InstanceWatch.of(client, CallTarget.named(service), InstanceWatch.Listener.NONE)) {
+            return watch.first().toCompletableFuture().get(TestingShop.PATIENCE.toSeconds(), TimeUnit.SECONDS).stream()
+                    .map(Instance::port)
+                    .toList();
+        }
     }
 
     private static void assertEverythingSaysDown(Way way) throws Exception {
@@ -221,10 +252,30 @@ final class CanTakeCallsTest {
         assertThat(run("discover --concept pay-" + service).err()).contains(way.explanation);
         assertThat(run("discover --all pay-" + service).err()).contains(way.explanation);
         assertThat(get("/v1/matches?explain=true&concept=pay-" + service)).contains(way.explanation);
-        assertThat(get("/v1/query?explain=true&all=pay-" + service)).contains(way.explanation);
+        assertThat(get("/v1/query?explain=true&all=pay-" + service))
+                .contains(way.explanation, "does not search the namespace 'unsearched'");
         await().untilAsserted(() -> assertThat(get("/metrics/services"))
                 .contains(unmetSeries(service))
                 .containsPattern("tagbahn_concept_unavailable.*pay-" + service));
+    }
+
+    @Test
+    void anOpenWatchMovesToTheFallbackAndBackWithTheWeight() {
+        shop.succeed("register --persistent --name mailer --id canary --address 127.0.0.1:1");
+        shop.succeed("register --persistent --name mailer --id stable --address 127.0.0.1:2 -n spare");
+        try (InstanceWatch watch = InstanceWatch.of(client, CallTarget.named("mailer"), InstanceWatch.Listener.NONE)) {
+            awaitOnly(watch, "canary");
+            shop.succeed("set-weight canary 0");
+            awaitOnly(watch, "stable");
+            shop.succeed("set-weight canary --clear");
+            awaitOnly(watch, "canary");
+        }
+    }
+
+    private static void awaitOnly(InstanceWatch watch, String id) {
+        await().untilAsserted(() -> assertThat(watch.instances().orElse(List.of()))
+                .extracting(instance -> instance.id().value())
+                .containsExactly(id));
     }
 
     @Test

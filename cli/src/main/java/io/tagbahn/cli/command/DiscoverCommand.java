@@ -14,6 +14,7 @@ import io.tagbahn.cli.terms.TermOptions;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticIndex;
 import io.tagbahn.client.ServicePeers;
+import io.tagbahn.model.Availability;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceQuery;
@@ -366,7 +367,7 @@ public final class DiscoverCommand implements Callable<Integer> {
                 .filter(instance -> instance.serviceName().equals(service))
                 .toList();
         DegradedReason reason = peers.get().degradedReason();
-        if (own.isEmpty()) {
+        if (Availability.ofBest(peers.get().instances().stream()).isBetterThan(Availability.ofBest(own.stream()))) {
             // Instances with such a tag have kept the lookup from falling back. A query for the service passes them by.
             QueryResult result = client.query(InstanceQuery.builder()
                     .all(name)

@@ -5,6 +5,7 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.Watch;
 import io.tagbahn.client.WatchListener;
 import io.tagbahn.client.Watches;
+import io.tagbahn.model.Availability;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reduces the watch of a name, which also finds the plain tag of that spelling, to the instances of the service.
  *
- * <p>A namespace that has only the tag keeps that watch from falling back. For as long as that lasts, the lists come from a
- * query for the service, which does fall back but costs the registry more.
+ * <p>Instances with the tag can keep that watch from falling back, although the service has none to call. For as long as that lasts,
+ * the lists come from a query for the service, which does fall back but costs the registry more.
  */
 final class ServiceFilter implements AutoCloseable {
 
@@ -48,7 +49,8 @@ final class ServiceFilter implements AutoCloseable {
         List<Instance> own =
                 allAreOwn ? found : found.stream().filter(this::isOwn).toList();
         previous = own;
-        if (own.isEmpty() && !found.isEmpty()) {
+        if (own.size() < found.size()
+                && Availability.ofBest(found.stream()).isBetterThan(Availability.ofBest(own.stream()))) {
             startQuery();
         } else {
             stopQuery();
@@ -109,11 +111,11 @@ final class ServiceFilter implements AutoCloseable {
             }
         }
 
-        /** The watch of the name reports outages. If the registry cannot run the query, that watch's empty result stands. */
+        /** The watch of the name reports outages. If the registry cannot run the query, that watch's result stands. */
         @Override
         public void failed(RegistryException error) {
             if (query == this && (!answered || error instanceof InvalidArgument)) {
-                sink.listed(List.of(), true);
+                sink.listed(previous, true);
             }
         }
 

@@ -34,7 +34,7 @@ public record Outcome(List<Instance> instances, boolean hasSubstitutes, boolean 
         return instances.stream().findFirst().map(Instance::namespace);
     }
 
-    boolean canTakeCalls() {
+    public boolean canTakeCalls() {
         return instances.stream().anyMatch(Instance::canTakeCalls);
     }
 

@@ -122,12 +122,12 @@ public final class Explanations {
             return done.thenCompose(all -> explanation.conclude(searched));
         }
 
-        /** Returns true if the result lacks the service in question, or else any match. */
+        /** Returns true if the result lacks the service in question, or else any match that can take calls. */
         private boolean isMissing() {
             return service.map(name -> outcome.instances().stream()
                             .map(Instance::serviceName)
                             .noneMatch(name::equals))
-                    .orElse(outcome.instances().isEmpty() || outcome.hasSubstitutes());
+                    .orElse(!outcome.canTakeCalls() || outcome.hasSubstitutes());
         }
 
         private void planSearched(Namespace namespace) {
