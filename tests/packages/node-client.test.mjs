@@ -92,6 +92,15 @@ test('a name finds only that service, even in a fallback', async () => {
   assert.throws(() => nobody.pick(), NoInstances);
 });
 
+test('a name falls back past weight 0, even if another service has it as a tag', async () => {
+  const client = open();
+  await client.register('relay', ADDRESS, { tags: ['mailer'] });
+  await client.register('mailer', ADDRESS, { weight: 0 });
+  await open({ namespace: 'shared' }).register('mailer', ADDRESS);
+  assert.equal((await client.discover('mailer')).pick().namespace, 'shared');
+  assert.equal((await client.watch('mailer')).result.pick().namespace, 'shared');
+});
+
 test('pick gives a canary its share', async () => {
   const client = open();
   await client.register('ledger', ADDRESS, { id: 'stable', weight: 190 });

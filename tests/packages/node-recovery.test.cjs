@@ -20,6 +20,7 @@ const clients = [];
 class ScriptedNode {
   isReady = true;
   isBusy = false;
+  queryResult;
   #sockets = [];
   #calls = [];
   #startedAt = performance.now();
@@ -52,6 +53,8 @@ class ScriptedNode {
     deregister: () => {},
     watch: ({ waitMillis }) => (Number(waitMillis) > 0 ? new Promise(() => {}) : { token: 'token', changed: true, tags: { peers: {} } }),
     tagDiscover: () => ({ peers: {} }),
+    query: () => this.queryResult,
+    findWithdrawn: () => [],
   };
 
   count(method) {
@@ -101,6 +104,16 @@ test('a restart that a watch finds renews the lease at once', async () => {
   await until(() => node.count('status') >= 3); // The poll is being pinged, so no other call is in flight.
   node.restart();
   await until(() => node.count('advertise') > 0);
+});
+
+test('weight 0 does not push a retained instance beyond the limit', async () => {
+  const node = await ScriptedNode.start();
+  const client = open(node);
+  for (const [id, weight] of [['stable', 100], ['canary', 0]]) {
+    const peer = { ip: { ipv4: 0 }, port: 9001, instance: { id, serviceName: 'cards', host: '127.0.0.1', port: 9001, weight } };
+    node.queryResult = { instances: [{ peer, matches: [], preferred: 0, substitute: false }], total: 1, ontologyVersion: '', degraded: true };
+    assert.equal((await client.discover({ service: 'cards', limit: 1 })).pick().id, 'stable');
+  }
 });
 
 test('a watch waits longer for a busy node', async () => {

@@ -84,6 +84,14 @@ class ClientTest(unittest.TestCase):
         until(lambda: watch.result.instances == (found,))
         self.assertRaises(NoInstances, client.discover("nobody").pick)
 
+    def test_a_name_falls_back_past_weight_0_even_if_another_service_has_it_as_a_tag(self):
+        client = self.client()
+        client.register("relay", ADDRESS, tags=["mailer"])
+        client.register("mailer", ADDRESS, weight=0)
+        self.client(namespace="shared").register("mailer", ADDRESS)
+        self.assertEqual("shared", client.discover("mailer").pick().namespace)
+        self.assertEqual("shared", client.watch("mailer").result.pick().namespace)
+
     def test_pick_gives_a_canary_its_share(self):
         client = self.client()
         client.register("ledger", ADDRESS, id="stable", weight=190)

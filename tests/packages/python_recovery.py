@@ -56,6 +56,7 @@ class ScriptedNode(socketserver.ThreadingTCPServer):
         self.sockets = []
         self.is_ready = True
         self.is_busy = False
+        self.query_result = None
         self.restart()
 
     def restart(self):
@@ -83,7 +84,17 @@ class ScriptedNode(socketserver.ThreadingTCPServer):
                 return ttypes.WatchResult("token", True, ttypes.TagDiscoveryResult({}))
             case "tagDiscover":
                 return ttypes.TagDiscoveryResult({})
+            case "query":
+                return self.query_result
+            case "findWithdrawn":
+                return []
         return None
+
+
+def incomplete_result(instance_id, weight):
+    instance = ttypes.Instance(instance_id, "cards", "127.0.0.1", 9001, weight=weight)
+    row = ttypes.RankedPeer(ttypes.ServicePeer(ttypes.IpAddress(0), 9001, instance), [], 0, False)
+    return ttypes.QueryResult([row], 1, "", degraded=True)
 
 
 class RecoveryTest(unittest.TestCase):
@@ -115,6 +126,13 @@ class RecoveryTest(unittest.TestCase):
         until(lambda: node.calls.count("status") >= 4)  # The poll is being pinged, so no other call is in flight.
         node.restart()
         until(lambda: "advertise" in node.calls)
+
+    def test_weight_0_does_not_push_a_retained_instance_beyond_the_limit(self):
+        node = self.node()
+        client = self.client(node)
+        for instance_id, weight in (("stable", 100), ("canary", 0)):
+            node.query_result = incomplete_result(instance_id, weight)
+            self.assertEqual("stable", client.discover("cards", limit=1).pick().id)
 
     def test_a_watch_waits_longer_for_a_busy_node(self):
         node = self.node()

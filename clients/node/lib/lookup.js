@@ -2,7 +2,7 @@
 'use strict';
 
 const { NoInstances, Unavailable } = require('./errors.js');
-const { Result } = require('./result.js');
+const { Result, canTakeCalls } = require('./result.js');
 const { rowsOf } = require('./target.js');
 const { types } = require('./wire.js');
 
@@ -16,6 +16,17 @@ const WITHDRAWN_IDS_MAX = 1000;
 
 /** @type {(rows: Instance[]) => Map<string, Instance>} */
 const byId = (rows) => new Map(rows.map((row) => [row.id, row]));
+
+/**
+ * Returns the first instances up to a limit. If only later ones can take calls, it returns the first of those.
+ *
+ * @param {Instance[]} instances
+ * @param {number} limit
+ */
+function limited(instances, limit) {
+  const first = instances.slice(0, limit);
+  return first.some(canTakeCalls) || !instances.some(canTakeCalls) ? first : instances.filter(canTakeCalls).slice(0, limit);
+}
 
 /**
  * Turns the registry's responses for one target into results, and keeps the last one to bridge outages.
@@ -88,14 +99,14 @@ class Lookup {
     const { service, query } = this.#target;
     let listed = byId(rows.filter((row) => !service || row.service === service));
     // A plain tag that is spelled like the service keeps the tag lookup from using the namespace's fallback list.
-    const shadowed = rows.length > 0 && listed.size === 0;
+    const shadowed = rows.some((row) => !listed.has(row.id)) && ![...listed.values()].some(canTakeCalls);
     if (shadowed) {
       response = await this.#nodes.call('query', query);
       listed = byId(rowsOf(response));
     }
     const retained = await this.#retained(listed, response);
     this.#last = new Result({
-      instances: [...listed.values(), ...retained.keys()].slice(0, query.limit),
+      instances: limited([...listed.values(), ...retained.keys()], query.limit),
       stale: retained.size > 0,
       degraded: Boolean(response.degraded),
       diagnostics: response.diagnostics ?? [],

@@ -38,12 +38,21 @@ class Result {
   }
 }
 
+/**
+ * Lookups return only instances that are up and pass their checks, so the weight decides.
+ *
+ * @param {api.Instance} instance
+ */
+function canTakeCalls({ weight }) {
+  return weight > 0;
+}
+
 /** @type {(instances: readonly api.Instance[], here: api.Locality) => api.Instance[]} */
 function bestOf(instances, here) {
   /** @type {(one: api.Instance, other: api.Instance) => number} */
   const compare = (one, other) =>
     other.preferred - one.preferred || distance(here, one.locality) - distance(here, other.locality);
-  const ranked = instances.filter(({ weight }) => weight > 0).sort(compare);
+  const ranked = instances.filter(canTakeCalls).sort(compare);
   return ranked.filter((instance) => compare(instance, ranked[0]) === 0);
 }
 
@@ -84,5 +93,6 @@ function instanceFromWire({ instance }, preferred = 0) {
 }
 
 exports.Result = Result;
+exports.canTakeCalls = canTakeCalls;
 exports.distance = distance;
 exports.instanceFromWire = instanceFromWire;

@@ -11,7 +11,7 @@ from typing import Any
 from . import ttypes
 from ._errors import NoInstances, RegistryError, Unavailable
 from ._nodes import Nodes
-from ._result import Instance, Locality, Result
+from ._result import Instance, Locality, Result, can_take_calls
 from ._target import Target, rows_of
 
 GRACE_SECONDS = 30.0
@@ -29,6 +29,12 @@ class Memory:
     def is_recent(self) -> bool:
         """Failures keep a result recent throughout an outage, but do not make an old result recent again."""
         return time.monotonic() - max(self.answered_at, self.failed_at) <= 2 * GRACE_SECONDS
+
+
+def limited(instances: tuple[Instance, ...], limit: int) -> tuple[Instance, ...]:
+    """Returns the first instances up to a limit. If only later ones can take calls, it returns the first of those."""
+    first = instances[:limit]
+    return first if any(map(can_take_calls, first)) else tuple(filter(can_take_calls, instances))[:limit] or first
 
 
 class Lookup:
@@ -77,13 +83,13 @@ class Lookup:
         service = self._target.service
         listed = {row.id: row for row in rows if service in (None, row.service)}
         # A plain tag that is spelled like the service keeps the tag lookup from using the namespace's fallback list.
-        shadowed = bool(rows) and not listed
+        shadowed = any(row.id not in listed for row in rows) and not any(map(can_take_calls, listed.values()))
         if shadowed:
             response = self._nodes.call("query", self._target.as_query())
             listed = {row.id: row for row in rows_of(response)}
         retained = self._retained(listed, response)
         result = Result(
-            instances=(*listed.values(), *retained)[: self._target.limit],
+            instances=limited((*listed.values(), *retained), self._target.limit),
             stale=bool(retained),
             degraded=bool(response.degraded),
             diagnostics=tuple(getattr(response, "diagnostics", None) or ()),

@@ -54,6 +54,11 @@ class Instance:
         return str(Address(self.host, self.port))
 
 
+def can_take_calls(instance: Instance) -> bool:
+    """Lookups return only instances that are up and pass their checks, so the weight decides."""
+    return instance.weight > 0
+
+
 def instance_from_wire(peer: Any, preferred: int = 0) -> Instance:
     wire = peer.instance
     place = wire.locality
@@ -99,7 +104,7 @@ class Result:
         def rank(instance: Instance) -> tuple[int, int]:
             return -instance.preferred, self._here.distance_to(instance.locality)
 
-        usable = [instance for instance in self.instances if instance.weight > 0]
+        usable = [instance for instance in self.instances if can_take_calls(instance)]
         best = min(map(rank, usable), default=None)
         candidates = [instance for instance in usable if rank(instance) == best]
         return candidates, list(itertools.accumulate(instance.weight for instance in candidates))
