@@ -114,12 +114,12 @@ final class CanTakeCallsTest {
         shop.succeed("namespace create spare");
         shop.succeed("namespace create unsearched");
         shop.succeed("namespace set default --fallback spare");
-        shop.put("shop", forEachWay("""
+        shop.put("shop", forEachService("""
                 any-NAME: {services: [NAME-substitute]}
                 pay-NAME: {is-a: any-NAME, services: [NAME]}
                 narrow-NAME: {is-a: pay-NAME, services: [NAME-neighbour]}
                 """));
-        String routes = forEachWay("""
+        String routes = forEachService("""
                 - {match: {prefix: /concept/NAME}, to: {concept: pay-NAME}}
                 - {match: {prefix: /service/NAME}, to: {service: NAME}}
                 """);
@@ -136,9 +136,9 @@ final class CanTakeCallsTest {
         dead.close();
     }
 
-    private static String forEachWay(String template) {
-        return Stream.of(Way.values())
-                .map(way -> template.replace("NAME", way.service()))
+    private static String forEachService(String template) {
+        return Stream.concat(Stream.of(Way.values()).map(Way::service), Stream.of("audit"))
+                .map(service -> template.replace("NAME", service))
                 .collect(Collectors.joining());
     }
 
@@ -293,6 +293,19 @@ final class CanTakeCallsTest {
         assertThat(get("/v1/lookups?tag=ledger")).contains(ImportMetadata.UNCONFIRMED);
         shop.succeed("set-weight healthy --clear");
         shop.succeed("deregister healthy");
+    }
+
+    @Test
+    void aSilentImportDoesNotUseUpALimit() throws Exception {
+        shop.succeed("register --once --ttl 1h --name audit --id silent --address 127.0.0.1:" + dead.getLocalPort()
+                + " --meta tagbahn.import=west --meta tagbahn.import.trust-millis=100");
+        await().untilAsserted(() -> assertThat(get("/v1/lookups?tag=audit")).contains(ImportMetadata.UNCONFIRMED));
+        registerHealthy("audit-neighbour", "default");
+
+        assertAllAnswer("audit", byConcept());
+
+        shop.succeed("deregister healthy");
+        assertThat(get("/v1/matches?concept=pay-audit&limit=1")).contains(ImportMetadata.UNCONFIRMED);
     }
 
     private static void assertAllAnswer(String service, Map<String, Interface> interfaces) {

@@ -6,7 +6,6 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -35,9 +34,13 @@ public enum Availability {
 
     /** Returns the availability of the best instance. */
     public static Availability ofBest(Stream<Instance> instances) {
+        return best(instances.map(Availability::of));
+    }
+
+    private static Availability best(Stream<Availability> all) {
         Availability best = NONE;
-        for (Iterator<Instance> rest = instances.iterator(); best != CONFIRMED && rest.hasNext(); ) {
-            Availability next = of(rest.next());
+        for (Iterator<Availability> rest = all.iterator(); best != CONFIRMED && rest.hasNext(); ) {
+            Availability next = rest.next();
             best = next.isBetterThan(best) ? next : best;
         }
         return best;
@@ -57,12 +60,17 @@ public enum Availability {
         return chosen;
     }
 
-    /** Returns the first matches up to a limit. If none of them can take calls but later ones can, it returns the first of those. */
-    public static <T> List<T> limit(Collection<T> matches, int limit, Predicate<T> canTakeCalls) {
+    /** Returns the first matches up to a limit. If later ones are more available than all of these, it returns the first of the best. */
+    public static <T> List<T> limit(Collection<T> matches, int limit, Function<T, Availability> availabilityOf) {
         List<T> first = matches.stream().limit(limit).toList();
-        return first.stream().anyMatch(canTakeCalls) || matches.stream().noneMatch(canTakeCalls)
-                ? first
-                : matches.stream().filter(canTakeCalls).limit(limit).toList();
+        Availability ofFirst = best(first.stream().map(availabilityOf));
+        Availability ofAll = ofFirst == CONFIRMED ? ofFirst : best(matches.stream().map(availabilityOf));
+        return ofAll.isBetterThan(ofFirst)
+                ? matches.stream()
+                        .filter(match -> availabilityOf.apply(match) == ofAll)
+                        .limit(limit)
+                        .toList()
+                : first;
     }
 
     public boolean isBetterThan(Availability other) {

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.inference;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Availability;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Selector;
 import io.tagbahn.semantics.Closure;
@@ -85,11 +87,22 @@ final class PatternLookup {
         // The owners can apply the limit, unless matches that the caller may not see or cannot call use it up.
         return cluster.match(query, false).thenCompose(stored -> {
             SemanticLookupResult visible = cluster.visibility.visible(stored);
-            isRanked = stored.found().size() < query.limit()
-                    || (visible.found().size() == query.limit()
-                            && visible.found().stream().anyMatch(PatternLookup::canTakeCalls));
-            return isRanked ? CompletableFuture.completedFuture(addHits(visible)) : readAll();
+            boolean isFull = visible.found().size() == query.limit();
+            boolean isConfirmed = visible.found().stream().anyMatch(each -> availability(each) == Availability.CONFIRMED);
+            if (stored.found().size() < query.limit() || (isFull && isConfirmed)) {
+                return acceptRanked(visible);
+            }
+            // A concept that is too broad to read whole keeps its first matches, because they are better than an error.
+            return readAll()
+                    .exceptionallyCompose(error -> isFull && Futures.cause(error) instanceof InvalidArgument
+                            ? acceptRanked(visible)
+                            : CompletableFuture.failedFuture(error));
         });
+    }
+
+    private CompletionStage<SemanticLookupResult> acceptRanked(SemanticLookupResult visible) {
+        isRanked = true;
+        return CompletableFuture.completedFuture(addHits(visible));
     }
 
     private CompletionStage<SemanticLookupResult> readAll() {
@@ -99,8 +112,8 @@ final class PatternLookup {
         return matched.thenApply(this::addHits).thenCombine(cluster.find(selector.entries()), this::addRequiredTags);
     }
 
-    private static boolean canTakeCalls(Found found) {
-        return found.peers().stream().anyMatch(peer -> peer.instance().canTakeCalls());
+    private static Availability availability(Found found) {
+        return Availability.ofBest(found.peers().stream().map(InstanceView::instance));
     }
 
     private boolean isRemoved() {
@@ -195,7 +208,7 @@ final class PatternLookup {
                         .addAll(selected);
             }
         }
-        List<Found> found = Availability.limit(byTag.values(), query.limit(), PatternLookup::canTakeCalls);
+        List<Found> found = Availability.limit(byTag.values(), query.limit(), PatternLookup::availability);
         // No axiom explains the matches of a removed concept any longer.
         List<Found> explained = query.explain() && !isRemoved() ? explained(found) : found;
         engine.checkSize(explained);

@@ -96,10 +96,10 @@ record Matches(MatchQuery query, MatchResult result, String ontologyVersion, int
         return (int) Math.min(Integer.MAX_VALUE, 4L * tagsMax);
     }
 
-    /** Returns whether an answer needs tags that were not examined, because it has room or none of its hosts can take calls. */
+    /** Returns whether an answer needs tags that were not examined, because it has room or no confirmed host that can take calls. */
     boolean isTooNarrowFor(SemanticAnswer answer) {
         return result.matches().size() == tagsMax
                 && (answer.matches().size() < query.limit()
-                        || answer.matches().stream().noneMatch(SemanticAnswers::canTakeCalls));
+                        || answer.matches().stream().noneMatch(SemanticAnswers::isConfirmed));
     }
 }

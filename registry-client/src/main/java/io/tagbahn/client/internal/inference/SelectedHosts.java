@@ -74,6 +74,10 @@ final class SelectedHosts {
         return byMatch.values().stream().anyMatch(SemanticAnswers::canTakeCalls);
     }
 
+    boolean hasConfirmedHost() {
+        return byMatch.values().stream().anyMatch(SemanticAnswers::isConfirmed);
+    }
+
     boolean isEmpty() {
         return byMatch.isEmpty() && departures.isEmpty();
     }
@@ -105,7 +109,7 @@ final class SelectedHosts {
 
     /** @param current returns the present rank of a tag under which a departed host was found */
     List<SemanticMatch> best(int limit, UnaryOperator<Match> current) {
-        if (byMatch.size() >= limit && canTakeCalls()) {
+        if (byMatch.size() >= limit && hasConfirmedHost()) {
             departures.clear(); // a full answer may lack any host
         }
         NavigableMap<Match, SemanticMatch> all = departures.isEmpty() ? byMatch : new TreeMap<>(byMatch);

@@ -125,7 +125,7 @@ final class Selection implements HostWatches.Subscriber {
 
     private boolean needsMoreTags() {
         return hosts.tags() + pendingSinceNanos.size() < query.limit()
-                || (pendingSinceNanos.isEmpty() && !hosts.canTakeCalls());
+                || (pendingSinceNanos.isEmpty() && !hosts.hasConfirmedHost());
     }
 
     private Matches searchAndAwait(TagIndex index, int tagsMax) {

@@ -226,8 +226,7 @@ public sealed interface LookupQuery<A>
             }
             both.forEach(each -> all.putIfAbsent(each.instance().id(), each));
             return new QueryResult(
-                    Availability.limit(
-                            all.values(), query.limit(), each -> each.instance().canTakeCalls()),
+                    Availability.limit(all.values(), query.limit(), each -> Availability.of(each.instance())),
                     Math.max(fresh.total(), all.size()),
                     fresh.ontologyVersion(),
                     fresh.diagnostics(),

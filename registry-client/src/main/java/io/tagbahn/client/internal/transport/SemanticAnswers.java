@@ -29,7 +29,16 @@ public final class SemanticAnswers {
 
     /** Applies a query's limit as the registry does. See {@link Availability#limit}. */
     public static List<SemanticMatch> limit(Collection<SemanticMatch> bestFirst, int limit) {
-        return Availability.limit(bestFirst, limit, SemanticAnswers::canTakeCalls);
+        return Availability.limit(bestFirst, limit, SemanticAnswers::availability);
+    }
+
+    /** Returns true if a limit may cut off the matches after this one. */
+    public static boolean isConfirmed(SemanticMatch match) {
+        return availability(match) == Availability.CONFIRMED;
+    }
+
+    private static Availability availability(SemanticMatch match) {
+        return Availability.ofBest(match.instances().stream());
     }
 
     public static boolean canTakeCalls(SemanticMatch match) {
