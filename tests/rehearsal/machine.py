@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs programs in private Linux namespaces, where loopback is the only network and every address and port is free."""
 
+import contextlib
 import os
 import socket
 import subprocess
@@ -60,6 +61,12 @@ def start(name: str, command: Command, variables: Mapping[str, str] | None = Non
         return subprocess.Popen(
             command, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True
         )
+
+
+def prefer(process: Process) -> None:
+    """Gives a program's session three times the usual share of the CPU. Only root may do that."""
+    with contextlib.suppress(OSError):
+        Path(f"/proc/{process.pid}/autogroup").write_text("-5")
 
 
 def holds_within(seconds: float, condition: Callable[[], object]) -> bool:

@@ -49,6 +49,8 @@ class Node:
         # A node keeps its usual collector, because the pauses of the serial one look like failures to the others.
         variables = {"TAGBAHN_JVM_OPTS": "-Xms256m -Xmx512m -XX:TieredStopAtLevel=1"}
         self.process = machine.start(self.name, [self.launcher, "serve", *options], variables)
+        # Real callers run on other machines. Here, dozens of them could starve a node until leases expire.
+        machine.prefer(self.process)
 
 
 class Connection:

@@ -55,6 +55,7 @@ def perform(plan: Plan) -> tuple[str, bool]:
         return controls.run(registry)
     shop = Shop(plan.stage, registry, [CALLERS[name] for name in plan.callers], plan.short)
     shop.open()
+    _await_other_shop()
     try:
         for event in plan.events:
             EVENTS[event](shop)
@@ -63,6 +64,13 @@ def perform(plan: Plan) -> tuple[str, bool]:
     for flow in shop.flows:
         flow.stop()
     return report.render(plan.stage, shop.rows, shop.flows, shop.probes)
+
+
+def _await_other_shop() -> None:
+    """Starting a shop takes all of a small machine, so no event begins before the other stage has started its own."""
+    Path("opened").touch()
+    stages = [path for name in HOSTS if (path := Path("..", name)).is_dir()]
+    machine.holds_within(machine.PATIENCE_SECONDS, lambda: all((stage / "opened").exists() for stage in stages))
 
 
 if __name__ == "__main__":
