@@ -64,7 +64,8 @@ public enum Availability {
     public static <T> List<T> limit(Collection<T> matches, int limit, Function<T, Availability> availabilityOf) {
         List<T> first = matches.stream().limit(limit).toList();
         Availability ofFirst = best(first.stream().map(availabilityOf));
-        Availability ofAll = ofFirst == CONFIRMED ? ofFirst : best(matches.stream().map(availabilityOf));
+        Availability ofAll =
+                ofFirst == CONFIRMED ? ofFirst : best(matches.stream().map(availabilityOf));
         return ofAll.isBetterThan(ofFirst)
                 ? matches.stream()
                         .filter(match -> availabilityOf.apply(match) == ofAll)

@@ -88,7 +88,8 @@ final class PatternLookup {
         return cluster.match(query, false).thenCompose(stored -> {
             SemanticLookupResult visible = cluster.visibility.visible(stored);
             boolean isFull = visible.found().size() == query.limit();
-            boolean isConfirmed = visible.found().stream().anyMatch(each -> availability(each) == Availability.CONFIRMED);
+            boolean isConfirmed =
+                    visible.found().stream().anyMatch(each -> availability(each) == Availability.CONFIRMED);
             if (stored.found().size() < query.limit() || (isFull && isConfirmed)) {
                 return acceptRanked(visible);
             }
