@@ -97,6 +97,15 @@ class InferenceFromTagsTest {
     }
 
     @Test
+    void callForAMisspeltConceptNamesTheCause() {
+        try (SemanticCopy copy = SemanticCopy.of(client, rules("").withTags());
+                Caller fast = Caller.of(copy, MatchQuery.parse("fast-paymnet"))) {
+            await().untilAsserted(() -> assertThatThrownBy(() -> fast.call(Idempotency.IDEMPOTENT, host -> host))
+                    .hasMessageContaining("did you mean 'fast-payment'?"));
+        }
+    }
+
+    @Test
     void factEndsWithItsLastRegistrationAndIsReadOnlyOnRequest() {
         client.register("acme", "10.0.0.1:1", NS + "acme");
         Registration one = client.register("audit", "10.0.0.1:2", fact(":acme :settlementDays 1"));

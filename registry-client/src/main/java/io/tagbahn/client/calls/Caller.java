@@ -239,6 +239,7 @@ public final class Caller implements AutoCloseable {
 
         @Override
         public void unavailable(RegistryException why) {
+            context.roster().recordFailure(why);
             if (why instanceof Unreachable || why instanceof OutcomeUnknown || why instanceof NotReady) {
                 context.roster().outage();
             }

@@ -167,10 +167,7 @@ final class GuardedCall<T> {
             next();
             return;
         }
-        Scheduler.Scheduled over = timer.after(
-                left(),
-                () -> result.completeExceptionally(
-                        new NoHosts("the registry has not returned the hosts of " + context.target() + " yet")));
+        Scheduler.Scheduled over = timer.after(left(), () -> result.completeExceptionally(noFirstList()));
         CompletionStage<HostSet> first = context.roster().first();
         first.thenRunAsync(
                 () -> {
@@ -178,6 +175,14 @@ final class GuardedCall<T> {
                     next();
                 },
                 executor);
+    }
+
+    private NoHosts noFirstList() {
+        String cause = context.roster()
+                .lastFailure()
+                .map(failure -> ": " + failure.getMessage())
+                .orElse("");
+        return new NoHosts("the registry has not returned the hosts of " + context.target() + " yet" + cause);
     }
 
     private void next() {

@@ -6,6 +6,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.RankedInstance;
+import io.tagbahn.model.RegistryException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -49,6 +50,7 @@ final class HostRoster {
     private final AtomicLong turnOfAll = new AtomicLong();
     private final CompletableFuture<HostSet> first = new CompletableFuture<>();
     private volatile HostSet hosts = HostSet.UNKNOWN;
+    private volatile Optional<RegistryException> lastFailure = Optional.empty();
 
     @GuardedBy("this")
     private Map<InstanceId, TrackedHost> tracked = new LinkedHashMap<>();
@@ -95,6 +97,15 @@ final class HostRoster {
     /** Returns a future for the first host list. */
     CompletableFuture<HostSet> first() {
         return first;
+    }
+
+    void recordFailure(RegistryException why) {
+        lastFailure = Optional.of(why);
+    }
+
+    /** Returns the feed's last error, which explains why the first list is missing. */
+    Optional<RegistryException> lastFailure() {
+        return lastFailure;
     }
 
     /**
