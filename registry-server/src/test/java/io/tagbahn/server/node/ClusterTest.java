@@ -5,6 +5,7 @@ import static io.tagbahn.server.node.TestingCaller.instance;
 import static io.tagbahn.server.node.TestingCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.NoPeersAvailable;
@@ -371,7 +372,8 @@ class ClusterTest {
         for (String node : cluster.ids()) {
             eventually(() -> !cluster.at(node).allNames(1_000).contains("brief"));
         }
-        cluster.ids().forEach(node -> assertAllFoundAt(node, INSTANCES));
+        // A home that is slow to expire the lease marks its results until it has done so.
+        cluster.ids().forEach(node -> await().untilAsserted(() -> assertAllFoundAt(node, INSTANCES)));
     }
 
     @Test
