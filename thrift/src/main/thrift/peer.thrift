@@ -264,36 +264,6 @@ struct Copies {
   4: optional string ns
 }
 
-/** Selects the records that meet any of its conditions. Each number is the hash code of a text, as Java computes it. */
-struct RecordFilter {
-  1: required list<i32> ids
-  /** Service names in lower case. */
-  2: required list<i32> services
-  3: required list<i32> entries
-  /** The C of a statement `S a C`. */
-  4: required list<i32> classes
-  /** The subject, predicate or object of any statement. */
-  5: required list<i32> terms
-}
-
-/** Divides the instances of each service into groups that are counted separately. */
-struct Grouping {
-  /** HOST, TAGS or TERMS. */
-  1: required string kind
-  /** If present, the hash codes of the hosts or terms that matter. */
-  2: optional list<i32> hashes
-}
-
-/** What the instances of a group share besides their service. */
-struct InstanceGroup {
-  1: optional string host
-  2: required list<string> tags
-  3: required list<string> classes
-  4: optional string importName
-  /** The time since the latest renewal of one of the import's copies. */
-  5: optional i64 ageMillis
-}
-
 /** Instance counts over a range of buckets. */
 struct ServiceCounts {
   1: required NodeView node
@@ -302,8 +272,6 @@ struct ServiceCounts {
   3: optional i32 nextBucket
   /** Repeats the `ns` of the request. A release without namespaces ignores that argument. */
   4: optional string ns
-  /** One for each element of `services`, if the request had a grouping. Release 0.2.0 ignores that argument. */
-  5: optional list<InstanceGroup> groups
 }
 
 struct LeaseExpired {
@@ -584,19 +552,14 @@ service Peer {
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 
-  /**
-   * Like `registrations`, but returns only the selected records of one namespace. `Caller.ns` names it.
-   *
-   * @param filter lets the receiver leave out further records; release 0.2.0 ignores it
-   */
+  /** Like `registrations`, but returns only the selected records of one namespace. `Caller.ns` names it. */
   Copies selectRegistrations(1: required Caller caller, 2: required Place place, 3: required list<string> among,
-                             4: required i32 limit, 5: required tagbahn.InstanceSelection selection, 6: RecordFilter filter)
+                             4: required i32 limit, 5: required tagbahn.InstanceSelection selection)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 
   /** Counts, by service, the records of one namespace that `registrations` would return from a bucket onwards. */
-  ServiceCounts countServices(1: required Caller caller, 2: required i32 bucket, 3: required list<string> among,
-                              4: Grouping grouping)
+  ServiceCounts countServices(1: required Caller caller, 2: required i32 bucket, 3: required list<string> among)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 

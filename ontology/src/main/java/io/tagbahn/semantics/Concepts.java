@@ -230,11 +230,6 @@ public final class Concepts {
                 .orElse(List.of());
     }
 
-    /** Returns all concepts and former names whose short name is this one in any letter case. */
-    public Stream<Iri> namedInAnyCase(String name) {
-        return byFoldedName.getOrDefault(folded(name), List.of()).stream().map(Entry::iri);
-    }
-
     private List<Iri> distinct(Stream<Iri> terms) {
         Set<Integer> seen = new HashSet<>();
         return terms.filter(term ->
@@ -573,12 +568,6 @@ public final class Concepts {
         addAdvertised(service, service, terms);
         tags.forEach(tag -> addAdvertised(tag, service, terms));
         return terms;
-    }
-
-    /** Returns the IRIs and plain names that {@link #advertisedTerms} recognizes. */
-    public Stream<String> advertisable() {
-        return closure.names().stream()
-                .flatMap(term -> PlainNames.isTerm(term) ? Stream.of(term, PlainNames.name(term)) : Stream.of(term));
     }
 
     private void addAdvertised(String tag, String service, Set<String> terms) {

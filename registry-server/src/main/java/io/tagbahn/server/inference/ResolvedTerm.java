@@ -59,8 +59,7 @@ public record ResolvedTerm(
     }
 
     /** @throws InvalidArgument if a short name is ambiguous */
-    public static List<ResolvedTerm> of(
-            String list, List<String> texts, MatchMode mode, Closure closure, MeaningSince since) {
+    static List<ResolvedTerm> of(String list, List<String> texts, MatchMode mode, Closure closure, MeaningSince since) {
         List<ResolvedTerm> terms = new ArrayList<>(texts.size());
         for (String text : texts) {
             String field = list + "[" + terms.size() + "]";
@@ -166,7 +165,7 @@ public record ResolvedTerm(
     }
 
     /** Returns the tags and service names that the term looks up without inference. */
-    public Stream<String> entries() {
+    Stream<String> entries() {
         return Stream.concat(entry.stream(), keptNames().stream().map(term -> PlainNames.name(term.value())));
     }
 

@@ -6,8 +6,12 @@ import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.CallersQuery;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceSelector;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.ClusterLookups;
@@ -16,12 +20,10 @@ import io.tagbahn.server.callers.RowSelection;
 import io.tagbahn.server.listing.RegistrationFilter;
 import io.tagbahn.server.listing.RegistrationReader;
 import io.tagbahn.server.listing.RegistrationView;
-import io.tagbahn.server.protocol.RecordFilter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -30,7 +32,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
@@ -111,29 +112,14 @@ public final class Callers {
         Scans scans = new Scans(executor, deadlineNanos);
         return firstRows(asking, query, scans, rowsDeadline)
                 .thenComposeAsync(
-                        recorded -> query.unmet()
-                                ? readUnanswered(recorded, report, scans, checkDeadline)
-                                        .thenCompose(samples -> allRowsLike(samples, asking, rowsDeadline))
+                        recorded -> scans.read(report.begin(recorded), InstanceSelector.ALL, report::add), executor)
+                .thenComposeAsync(
+                        scanned -> query.unmet()
+                                ? allRowsLike(report.unanswered(checkDeadline), asking, rowsDeadline)
                                         .thenAcceptAsync(report::expand, executor)
-                                : scans.read(report.begin(recorded), report::add),
+                                : CompletableFuture.<Void>completedFuture(null),
                         executor)
-                .thenComposeAsync(done -> CallerNames.read(record, report.rows(), executor, deadlineNanos), executor)
-                .thenApplyAsync(names -> report.finish(scans.reason, names, checkDeadline), executor);
-    }
-
-    /** Begins the report with the queries that may find nothing, and returns those that do. */
-    private CompletionStage<List<RecordedLookup>> readUnanswered(
-            ClusterLookups samples, CallerReport report, Scans scans, Runnable checkDeadline) {
-        OpenQueries open = new OpenQueries(record, report.closure(), samples.lookups(), checkDeadline);
-        return scans.read(open.namespaces(), open::filter, open::add)
-                .thenApplyAsync(
-                        done -> {
-                            report.begin(
-                                    new ClusterLookups(open.rows(), samples.knownSinceMillis(), samples.incomplete()));
-                            open.registrations().forEach(report::add);
-                            return report.unanswered(checkDeadline);
-                        },
-                        scans.executor);
+                .thenApplyAsync(done -> report.finish(scans.reason, checkDeadline), executor);
     }
 
     /** Reads the rows that a query may select. For unmet callers, one row of each query tells which others are needed. */
@@ -156,7 +142,7 @@ public final class Callers {
                 instances.add(each);
             }
         };
-        return scans.read(answering, namespace -> subject(query, namespace), select)
+        return scans.read(answering, selector(query), select)
                 .thenComposeAsync(
                         done -> record.concerning(
                                 asking,
@@ -169,12 +155,15 @@ public final class Callers {
                         scans.executor);
     }
 
-    /** Returns the filter for the instances whose callers are sought. */
-    private static Optional<RecordFilter> subject(CallersQuery query, Namespace namespace) {
-        RecordFilter.Builder filter = new RecordFilter.Builder(namespace);
-        query.service()
-                .ifPresentOrElse(filter::addService, () -> query.without().forEach(filter::addId));
-        return filter.build();
+    private static InstanceSelector selector(CallersQuery query) {
+        try {
+            return query.service()
+                    .map(ServiceName::new)
+                    .map(InstanceSelector::of)
+                    .orElse(InstanceSelector.ALL);
+        } catch (InvalidArgument | InvalidServiceName e) {
+            return InstanceSelector.ALL; // no service has that name, but callers may ask for it
+        }
     }
 
     /** Includes old rows, because a caller may have found its instances long ago through another node. */
@@ -197,22 +186,13 @@ public final class Callers {
             this.deadlineNanos = deadlineNanos;
         }
 
-        CompletionStage<Void> read(Map<Namespace, Optional<RecordFilter>> filters, Consumer<RegistrationView> visitor) {
-            return read(filters.keySet(), namespace -> filters.getOrDefault(namespace, Optional.empty()), visitor);
-        }
-
-        /** @param filter is asked before each batch, on the executor */
         CompletionStage<Void> read(
-                Set<Namespace> namespaces,
-                Function<Namespace, Optional<RecordFilter>> filter,
-                Consumer<RegistrationView> visitor) {
+                Set<Namespace> namespaces, InstanceSelector selector, Consumer<RegistrationView> visitor) {
             CompletionStage<Void> all = CompletableFuture.completedFuture(null);
             for (Namespace namespace : namespaces) {
-                all = all.thenComposeAsync(
-                                before -> RegistrationReader.filtered(
-                                                record.sources().cluster(), namespace, () -> filter.apply(namespace))
-                                        .forEach(visitor, executor, deadlineNanos),
-                                executor)
+                all = all.thenCompose(
+                                before -> RegistrationReader.of(record.sources().cluster(), namespace, selector)
+                                        .forEach(visitor, executor, deadlineNanos))
                         .thenAccept(scanned -> reason = reason.worst(scanned));
             }
             return all;

@@ -1,25 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.read;
 
-import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceCounts;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.Namespace;
-import io.tagbahn.model.RegistryFault;
 import io.tagbahn.server.cluster.ownership.Ownership;
+import io.tagbahn.server.cluster.replica.FeatureSupport;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CountPage;
-import io.tagbahn.server.protocol.GroupCount;
-import io.tagbahn.server.protocol.Grouping;
-import io.tagbahn.server.protocol.InstanceGroup;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -27,28 +22,13 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Counts the instances of a namespace by health, for every service or in smaller groups. Each node counts its own share, so no records are sent. */
+/** Counts the instances of every service in a namespace by health. Each node counts its own share, so no records are sent. */
 public final class ServiceCensus {
 
     /** The counts of all services, by name. */
     public record Result(Map<String, InstanceCounts> byService, DegradedReason degradedReason) {}
 
-    /** The counts of all groups. */
-    public record Groups(Map<InstanceGroup, GroupCount> counts, DegradedReason degradedReason) {
-
-        /** Adds up the groups that pass a test. */
-        public Result byService(Predicate<InstanceGroup> counted) {
-            Map<String, InstanceCounts> byService = new HashMap<>();
-            counts.forEach((group, count) -> {
-                if (counted.test(group)) {
-                    byService.merge(group.service(), count.counts(), InstanceCounts::plus);
-                }
-            });
-            return new Result(byService, degradedReason);
-        }
-    }
-
-    private record Share(ReplicaStatus node, Map<InstanceGroup, GroupCount> groups) {}
+    private record Share(ReplicaStatus node, Map<String, InstanceCounts> byService) {}
 
     private final FirstHomes homes;
     private final Namespace namespace;
@@ -60,36 +40,22 @@ public final class ServiceCensus {
         this.deadlineNanos = deadlineNanos;
     }
 
-    /** Counts all instances of each service. */
+    /** Counts all instances. The records of a node that cannot count, because it runs an earlier release, are counted here. */
     public CompletionStage<Result> countAll() {
-        return count(Grouping.BY_SERVICE).thenApply(groups -> groups.byService(group -> true));
-    }
-
-    /**
-     * Counts instances in groups. The records of a node that cannot do so are counted here. It may run an earlier release, or have a bucket
-     * whose groups do not fit into a message.
-     */
-    public CompletionStage<Groups> count(Grouping grouping) {
-        return homes.askFewest((replica, among) -> count(replica, among, grouping))
+        return homes.askFewest((replica, among) -> FeatureSupport.orElse(
+                        countThere(
+                                bucket -> replica.countServices(namespace, bucket, among, deadlineNanos),
+                                0,
+                                new HashMap<>()),
+                        () -> countHere(replica, among, record -> true, ScanCursor.START, new HashMap<>())))
                 .thenApply(ServiceCensus::sum);
-    }
-
-    private CompletionStage<Share> count(Replica replica, Set<String> among, Grouping grouping) {
-        Predicate<Change.RecordCopy> counted = record -> grouping.counts(record.instance());
-        return countThere(
-                        bucket -> replica.countServices(namespace, grouping, bucket, among, deadlineNanos),
-                        0,
-                        new HashMap<>())
-                .exceptionallyCompose(error -> Futures.cause(error) instanceof RegistryFault
-                        ? countHere(replica, among, grouping, counted, ScanCursor.START, new HashMap<>())
-                        : CompletableFuture.failedFuture(error));
     }
 
     /** Counts the instances whose records pass a test. This reads all records, so it is slower. */
     public CompletionStage<Result> count(Predicate<Change.RecordCopy> counted) {
-        return homes.askFewest((replica, among) ->
-                        countHere(replica, among, Grouping.BY_SERVICE, counted, ScanCursor.START, new HashMap<>()))
-                .thenApply(shares -> sum(shares).byService(group -> true));
+        return homes.askFewest(
+                        (replica, among) -> countHere(replica, among, counted, ScanCursor.START, new HashMap<>()))
+                .thenApply(ServiceCensus::sum);
     }
 
     /** Counts the instances of every namespace that has any. The next homes count for a node of an earlier release. */
@@ -98,16 +64,16 @@ public final class ServiceCensus {
         return new FirstHomes(ownership, peers)
                 .askFewest((replica, among) ->
                         countThere(bucket -> replica.countNamespaces(bucket, among, deadlineNanos), 0, new HashMap<>()))
-                .thenApply(shares -> sum(shares).counts().entrySet().stream()
+                .thenApply(shares -> sum(shares).byService().entrySet().stream()
                         .collect(Collectors.toUnmodifiableMap(
-                                count -> new Namespace(count.getKey().service()),
-                                count -> count.getValue().counts().total())));
+                                count -> new Namespace(count.getKey()),
+                                count -> count.getValue().total())));
     }
 
     private static CompletionStage<Share> countThere(
-            IntFunction<CompletionStage<CountPage>> pages, int bucket, Map<InstanceGroup, GroupCount> soFar) {
+            IntFunction<CompletionStage<CountPage>> pages, int bucket, Map<String, InstanceCounts> soFar) {
         return pages.apply(bucket).thenCompose(page -> {
-            page.groups().forEach((group, count) -> soFar.merge(group, count, GroupCount::plus));
+            page.services().forEach(service -> soFar.merge(service.name(), service.counts(), InstanceCounts::plus));
             return page.nextBucket().isEmpty()
                     ? CompletableFuture.completedFuture(new Share(page.node(), soFar))
                     : countThere(pages, page.nextBucket().getAsInt(), soFar);
@@ -117,47 +83,28 @@ public final class ServiceCensus {
     private CompletionStage<Share> countHere(
             Replica replica,
             Set<String> among,
-            Grouping grouping,
             Predicate<Change.RecordCopy> counted,
             ScanCursor from,
-            Map<InstanceGroup, GroupCount> soFar) {
+            Map<String, InstanceCounts> soFar) {
         return RecordReader.scan(
-                        replica,
-                        namespace,
-                        InstanceSelector.ALL,
-                        Optional.empty(),
-                        from,
-                        among,
-                        RecordPage.RECORDS_MAX,
-                        deadlineNanos)
+                        replica, namespace, InstanceSelector.ALL, from, among, RecordPage.RECORDS_MAX, deadlineNanos)
                 .thenCompose(page -> {
                     for (Change change : page.changes()) {
                         if (change instanceof Change.RecordCopy record && counted.test(record)) {
-                            soFar.merge(
-                                    grouping.groupOf(record.instance(), record.entries(), !record.isPersistent()),
-                                    new GroupCount(
-                                            InstanceHealth.of(record).asCounts(),
-                                            record.leaseMillis() - record.leftMillis()),
-                                    GroupCount::plus);
+                            InstanceHealth.of(record).countIn(soFar);
                         }
                     }
                     return page.next().isEmpty()
                             ? CompletableFuture.completedFuture(new Share(page.node(), soFar))
-                            : countHere(
-                                    replica,
-                                    among,
-                                    grouping,
-                                    counted,
-                                    page.next().get(),
-                                    soFar);
+                            : countHere(replica, among, counted, page.next().get(), soFar);
                 });
     }
 
-    private static Groups sum(FirstHomes.Responses<Share> shares) {
-        Map<InstanceGroup, GroupCount> sum = shares.all().get(0).groups();
+    private static Result sum(FirstHomes.Responses<Share> shares) {
+        Map<String, InstanceCounts> sum = shares.all().get(0).byService();
         for (Share share : shares.all().subList(1, shares.all().size())) {
-            share.groups().forEach((group, count) -> sum.merge(group, count, GroupCount::plus));
+            share.byService().forEach((name, counts) -> sum.merge(name, counts, InstanceCounts::plus));
         }
-        return new Groups(sum, shares.degradedReason(Share::node));
+        return new Result(sum, shares.degradedReason(Share::node));
     }
 }

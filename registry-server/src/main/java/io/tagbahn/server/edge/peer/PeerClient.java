@@ -22,7 +22,6 @@ import io.tagbahn.server.protocol.CompareResponse;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
-import io.tagbahn.server.protocol.Grouping;
 import io.tagbahn.server.protocol.LeaseEvent;
 import io.tagbahn.server.protocol.LeaseEventPage;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
@@ -30,7 +29,6 @@ import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChanges;
 import io.tagbahn.server.protocol.LookupResponse;
 import io.tagbahn.server.protocol.OverridePage;
-import io.tagbahn.server.protocol.RecordFilter;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
@@ -243,7 +241,6 @@ public final class PeerClient implements RemoteReplica {
     public CompletionStage<CopyPage> selectRegistrations(
             Namespace namespace,
             InstanceSelector selector,
-            Optional<RecordFilter> filter,
             ScanCursor cursor,
             Set<String> among,
             int limit,
@@ -256,8 +253,7 @@ public final class PeerClient implements RemoteReplica {
                         WirePeer.toWire(cursor),
                         List.copyOf(among),
                         limit,
-                        WireInventory.toWire(selector),
-                        filter.map(WireScans::toWire).orElse(null)),
+                        WireInventory.toWire(selector)),
                 Peer.selectRegistrations_result::new,
                 result -> {
                     checkEchoed(namespace, result.getSuccess().isSetNs());
@@ -267,19 +263,16 @@ public final class PeerClient implements RemoteReplica {
 
     @Override
     public CompletionStage<CountPage> countServices(
-            Namespace namespace, Grouping grouping, int bucket, Set<String> among, long deadlineNanos) {
+            Namespace namespace, int bucket, Set<String> among, long deadlineNanos) {
         return call(
                 "countServices",
                 deadlineNanos,
                 from -> new Peer.countServices_args(
-                        from.deepCopy().setNs(namespace.name()),
-                        bucket,
-                        List.copyOf(among),
-                        WireScans.toWire(grouping).orElse(null)),
+                        from.deepCopy().setNs(namespace.name()), bucket, List.copyOf(among)),
                 Peer.countServices_result::new,
                 result -> {
                     checkEchoed(namespace, result.getSuccess().isSetNs());
-                    return WireScans.fromWire(result.getSuccess(), grouping);
+                    return WirePeer.fromWire(result.getSuccess());
                 });
     }
 
@@ -311,7 +304,7 @@ public final class PeerClient implements RemoteReplica {
                 deadlineNanos,
                 from -> new Peer.countNamespaces_args(from, bucket, List.copyOf(among)),
                 Peer.countNamespaces_result::new,
-                result -> WireScans.fromWire(result.getSuccess(), Grouping.BY_SERVICE));
+                result -> WirePeer.fromWire(result.getSuccess()));
     }
 
     /** A release without namespaces answers for the default namespace, whichever it was asked for. */

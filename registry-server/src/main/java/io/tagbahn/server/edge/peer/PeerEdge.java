@@ -10,7 +10,6 @@ import io.tagbahn.server.edge.ThriftMethods;
 import io.tagbahn.server.health.CheckKey;
 import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.DigestScope;
-import io.tagbahn.server.protocol.Grouping;
 import io.tagbahn.server.protocol.VoterOffer;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.thrift.peer.Caller;
@@ -236,7 +235,6 @@ public final class PeerEdge {
                         .selectRegistrations(
                                 namespace(arguments.getCaller().getNs()),
                                 WireInventory.fromWire(arguments.getSelection()),
-                                WireScans.filter(arguments),
                                 WirePeer.fromWire(arguments.getPlace()),
                                 Set.copyOf(arguments.getAmong()),
                                 arguments.getLimit(),
@@ -249,18 +247,14 @@ public final class PeerEdge {
                 Peer.countServices_args::getCaller,
                 Peer.countServices_result::new,
                 Peer.countServices_result::setSuccess,
-                (local, arguments, deadline) -> {
-                    Grouping grouping = WireScans.grouping(arguments);
-                    String name = arguments.getCaller().getNs();
-                    return local.replica()
-                            .countServices(
-                                    namespace(name),
-                                    grouping,
-                                    arguments.getBucket(),
-                                    Set.copyOf(arguments.getAmong()),
-                                    deadline)
-                            .thenApply(page -> WireScans.toWire(page, grouping).setNs(name));
-                });
+                (local, arguments, deadline) -> local.replica()
+                        .countServices(
+                                namespace(arguments.getCaller().getNs()),
+                                arguments.getBucket(),
+                                Set.copyOf(arguments.getAmong()),
+                                deadline)
+                        .thenApply(page -> WirePeer.toWire(page)
+                                .setNs(arguments.getCaller().getNs())));
         method(
                 "leaseEvents",
                 Peer.leaseEvents_args::new,
@@ -287,7 +281,7 @@ public final class PeerEdge {
                 Peer.countNamespaces_result::setSuccess,
                 (local, arguments, deadline) -> local.replica()
                         .countNamespaces(arguments.getBucket(), Set.copyOf(arguments.getAmong()), deadline)
-                        .thenApply(page -> WireScans.toWire(page, Grouping.BY_SERVICE)));
+                        .thenApply(WirePeer::toWire));
     }
 
     private static Namespace namespace(@Nullable String name) {
