@@ -9,6 +9,26 @@ include "tagbahn.thrift"
 
 namespace java io.tagbahn.thrift.peer
 
+/** Selects the records that meet any of its conditions. Each number is the hash code of a text, as Java computes it. */
+struct RecordFilter {
+  1: required list<i32> ids
+  /** Service names in lower case. */
+  2: required list<i32> services
+  3: required list<i32> entries
+  /** The C of a statement `S a C`. */
+  4: required list<i32> classes
+  /** The subject, predicate or object of any statement. */
+  5: required list<i32> terms
+}
+
+/** Divides the instances of each service into groups that are counted separately. */
+struct Grouping {
+  /** HOST, TAGS or TERMS. */
+  1: required string kind
+  /** If present, the hash codes of the hosts or terms that matter. */
+  2: optional list<i32> hashes
+}
+
 /** The first argument of every call. */
 struct Caller {
   /** The caller's cluster name. Calls from another cluster are rejected. */
@@ -25,6 +45,10 @@ struct Caller {
   6: optional string traceParent
   /** The namespace that `selectRegistrations` and `countServices` read, and echo in their result. Default `default`. */
   7: optional string ns
+  /** Lets `selectRegistrations` leave out further records. Release 0.2.0 ignores it. */
+  8: optional RecordFilter filter
+  /** The groups that `countServices` counts. Release 0.2.0 ignores it. */
+  9: optional Grouping grouping
 }
 
 /** The status of the responding node. */
@@ -264,6 +288,16 @@ struct Copies {
   4: optional string ns
 }
 
+/** What the instances of a group share besides their service. */
+struct InstanceGroup {
+  1: optional string host
+  2: required list<string> tags
+  3: required list<string> classes
+  4: optional string importName
+  /** The time since the latest renewal of one of the import's copies. */
+  5: optional i64 ageMillis
+}
+
 /** Instance counts over a range of buckets. */
 struct ServiceCounts {
   1: required NodeView node
@@ -272,6 +306,8 @@ struct ServiceCounts {
   3: optional i32 nextBucket
   /** Repeats the `ns` of the request. A release without namespaces ignores that argument. */
   4: optional string ns
+  /** One for each element of `services`, if the request had a grouping that the node knows. */
+  5: optional list<InstanceGroup> groups
 }
 
 struct LeaseExpired {

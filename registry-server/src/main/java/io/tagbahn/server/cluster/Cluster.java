@@ -48,6 +48,7 @@ import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.OntologyVersion;
 import io.tagbahn.server.protocol.OverridePage;
 import io.tagbahn.server.protocol.PersistentPage;
+import io.tagbahn.server.protocol.RecordFilter;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.replication.Hints;
@@ -85,6 +86,7 @@ public final class Cluster implements AutoCloseable {
     private final ClusterContext context;
     private final ChangeLogs changeLogs;
     private final ChangeLogServer logServer;
+    private final InProcessReplica replica;
     private final Replicas peers;
     private final Hints hints;
     private final WriteCoordinator coordinator;
@@ -130,8 +132,8 @@ public final class Cluster implements AutoCloseable {
         changeLogs.onWakeNeeded(logServer::wakeSoon);
         Supplier<Now> now = () -> new Now(ticker.getAsLong(), clock.millis());
         this.hybridClock = () -> Instant.ofEpochMilli(local.clock().millis(now.get()));
-        this.peers = new Replicas(
-                new InProcessReplica(self, local, ownership, logServer, config.copyBytesMax()), connections);
+        this.replica = new InProcessReplica(self, local, ownership, logServer, config.copyBytesMax());
+        this.peers = new Replicas(replica, connections);
         this.context = new ClusterContext(ownership, local, peers, config, timer, ticker);
         CopyTransfer transfer = new CopyTransfer(config.copyBytesMax());
         this.coordinator = new WriteCoordinator(context, hints, transfer, hybridClock);
@@ -183,6 +185,7 @@ public final class Cluster implements AutoCloseable {
                 antiEntropy.done(),
                 antiEntropy.failed(),
                 antiEntropy.copies(),
+                replica.recordsListed(),
                 hints.count(),
                 overrides.skew().largest());
     }
@@ -333,7 +336,15 @@ public final class Cluster implements AutoCloseable {
     /** Lists up to {@code limit} selected records of a namespace from a cursor, ordered by bucket and instance id. */
     public CompletionStage<RecordList> select(
             Namespace namespace, InstanceSelector selector, ScanCursor from, int limit, long deadlineNanos) {
-        return new RecordReader(ownership, peers).select(namespace, selector, from, limit, deadlineNanos);
+        return new RecordReader(ownership, peers)
+                .select(namespace, selector, Optional.empty(), from, limit, deadlineNanos);
+    }
+
+    /** Lists at least the records that a filter selects, or all if there is none, in the same order. */
+    public CompletionStage<RecordList> select(
+            Namespace namespace, Optional<RecordFilter> filter, ScanCursor from, int limit, long deadlineNanos) {
+        return new RecordReader(ownership, peers)
+                .select(namespace, InstanceSelector.ALL, filter, from, limit, deadlineNanos);
     }
 
     /** Returns true if the lease of an instance may come from a checkpoint, without a heartbeat since. */

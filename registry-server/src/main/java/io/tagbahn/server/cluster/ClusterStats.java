@@ -13,6 +13,7 @@ import java.time.Duration;
  * @param repairs anti-entropy rounds that completed
  * @param repairsFailed anti-entropy rounds that ended early
  * @param repairedCopies copies that anti-entropy sent, removed or moved
+ * @param recordsListed records that this node has supplied to listings and scans
  * @param hintsWaiting hints queued for other nodes now
  * @param clockSkew the largest measured difference between the wall clocks of this node and another
  */
@@ -24,5 +25,6 @@ public record ClusterStats(
         long repairs,
         long repairsFailed,
         long repairedCopies,
+        long recordsListed,
         int hintsWaiting,
         Duration clockSkew) {}

@@ -26,6 +26,7 @@ import io.tagbahn.server.protocol.CompareResponse;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
+import io.tagbahn.server.protocol.Grouping;
 import io.tagbahn.server.protocol.InstanceDigest;
 import io.tagbahn.server.protocol.LeaseEvent;
 import io.tagbahn.server.protocol.LeaseEventPage;
@@ -36,6 +37,7 @@ import io.tagbahn.server.protocol.LookupResponse;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.OverridePage;
 import io.tagbahn.server.protocol.PersistentCopy;
+import io.tagbahn.server.protocol.RecordFilter;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.RestoredLeases;
@@ -63,6 +65,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.LongAdder;
 
 /** This node's replica. It serves the local coordinator and the calls of other nodes from the local store. */
 final class InProcessReplica implements Replica {
@@ -78,6 +81,7 @@ final class InProcessReplica implements Replica {
     private final ChangeLogServer changeLogs;
     private final int copyBytesMax;
     private final PersistentReplica persistent;
+    private final LongAdder recordsListed = new LongAdder();
 
     /** @param copyBytesMax bytes of copies in one response; a single copy may be larger */
     InProcessReplica(String id, LocalStore local, Ownership ownership, ChangeLogServer changeLogs, int copyBytesMax) {
@@ -235,14 +239,22 @@ final class InProcessReplica implements Replica {
     @Override
     public CompletionStage<CopyPage> registrations(
             ScanCursor cursor, Set<String> among, int limit, long deadlineNanos) {
-        return records(ownership.status(), Optional.empty(), InstanceSelector.ALL, cursor, among, limit, deadlineNanos);
+        return records(
+                ownership.status(),
+                Optional.empty(),
+                InstanceSelector.ALL,
+                Optional.empty(),
+                cursor,
+                among,
+                limit,
+                deadlineNanos);
     }
 
     @Override
     public CompletionStage<CountPage> countServices(
-            Namespace namespace, int bucket, Set<String> among, long deadlineNanos) {
+            Namespace namespace, Grouping grouping, int bucket, Set<String> among, long deadlineNanos) {
         ReplicaStatus node = ownership.status(namespace);
-        BucketCounter counter = BucketCounter.byService(ownership.view(), namespace, among, bucket, copyBytesMax);
+        BucketCounter counter = BucketCounter.of(ownership.view(), namespace, grouping, among, bucket, copyBytesMax);
         return local.walk(deadlineNanos, counter).thenApply(done -> counter.page(node));
     }
 
@@ -267,12 +279,21 @@ final class InProcessReplica implements Replica {
     public CompletionStage<CopyPage> selectRegistrations(
             Namespace namespace,
             InstanceSelector selector,
+            Optional<RecordFilter> filter,
             ScanCursor cursor,
             Set<String> among,
             int limit,
             long deadlineNanos) {
         RestoredLeases restored = local.restored().all();
-        return records(ownership.status(), Optional.of(namespace), selector, cursor, among, limit, deadlineNanos)
+        return records(
+                        ownership.status(),
+                        Optional.of(namespace),
+                        selector,
+                        filter,
+                        cursor,
+                        among,
+                        limit,
+                        deadlineNanos)
                 .thenApply(page -> {
                     boolean mayHoldDead = local.mayHoldDead(
                             namespace, restored, () -> page.changes().stream().map(Change::id));
@@ -284,6 +305,7 @@ final class InProcessReplica implements Replica {
             ReplicaStatus node,
             Optional<Namespace> namespace,
             InstanceSelector selector,
+            Optional<RecordFilter> filter,
             ScanCursor cursor,
             Set<String> among,
             int limit,
@@ -294,9 +316,17 @@ final class InProcessReplica implements Replica {
         }
         ClusterView view = ownership.view();
         return local.write(
-                deadlineNanos,
-                (store, now) -> new RecordPage(id, view, among, selector, limit, copyBytesMax)
-                        .from(cursor, store.scan(namespace), node, now));
+                        deadlineNanos,
+                        (store, now) -> new RecordPage(id, view, among, selector, filter, limit, copyBytesMax)
+                                .from(cursor, store.scan(namespace), node, now))
+                .thenApply(page -> {
+                    recordsListed.add(page.changes().size());
+                    return page;
+                });
+    }
+
+    long recordsListed() {
+        return recordsListed.sum();
     }
 
     private static Optional<InvalidArgument> invalid(ScanCursor cursor) {

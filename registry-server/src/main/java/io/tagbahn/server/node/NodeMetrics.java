@@ -81,7 +81,7 @@ final class NodeMetrics {
             Supplier<Optional<DnsStats>> dns,
             Optional<ClusterKeys> keys) {}
 
-    private static final ClusterStats NO_CLUSTER = new ClusterStats(0, 0, false, false, 0, 0, 0, 0, Duration.ZERO);
+    private static final ClusterStats NO_CLUSTER = new ClusterStats(0, 0, false, false, 0, 0, 0, 0, 0, Duration.ZERO);
     private static final DnsStats NO_DNS = new DnsStats(0, 0, 0, 0, 0, Map.of(), 0, 0, 0, 0);
     private static final HttpStats NO_HTTP = new HttpStats(0, 0, 0, 0, 0, Map.of(), Map.of());
 
@@ -312,6 +312,10 @@ final class NodeMetrics {
                 "tagbahn_repair_copies",
                 "Copies sent, removed or moved by anti-entropy.",
                 ClusterStats::repairedCopies);
+        clusterCounter(
+                "tagbahn_records_listed",
+                "Records that this node has supplied to listings and scans.",
+                ClusterStats::recordsListed);
     }
 
     private Optional<Quorum> quorum() {

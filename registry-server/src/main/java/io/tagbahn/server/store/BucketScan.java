@@ -1,9 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.store;
 
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -29,18 +35,50 @@ public final class BucketScan {
         return instances.in(namespace, bucket).size();
     }
 
-    /** Visits the ids of a bucket in no particular order. */
-    public void forEachId(int bucket, Consumer<InstanceId> visitor) {
-        instances.in(namespace, bucket).forEach(stored -> visitor.accept(stored.id()));
-    }
-
     /** Visits snapshots of a bucket's instances, sorted by id, until the visitor returns false. */
     public void visitSnapshots(int bucket, Optional<InstanceId> after, Now now, Predicate<InstanceSnapshot> visitor) {
-        for (StoredInstance stored : instances.sorted(namespace, bucket)) {
+        visit(instances.sorted(namespace, bucket), after, now, visitor);
+    }
+
+    /**
+     * Visits snapshots of a bucket's records in no particular order.
+     *
+     * @param isWanted tests an instance and its entries, which costs less than a snapshot
+     */
+    public void forEachRecord(
+            int bucket, BiPredicate<Instance, List<String>> isWanted, Now now, Consumer<InstanceSnapshot> visitor) {
+        records(bucket, isWanted).forEach(stored -> visitor.accept(state.snapshot(stored, now)));
+    }
+
+    /** Like {@link #forEachRecord}, but sorted by id, and only until the visitor returns false. */
+    public void visitRecords(
+            int bucket,
+            Optional<InstanceId> after,
+            BiPredicate<Instance, List<String>> isWanted,
+            Now now,
+            Predicate<InstanceSnapshot> visitor) {
+        List<StoredInstance> records = records(bucket, isWanted);
+        records.sort(Comparator.comparing(StoredInstance::id));
+        visit(records, after, now, visitor);
+    }
+
+    private void visit(
+            List<StoredInstance> sorted, Optional<InstanceId> after, Now now, Predicate<InstanceSnapshot> visitor) {
+        for (StoredInstance stored : sorted) {
             if ((after.isEmpty() || stored.id().compareTo(after.get()) > 0)
                     && !visitor.test(state.snapshot(stored, now))) {
                 return;
             }
         }
+    }
+
+    private List<StoredInstance> records(int bucket, BiPredicate<Instance, List<String>> isWanted) {
+        List<StoredInstance> records = new ArrayList<>();
+        for (StoredInstance stored : instances.in(namespace, bucket)) {
+            if (stored.isHome() && isWanted.test(stored.instance(), Arrays.asList(stored.entries()))) {
+                records.add(stored);
+            }
+        }
+        return records;
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.HealthCheck;
 import io.tagbahn.model.HealthProbe;
+import io.tagbahn.model.Host;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceCounts;
@@ -15,13 +16,16 @@ import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.Statement;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.read.LostInstances;
 import io.tagbahn.server.cluster.read.RecordList;
 import io.tagbahn.server.cluster.read.ServiceCensus;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.Grouping;
 import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.RecordFilter;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.protocol.StatusOverride;
 import java.time.Duration;
@@ -29,6 +33,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +47,7 @@ final class ListingSimulationTest {
 
     private static final int INSTANCES = 600;
     private static final int LEASE_MILLIS = 3_600_000;
+    private static final String IS_SHOP = "<urn:acme> " + Statement.RDF_TYPE.ntriples() + " <urn:Shop>";
 
     private final Map<String, InstanceCounts> counts = new HashMap<>();
     private final List<InstanceId> failing = new ArrayList<>();
@@ -87,6 +93,58 @@ final class ListingSimulationTest {
                         new InstanceSelector(
                                 Optional.of(new ServiceName("s0")), Optional.of(InstanceStatus.DRAINING), false)))
                 .containsExactlyInAnyOrderElementsOf(drainingOfFirstService);
+    }
+
+    @ParameterizedTest(name = "{0} nodes, old: {1}, in {2}")
+    @CsvSource({"1, '', default", "5, '', staging", "4, n1, default", "5, n1 n2 n3 n4, staging"})
+    void filtersAndGroupsNeedNoUpgradeOfTheHomes(int nodes, String old, Namespace namespace) {
+        SimulatedCluster cluster = new SimulatedCluster(nodes, 2);
+        cluster.frameBytesMax = 8 * 1024;
+        cluster.withoutFilters.addAll(List.of(old.split(" ")));
+        cluster.startAll(nodes);
+        fill(cluster, namespace, new SplittableRandom(nodes));
+        Cluster coordinator = cluster.node("n0").cluster;
+        ServiceCensus census = coordinator.census(namespace, deadline(cluster));
+        long listedBefore = coordinator.stats().recordsListed();
+
+        ServiceCensus.Groups byHost = await(cluster, census.count(Grouping.byHost(List.of(Host.parse("10.0.0.1")))));
+        ServiceCensus.Groups elsewhere = await(cluster, census.count(Grouping.byHost(List.of(Host.parse("10.0.0.2")))));
+        ServiceCensus.Groups byTags = await(cluster, census.count(Grouping.BY_TAGS));
+        ServiceCensus.Groups byTerms = await(cluster, census.count(Grouping.byTerms(Stream.of("urn:Shop", "test"))));
+
+        assertThat(byHost.byService(group -> group.host().isPresent()).byService())
+                .isEqualTo(counts);
+        assertThat(elsewhere.counts()).isEmpty();
+        assertThat(byTags.byService(group -> group.tags().equals(List.of(IS_SHOP, "prod")))
+                        .byService())
+                .isEqualTo(counts);
+        assertThat(byTerms.byService(group ->
+                                group.tags().isEmpty() && group.classes().equals(List.of("urn:Shop")))
+                        .byService())
+                .isEqualTo(counts);
+        assertThat(byTerms.degradedReason()).isEqualTo(DegradedReason.NONE);
+
+        RecordFilter.Builder filter = new RecordFilter.Builder(namespace);
+        filter.addService("S0");
+        List<Change.RecordCopy> records = new ArrayList<>();
+        for (Optional<ScanCursor> from = Optional.of(ScanCursor.START); from.isPresent(); ) {
+            RecordList page =
+                    await(cluster, coordinator.select(namespace, filter.build(), from.get(), 1_000, deadline(cluster)));
+            records.addAll(page.records());
+            from = page.next();
+        }
+        int wanted = Objects.requireNonNull(counts.get("s0")).total();
+        assertThat(records)
+                .filteredOn(record -> record.instance().serviceName().value().equals("s0"))
+                .extracting(Change::id)
+                .doesNotHaveDuplicates()
+                .hasSize(wanted);
+        if (old.isEmpty()) {
+            assertThat(records).hasSize(wanted);
+        }
+        if (nodes == 1) {
+            assertThat(coordinator.stats().recordsListed() - listedBefore).isEqualTo(wanted);
+        }
     }
 
     @ParameterizedTest(name = "seed {0}, {1} nodes, old: {2}")
@@ -162,7 +220,7 @@ final class ListingSimulationTest {
             counts.merge(service, one, InstanceCounts::plus);
             Change record = new Change.RecordCopy(
                     instance.withCheck(HealthCheck.of(new HealthProbe.Tcp())),
-                    StoreKeys.keys(namespace, List.of("prod", service)),
+                    StoreKeys.keys(namespace, List.of(IS_SHOP, "prod", service)),
                     1,
                     LEASE_MILLIS,
                     LEASE_MILLIS,

@@ -149,6 +149,9 @@ public final class SimulatedCluster {
     /** The nodes that, like those of earlier releases, cannot count or select records. */
     final Set<String> withoutListings = new HashSet<>();
 
+    /** The nodes that, like those of release 0.2.0, ignore filters and count only by service. */
+    final Set<String> withoutFilters = new HashSet<>();
+
     /** How far each node's wall clock is ahead. */
     final Map<String, Duration> clockSkews = new HashMap<>();
 

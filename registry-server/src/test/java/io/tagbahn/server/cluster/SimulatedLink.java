@@ -21,6 +21,7 @@ import io.tagbahn.server.protocol.CompareResponse;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
+import io.tagbahn.server.protocol.Grouping;
 import io.tagbahn.server.protocol.LeaseEvent;
 import io.tagbahn.server.protocol.LeaseEventPage;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
@@ -29,6 +30,7 @@ import io.tagbahn.server.protocol.LoggedChanges;
 import io.tagbahn.server.protocol.LookupResponse;
 import io.tagbahn.server.protocol.OntologyVersion;
 import io.tagbahn.server.protocol.OverridePage;
+import io.tagbahn.server.protocol.RecordFilter;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
@@ -241,19 +243,26 @@ final class SimulatedLink implements RemoteReplica {
     public CompletionStage<CopyPage> selectRegistrations(
             Namespace namespace,
             InstanceSelector selector,
+            Optional<RecordFilter> filter,
             ScanCursor place,
             Set<String> among,
             int limit,
             long deadlineNanos) {
+        Optional<RecordFilter> understood = cluster.withoutFilters.contains(to) ? Optional.empty() : filter;
         return fitting(listing(
                 deadlineNanos,
-                node -> node.selectRegistrations(namespace, selector, place, among, limit, deadlineNanos)));
+                node -> node.selectRegistrations(namespace, selector, understood, place, among, limit, deadlineNanos)));
     }
 
     @Override
     public CompletionStage<CountPage> countServices(
-            Namespace namespace, int bucket, Set<String> among, long deadlineNanos) {
-        return listing(deadlineNanos, node -> node.countServices(namespace, bucket, among, deadlineNanos));
+            Namespace namespace, Grouping grouping, int bucket, Set<String> among, long deadlineNanos) {
+        return listing(
+                deadlineNanos,
+                node -> cluster.withoutFilters.contains(to) && !grouping.equals(Grouping.BY_SERVICE)
+                        ? CompletableFuture.failedFuture(
+                                RegistryFault.unknownMethod("unknown grouping", new TException()))
+                        : node.countServices(namespace, grouping, bucket, among, deadlineNanos));
     }
 
     @Override

@@ -1,19 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.read;
 
+import io.tagbahn.model.Host;
 import io.tagbahn.model.Instance;
-import io.tagbahn.model.InstanceCounts;
 import io.tagbahn.model.Namespace;
-import io.tagbahn.model.ServiceSummary;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CountPage;
+import io.tagbahn.server.protocol.GroupCount;
+import io.tagbahn.server.protocol.Grouping;
+import io.tagbahn.server.protocol.InstanceGroup;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.Now;
 import io.tagbahn.server.store.RegistrationStore;
-import java.nio.charset.StandardCharsets;
+import io.tagbahn.server.store.Utf8;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,52 +24,51 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.function.Function;
 
 /** Builds this node's page of a cluster-wide count of instances. The page ends at the first bucket after it is full. */
 public final class BucketCounter implements LocalStore.BucketVisitor {
 
-    /** The size of a service in a message, at most, besides its name. */
-    private static final int SERVICE_BYTES = 32;
+    /** The size of a group in a message, at most, besides its texts. */
+    private static final int GROUP_BYTES = 48;
+
+    private static final int TEXT_BYTES = 4;
 
     private final ClusterView view;
     private final Optional<Namespace> namespace;
-    private final Function<Instance, String> group;
+    private final Grouping grouping;
     private final Set<String> among;
     private final int firstBucket;
     private final int bytesMax;
-    private final Map<String, InstanceCounts> byService = new HashMap<>();
+    private final Map<InstanceGroup, GroupCount> groups = new HashMap<>();
     private long bytes;
     private OptionalInt nextBucket = OptionalInt.empty();
 
     /** @param among all nodes that are being asked */
-    public static BucketCounter byService(
-            ClusterView view, Namespace namespace, Set<String> among, int firstBucket, int bytesMax) {
-        return new BucketCounter(
-                view, Optional.of(namespace), instance -> instance.serviceName().value(), among, firstBucket, bytesMax);
+    public static BucketCounter of(
+            ClusterView view,
+            Namespace namespace,
+            Grouping grouping,
+            Set<String> among,
+            int firstBucket,
+            int bytesMax) {
+        return new BucketCounter(view, Optional.of(namespace), grouping, among, firstBucket, bytesMax);
     }
 
-    /** Like {@link #byService}, but counts the instances of all namespaces under their namespace's name. */
+    /** Counts the instances of all namespaces. The name of its namespace takes the place of an instance's service. */
     public static BucketCounter byNamespace(ClusterView view, Set<String> among, int firstBucket, int bytesMax) {
-        return new BucketCounter(
-                view,
-                Optional.empty(),
-                instance -> StoreKeys.namespace(instance.id()).name(),
-                among,
-                firstBucket,
-                bytesMax);
+        return new BucketCounter(view, Optional.empty(), Grouping.BY_SERVICE, among, firstBucket, bytesMax);
     }
 
     private BucketCounter(
             ClusterView view,
             Optional<Namespace> namespace,
-            Function<Instance, String> group,
+            Grouping grouping,
             Set<String> among,
             int firstBucket,
             int bytesMax) {
         this.view = view;
         this.namespace = namespace;
-        this.group = group;
+        this.grouping = grouping;
         this.among = among;
         this.firstBucket = firstBucket;
         this.bytesMax = bytesMax;
@@ -86,24 +88,43 @@ public final class BucketCounter implements LocalStore.BucketVisitor {
             nextBucket = OptionalInt.of(bucket);
             return;
         }
-        store.scan(namespace).forEachId(bucket, id -> {
-            if (among.size() == 1 || FirstHomes.isFirst(view.self(), id, view, among)) {
-                store.snapshot(id, now).filter(InstanceSnapshot::home).ifPresent(this::count);
-            }
-        });
+        store.scan(namespace).forEachRecord(bucket, (instance, entries) -> isCountedHere(instance), now, this::count);
+    }
+
+    private boolean isCountedHere(Instance instance) {
+        return grouping.counts(instance)
+                && (among.size() == 1 || FirstHomes.isFirst(view.self(), instance.id(), view, among));
     }
 
     private void count(InstanceSnapshot stored) {
-        String name = group.apply(stored.instance());
-        if (!byService.containsKey(name)) {
-            bytes += SERVICE_BYTES + name.getBytes(StandardCharsets.UTF_8).length;
+        InstanceGroup group = namespace.isPresent()
+                ? grouping.groupOf(
+                        stored.instance(), stored.entries(), stored.leaseMillis() != Change.RecordCopy.NO_LEASE)
+                : InstanceGroup.of(StoreKeys.namespace(stored.id()).name());
+        int known = groups.size();
+        groups.merge(
+                group,
+                new GroupCount(InstanceHealth.of(stored).asCounts(), stored.leaseMillis() - stored.leftMillis()),
+                GroupCount::plus);
+        if (groups.size() > known) {
+            bytes += bytesOf(group);
         }
-        byService.merge(name, InstanceHealth.of(stored).asCounts(), InstanceCounts::plus);
+    }
+
+    private static long bytesOf(InstanceGroup group) {
+        List<String> texts = new ArrayList<>(group.tags());
+        texts.addAll(group.classes());
+        texts.add(group.service());
+        group.host().map(Host::toString).ifPresent(texts::add);
+        group.importName().ifPresent(texts::add);
+        long sum = GROUP_BYTES;
+        for (String text : texts) {
+            sum += TEXT_BYTES + Utf8.length(text);
+        }
+        return sum;
     }
 
     public CountPage page(ReplicaStatus node) {
-        List<ServiceSummary> services = new ArrayList<>(byService.size());
-        byService.forEach((name, counts) -> services.add(new ServiceSummary(name, counts)));
-        return new CountPage(node, services, nextBucket);
+        return new CountPage(node, groups, nextBucket);
     }
 }

@@ -10,7 +10,6 @@ import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.store.InstanceSnapshot;
-import java.util.Map;
 
 /**
  * The health of an instance, as listings select and count it.
@@ -44,11 +43,6 @@ record InstanceHealth(ServiceName service, InstanceStatus status, boolean failin
         return selector.service().map(service::equals).orElse(true)
                 && selector.status().map(status::equals).orElse(true)
                 && (failing || !selector.failingOnly());
-    }
-
-    /** Adds this instance to the counts of its service. */
-    void countIn(Map<String, InstanceCounts> byService) {
-        byService.merge(service.value(), asCounts(), InstanceCounts::plus);
     }
 
     InstanceCounts asCounts() {

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.read;
 
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CopyPage;
+import io.tagbahn.server.protocol.RecordFilter;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.replication.BatchLimits;
@@ -29,19 +31,19 @@ public final class RecordPage {
 
     /** Maximum records per page, whatever the request's limit. */
     static final int RECORDS_MAX = 1_000;
-    /** Maximum instances scanned for one page, included or not. */
+    /** A page ends with the bucket in which this many instances have been scanned, included or not. */
     private static final int SCANNED_MAX = 5_000;
 
     private final String self;
     private final ClusterView view;
     private final Set<String> among;
     private final InstanceSelector selector;
+    private final Optional<RecordFilter> filter;
     private final int limit;
     private final int bytesMax;
     private final List<Change> records = new ArrayList<>();
     private Optional<InstanceId> last = Optional.empty();
     private long bytes;
-    private int scanned;
     private boolean full;
 
     /**
@@ -49,11 +51,18 @@ public final class RecordPage {
      * @param bytesMax bytes of records in one message
      */
     public RecordPage(
-            String self, ClusterView view, Set<String> among, InstanceSelector selector, int limit, int bytesMax) {
+            String self,
+            ClusterView view,
+            Set<String> among,
+            InstanceSelector selector,
+            Optional<RecordFilter> filter,
+            int limit,
+            int bytesMax) {
         this.self = self;
         this.view = view;
         this.among = among;
         this.selector = selector;
+        this.filter = filter;
         this.limit = Math.max(1, Math.min(RECORDS_MAX, limit));
         this.bytesMax = bytesMax;
     }
@@ -61,22 +70,28 @@ public final class RecordPage {
     /** Neither the page nor its cursor names an instance outside the scan. */
     public CopyPage from(ScanCursor cursor, BucketScan scan, ReplicaStatus node, Now now) {
         last = cursor.after();
+        int scanned = 0;
         for (int bucket = cursor.bucket(); bucket < Buckets.COUNT; bucket = scan.bucketAfter(bucket)) {
-            scan.visitSnapshots(bucket, last, now, this::take);
-            full |= scanned >= SCANNED_MAX;
-            if (full) {
+            if (scanned < SCANNED_MAX) {
+                scan.visitRecords(bucket, last, this::isWanted, now, this::take);
+            }
+            if (full || scanned >= SCANNED_MAX) {
                 return new CopyPage(node, records, Optional.of(new ScanCursor(bucket, last)));
             }
             last = Optional.empty();
-            scanned++;
+            scanned += 1 + scan.size(bucket);
         }
         return new CopyPage(node, records, Optional.empty());
     }
 
+    private boolean isWanted(Instance instance, List<String> entries) {
+        return (selector.service().isEmpty() || selector.service().get().equals(instance.serviceName()))
+                && (filter.isEmpty() || filter.get().selects(instance, entries));
+    }
+
     private boolean take(InstanceSnapshot stored) {
-        full = records.size() >= limit || scanned >= SCANNED_MAX;
+        full = records.size() >= limit;
         if (!full
-                && stored.home()
                 && InstanceHealth.of(stored).isSelectedBy(selector)
                 && FirstHomes.isFirst(self, stored.id(), view, among)) {
             Change.RecordCopy record = ExpectedCopies.record(stored);
@@ -88,7 +103,6 @@ public final class RecordPage {
             }
         }
         if (!full) {
-            scanned++;
             last = Optional.of(stored.id());
         }
         return !full;

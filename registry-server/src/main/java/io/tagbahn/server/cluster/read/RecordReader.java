@@ -14,6 +14,7 @@ import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CopyPage;
+import io.tagbahn.server.protocol.RecordFilter;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.replication.BatchLimits;
 import io.tagbahn.server.store.Buckets;
@@ -65,13 +66,24 @@ public final class RecordReader {
                 .thenApply(responses -> merged(responses, InstanceSelector.ALL, limit));
     }
 
-    /** Reads a page of a namespace's selected records. It scans on until the page is full, within {@link #SCANS_MAX}. */
+    /**
+     * Reads a page of a namespace's selected records. It scans on until the page is full, within {@link #SCANS_MAX}.
+     *
+     * @param filter if present, the homes may leave out the records that it does not select
+     */
     public CompletionStage<RecordList> select(
-            Namespace namespace, InstanceSelector selector, ScanCursor from, int limit, long deadlineNanos) {
+            Namespace namespace,
+            InstanceSelector selector,
+            Optional<RecordFilter> filter,
+            ScanCursor from,
+            int limit,
+            long deadlineNanos) {
+        boolean isDone = filter.filter(RecordFilter::selectsNothing).isPresent();
         return select(
                 namespace,
                 selector,
-                new RecordList(List.of(), Optional.of(from), DegradedReason.NONE),
+                filter,
+                new RecordList(List.of(), isDone ? Optional.empty() : Optional.of(from), DegradedReason.NONE),
                 limit,
                 SCANS_MAX,
                 deadlineNanos);
@@ -80,6 +92,7 @@ public final class RecordReader {
     private CompletionStage<RecordList> select(
             Namespace namespace,
             InstanceSelector selector,
+            Optional<RecordFilter> filter,
             RecordList soFar,
             int limit,
             int scansLeft,
@@ -90,7 +103,8 @@ public final class RecordReader {
         }
         ScanCursor from = soFar.next().get();
         return new FirstHomes(ownership, peers)
-                .askFewest((replica, among) -> scan(replica, namespace, selector, from, among, wanted, deadlineNanos))
+                .askFewest((replica, among) ->
+                        scan(replica, namespace, selector, filter, from, among, wanted, deadlineNanos))
                 .thenCompose(responses -> {
                     RecordList more = merged(responses, selector, wanted);
                     List<Change.RecordCopy> records = new ArrayList<>(soFar.records());
@@ -103,6 +117,7 @@ public final class RecordReader {
                             : select(
                                     namespace,
                                     selector,
+                                    filter,
                                     new RecordList(records, more.next(), reason),
                                     limit,
                                     scansLeft - 1,
@@ -115,12 +130,13 @@ public final class RecordReader {
             Replica replica,
             Namespace namespace,
             InstanceSelector selector,
+            Optional<RecordFilter> filter,
             ScanCursor from,
             Set<String> among,
             int limit,
             long deadlineNanos) {
         CompletionStage<CopyPage> selected =
-                replica.selectRegistrations(namespace, selector, from, among, limit, deadlineNanos);
+                replica.selectRegistrations(namespace, selector, filter, from, among, limit, deadlineNanos);
         return namespace.isDefault()
                 ? FeatureSupport.orElse(
                         selected, () -> replica.registrations(from, among, RecordPage.RECORDS_MAX, deadlineNanos))

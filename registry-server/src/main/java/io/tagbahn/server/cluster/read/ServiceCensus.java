@@ -11,10 +11,14 @@ import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CountPage;
+import io.tagbahn.server.protocol.GroupCount;
+import io.tagbahn.server.protocol.Grouping;
+import io.tagbahn.server.protocol.InstanceGroup;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,13 +26,28 @@ import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Counts the instances of every service in a namespace by health. Each node counts its own share, so no records are sent. */
+/** Counts the instances of a namespace by health, for every service or in smaller groups. Each node counts its own share, so no records are sent. */
 public final class ServiceCensus {
 
     /** The counts of all services, by name. */
     public record Result(Map<String, InstanceCounts> byService, DegradedReason degradedReason) {}
 
-    private record Share(ReplicaStatus node, Map<String, InstanceCounts> byService) {}
+    /** The counts of all groups. */
+    public record Groups(Map<InstanceGroup, GroupCount> counts, DegradedReason degradedReason) {
+
+        /** Adds up the groups that pass a test. */
+        public Result byService(Predicate<InstanceGroup> counted) {
+            Map<String, InstanceCounts> byService = new HashMap<>();
+            counts.forEach((group, count) -> {
+                if (counted.test(group)) {
+                    byService.merge(group.service(), count.counts(), InstanceCounts::plus);
+                }
+            });
+            return new Result(byService, degradedReason);
+        }
+    }
+
+    private record Share(ReplicaStatus node, Map<InstanceGroup, GroupCount> groups) {}
 
     private final FirstHomes homes;
     private final Namespace namespace;
@@ -40,22 +59,33 @@ public final class ServiceCensus {
         this.deadlineNanos = deadlineNanos;
     }
 
-    /** Counts all instances. The records of a node that cannot count, because it runs an earlier release, are counted here. */
+    /** Counts all instances of each service. */
     public CompletionStage<Result> countAll() {
+        return count(Grouping.BY_SERVICE).thenApply(groups -> groups.byService(group -> true));
+    }
+
+    /** Counts instances in groups. The records of a node that cannot do so, because it runs an earlier release, are counted here. */
+    public CompletionStage<Groups> count(Grouping grouping) {
         return homes.askFewest((replica, among) -> FeatureSupport.orElse(
                         countThere(
-                                bucket -> replica.countServices(namespace, bucket, among, deadlineNanos),
+                                bucket -> replica.countServices(namespace, grouping, bucket, among, deadlineNanos),
                                 0,
                                 new HashMap<>()),
-                        () -> countHere(replica, among, record -> true, ScanCursor.START, new HashMap<>())))
+                        () -> countHere(
+                                replica,
+                                among,
+                                grouping,
+                                record -> grouping.counts(record.instance()),
+                                ScanCursor.START,
+                                new HashMap<>())))
                 .thenApply(ServiceCensus::sum);
     }
 
     /** Counts the instances whose records pass a test. This reads all records, so it is slower. */
     public CompletionStage<Result> count(Predicate<Change.RecordCopy> counted) {
-        return homes.askFewest(
-                        (replica, among) -> countHere(replica, among, counted, ScanCursor.START, new HashMap<>()))
-                .thenApply(ServiceCensus::sum);
+        return homes.askFewest((replica, among) ->
+                        countHere(replica, among, Grouping.BY_SERVICE, counted, ScanCursor.START, new HashMap<>()))
+                .thenApply(shares -> sum(shares).byService(group -> true));
     }
 
     /** Counts the instances of every namespace that has any. The next homes count for a node of an earlier release. */
@@ -64,16 +94,16 @@ public final class ServiceCensus {
         return new FirstHomes(ownership, peers)
                 .askFewest((replica, among) ->
                         countThere(bucket -> replica.countNamespaces(bucket, among, deadlineNanos), 0, new HashMap<>()))
-                .thenApply(shares -> sum(shares).byService().entrySet().stream()
+                .thenApply(shares -> sum(shares).counts().entrySet().stream()
                         .collect(Collectors.toUnmodifiableMap(
-                                count -> new Namespace(count.getKey()),
-                                count -> count.getValue().total())));
+                                count -> new Namespace(count.getKey().service()),
+                                count -> count.getValue().counts().total())));
     }
 
     private static CompletionStage<Share> countThere(
-            IntFunction<CompletionStage<CountPage>> pages, int bucket, Map<String, InstanceCounts> soFar) {
+            IntFunction<CompletionStage<CountPage>> pages, int bucket, Map<InstanceGroup, GroupCount> soFar) {
         return pages.apply(bucket).thenCompose(page -> {
-            page.services().forEach(service -> soFar.merge(service.name(), service.counts(), InstanceCounts::plus));
+            page.groups().forEach((group, count) -> soFar.merge(group, count, GroupCount::plus));
             return page.nextBucket().isEmpty()
                     ? CompletableFuture.completedFuture(new Share(page.node(), soFar))
                     : countThere(pages, page.nextBucket().getAsInt(), soFar);
@@ -83,28 +113,47 @@ public final class ServiceCensus {
     private CompletionStage<Share> countHere(
             Replica replica,
             Set<String> among,
+            Grouping grouping,
             Predicate<Change.RecordCopy> counted,
             ScanCursor from,
-            Map<String, InstanceCounts> soFar) {
+            Map<InstanceGroup, GroupCount> soFar) {
         return RecordReader.scan(
-                        replica, namespace, InstanceSelector.ALL, from, among, RecordPage.RECORDS_MAX, deadlineNanos)
+                        replica,
+                        namespace,
+                        InstanceSelector.ALL,
+                        Optional.empty(),
+                        from,
+                        among,
+                        RecordPage.RECORDS_MAX,
+                        deadlineNanos)
                 .thenCompose(page -> {
                     for (Change change : page.changes()) {
                         if (change instanceof Change.RecordCopy record && counted.test(record)) {
-                            InstanceHealth.of(record).countIn(soFar);
+                            soFar.merge(
+                                    grouping.groupOf(record.instance(), record.entries(), !record.isPersistent()),
+                                    new GroupCount(
+                                            InstanceHealth.of(record).asCounts(),
+                                            record.leaseMillis() - record.leftMillis()),
+                                    GroupCount::plus);
                         }
                     }
                     return page.next().isEmpty()
                             ? CompletableFuture.completedFuture(new Share(page.node(), soFar))
-                            : countHere(replica, among, counted, page.next().get(), soFar);
+                            : countHere(
+                                    replica,
+                                    among,
+                                    grouping,
+                                    counted,
+                                    page.next().get(),
+                                    soFar);
                 });
     }
 
-    private static Result sum(FirstHomes.Responses<Share> shares) {
-        Map<String, InstanceCounts> sum = shares.all().get(0).byService();
+    private static Groups sum(FirstHomes.Responses<Share> shares) {
+        Map<InstanceGroup, GroupCount> sum = shares.all().get(0).groups();
         for (Share share : shares.all().subList(1, shares.all().size())) {
-            share.byService().forEach((name, counts) -> sum.merge(name, counts, InstanceCounts::plus));
+            share.groups().forEach((group, count) -> sum.merge(group, count, GroupCount::plus));
         }
-        return new Result(sum, shares.degradedReason(Share::node));
+        return new Groups(sum, shares.degradedReason(Share::node));
     }
 }

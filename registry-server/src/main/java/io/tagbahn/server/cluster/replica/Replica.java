@@ -12,6 +12,7 @@ import io.tagbahn.server.protocol.CompareResponse;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
+import io.tagbahn.server.protocol.Grouping;
 import io.tagbahn.server.protocol.LeaseEvent;
 import io.tagbahn.server.protocol.LeaseEventPage;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
@@ -19,6 +20,7 @@ import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChanges;
 import io.tagbahn.server.protocol.LookupResponse;
 import io.tagbahn.server.protocol.OverridePage;
+import io.tagbahn.server.protocol.RecordFilter;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
@@ -82,17 +84,22 @@ public interface Replica {
      */
     CompletionStage<CopyPage> registrations(ScanCursor cursor, Set<String> among, int limit, long deadlineNanos);
 
-    /** Like {@link #registrations}, but returns only the selected records of one namespace. */
+    /** Like {@link #registrations}, but returns only the selected records of one namespace. An earlier release ignores the filter. */
     CompletionStage<CopyPage> selectRegistrations(
             Namespace namespace,
             InstanceSelector selector,
+            Optional<RecordFilter> filter,
             ScanCursor cursor,
             Set<String> among,
             int limit,
             long deadlineNanos);
 
-    /** Counts, by service, a namespace's records that {@link #registrations} would return from a bucket onwards. */
-    CompletionStage<CountPage> countServices(Namespace namespace, int bucket, Set<String> among, long deadlineNanos);
+    /**
+     * Counts a namespace's records that {@link #registrations} would return from a bucket onwards. A node that counts only by
+     * service reports this method as unknown for any other grouping.
+     */
+    CompletionStage<CountPage> countServices(
+            Namespace namespace, Grouping grouping, int bucket, Set<String> among, long deadlineNanos);
 
     /** Like {@link #countServices}, but counts all records by namespace. */
     CompletionStage<CountPage> countNamespaces(int bucket, Set<String> among, long deadlineNanos);

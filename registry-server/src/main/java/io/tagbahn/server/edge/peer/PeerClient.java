@@ -22,6 +22,7 @@ import io.tagbahn.server.protocol.CompareResponse;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
+import io.tagbahn.server.protocol.Grouping;
 import io.tagbahn.server.protocol.LeaseEvent;
 import io.tagbahn.server.protocol.LeaseEventPage;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
@@ -29,6 +30,7 @@ import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChanges;
 import io.tagbahn.server.protocol.LookupResponse;
 import io.tagbahn.server.protocol.OverridePage;
+import io.tagbahn.server.protocol.RecordFilter;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
@@ -241,6 +243,7 @@ public final class PeerClient implements RemoteReplica {
     public CompletionStage<CopyPage> selectRegistrations(
             Namespace namespace,
             InstanceSelector selector,
+            Optional<RecordFilter> filter,
             ScanCursor cursor,
             Set<String> among,
             int limit,
@@ -249,7 +252,9 @@ public final class PeerClient implements RemoteReplica {
                 "selectRegistrations",
                 deadlineNanos,
                 from -> new Peer.selectRegistrations_args(
-                        from.deepCopy().setNs(namespace.name()),
+                        from.deepCopy()
+                                .setNs(namespace.name())
+                                .setFilter(filter.map(WireScans::toWire).orElse(null)),
                         WirePeer.toWire(cursor),
                         List.copyOf(among),
                         limit,
@@ -263,16 +268,20 @@ public final class PeerClient implements RemoteReplica {
 
     @Override
     public CompletionStage<CountPage> countServices(
-            Namespace namespace, int bucket, Set<String> among, long deadlineNanos) {
+            Namespace namespace, Grouping grouping, int bucket, Set<String> among, long deadlineNanos) {
         return call(
                 "countServices",
                 deadlineNanos,
                 from -> new Peer.countServices_args(
-                        from.deepCopy().setNs(namespace.name()), bucket, List.copyOf(among)),
+                        from.deepCopy()
+                                .setNs(namespace.name())
+                                .setGrouping(WireScans.toWire(grouping).orElse(null)),
+                        bucket,
+                        List.copyOf(among)),
                 Peer.countServices_result::new,
                 result -> {
                     checkEchoed(namespace, result.getSuccess().isSetNs());
-                    return WirePeer.fromWire(result.getSuccess());
+                    return WireScans.fromWire(result.getSuccess(), grouping);
                 });
     }
 
@@ -304,7 +313,7 @@ public final class PeerClient implements RemoteReplica {
                 deadlineNanos,
                 from -> new Peer.countNamespaces_args(from, bucket, List.copyOf(among)),
                 Peer.countNamespaces_result::new,
-                result -> WirePeer.fromWire(result.getSuccess()));
+                result -> WireScans.fromWire(result.getSuccess(), Grouping.BY_SERVICE));
     }
 
     /** A release without namespaces answers for the default namespace, whichever it was asked for. */

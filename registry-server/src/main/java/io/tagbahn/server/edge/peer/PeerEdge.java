@@ -10,6 +10,7 @@ import io.tagbahn.server.edge.ThriftMethods;
 import io.tagbahn.server.health.CheckKey;
 import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.DigestScope;
+import io.tagbahn.server.protocol.Grouping;
 import io.tagbahn.server.protocol.VoterOffer;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.thrift.peer.Caller;
@@ -235,6 +236,7 @@ public final class PeerEdge {
                         .selectRegistrations(
                                 namespace(arguments.getCaller().getNs()),
                                 WireInventory.fromWire(arguments.getSelection()),
+                                WireScans.filter(arguments.getCaller()),
                                 WirePeer.fromWire(arguments.getPlace()),
                                 Set.copyOf(arguments.getAmong()),
                                 arguments.getLimit(),
@@ -247,14 +249,18 @@ public final class PeerEdge {
                 Peer.countServices_args::getCaller,
                 Peer.countServices_result::new,
                 Peer.countServices_result::setSuccess,
-                (local, arguments, deadline) -> local.replica()
-                        .countServices(
-                                namespace(arguments.getCaller().getNs()),
-                                arguments.getBucket(),
-                                Set.copyOf(arguments.getAmong()),
-                                deadline)
-                        .thenApply(page -> WirePeer.toWire(page)
-                                .setNs(arguments.getCaller().getNs())));
+                (local, arguments, deadline) -> {
+                    Grouping grouping = WireScans.grouping(arguments.getCaller());
+                    String name = arguments.getCaller().getNs();
+                    return local.replica()
+                            .countServices(
+                                    namespace(name),
+                                    grouping,
+                                    arguments.getBucket(),
+                                    Set.copyOf(arguments.getAmong()),
+                                    deadline)
+                            .thenApply(page -> WireScans.toWire(page, grouping).setNs(name));
+                });
         method(
                 "leaseEvents",
                 Peer.leaseEvents_args::new,
@@ -281,7 +287,7 @@ public final class PeerEdge {
                 Peer.countNamespaces_result::setSuccess,
                 (local, arguments, deadline) -> local.replica()
                         .countNamespaces(arguments.getBucket(), Set.copyOf(arguments.getAmong()), deadline)
-                        .thenApply(WirePeer::toWire));
+                        .thenApply(page -> WireScans.toWire(page, Grouping.BY_SERVICE)));
     }
 
     private static Namespace namespace(@Nullable String name) {

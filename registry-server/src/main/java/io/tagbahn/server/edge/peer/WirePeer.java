@@ -11,7 +11,6 @@ import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.CheckResponse;
 import io.tagbahn.server.protocol.CompareResponse;
 import io.tagbahn.server.protocol.CopyPage;
-import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
 import io.tagbahn.server.protocol.InstanceDigest;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
@@ -30,12 +29,10 @@ import io.tagbahn.thrift.peer.CheckOutcome;
 import io.tagbahn.thrift.peer.HoldingKind;
 import io.tagbahn.thrift.peer.OutcomeKind;
 import io.tagbahn.wire.WireInstance;
-import io.tagbahn.wire.WireInventory;
 import io.tagbahn.wire.WireLease;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
@@ -298,21 +295,6 @@ public final class WirePeer {
                 fromWire(wire.getNode()),
                 WireChange.fromWire(wire.getChanges()),
                 wire.isSetNext() ? Optional.of(fromWire(wire.getNext())) : Optional.empty());
-    }
-
-    public static io.tagbahn.thrift.peer.ServiceCounts toWire(CountPage page) {
-        var wire = new io.tagbahn.thrift.peer.ServiceCounts(
-                toWire(page.node()),
-                page.services().stream().map(WireInventory::toWire).toList());
-        page.nextBucket().ifPresent(wire::setNextBucket);
-        return wire;
-    }
-
-    public static CountPage fromWire(io.tagbahn.thrift.peer.ServiceCounts wire) {
-        return new CountPage(
-                fromWire(wire.getNode()),
-                wire.getServices().stream().map(WireInventory::fromWire).toList(),
-                wire.isSetNextBucket() ? OptionalInt.of(wire.getNextBucket()) : OptionalInt.empty());
     }
 
     public static io.tagbahn.thrift.peer.Compared toWire(CompareResponse compared) {
