@@ -230,6 +230,11 @@ public final class Concepts {
                 .orElse(List.of());
     }
 
+    /** Returns all concepts and former names whose short name is this one in any letter case. */
+    public Stream<Iri> namedInAnyCase(String name) {
+        return byFoldedName.getOrDefault(folded(name), List.of()).stream().map(Entry::iri);
+    }
+
     private List<Iri> distinct(Stream<Iri> terms) {
         Set<Integer> seen = new HashSet<>();
         return terms.filter(term ->

@@ -59,7 +59,8 @@ public record ResolvedTerm(
     }
 
     /** @throws InvalidArgument if a short name is ambiguous */
-    static List<ResolvedTerm> of(String list, List<String> texts, MatchMode mode, Closure closure, MeaningSince since) {
+    public static List<ResolvedTerm> of(
+            String list, List<String> texts, MatchMode mode, Closure closure, MeaningSince since) {
         List<ResolvedTerm> terms = new ArrayList<>(texts.size());
         for (String text : texts) {
             String field = list + "[" + terms.size() + "]";
@@ -165,7 +166,7 @@ public record ResolvedTerm(
     }
 
     /** Returns the tags and service names that the term looks up without inference. */
-    Stream<String> entries() {
+    public Stream<String> entries() {
         return Stream.concat(entry.stream(), keptNames().stream().map(term -> PlainNames.name(term.value())));
     }
 

@@ -9,6 +9,7 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.RecordList;
+import io.tagbahn.server.protocol.RecordFilter;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.store.Buckets;
 import java.time.Duration;
@@ -42,6 +43,17 @@ public record RegistrationReader(Source source) {
     public static RegistrationReader of(Supplier<Cluster> cluster, Namespace namespace, InstanceSelector selector) {
         return new RegistrationReader(
                 (from, limit, deadlineNanos) -> cluster.get().select(namespace, selector, from, limit, deadlineNanos));
+    }
+
+    /**
+     * Returns a reader of at least the registrations that a filter selects, for {@link #forEach}.
+     *
+     * @param filter supplies the filter before each batch, or empty for all registrations
+     */
+    public static RegistrationReader filtered(
+            Supplier<Cluster> cluster, Namespace namespace, Supplier<Optional<RecordFilter>> filter) {
+        return new RegistrationReader((from, limit, deadlineNanos) ->
+                cluster.get().select(namespace, filter.get(), from, limit, deadlineNanos));
     }
 
     /** Returns a reader of all namespaces, for {@link #forEach}. */

@@ -10,6 +10,8 @@ import io.tagbahn.net.LoopLoad;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcServerStats;
 import io.tagbahn.rpc.RpcService;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.server.callers.report.CallerRecord;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.view.ClusterMember;
@@ -395,6 +397,14 @@ public final class Node implements AutoCloseable {
 
     Cluster cluster() {
         return joined.cluster();
+    }
+
+    CallerRecord callers() {
+        return services.guard().callers();
+    }
+
+    Closure closure() {
+        return services.guard().closure();
     }
 
     RegistrationsService registrations() {

@@ -281,7 +281,7 @@ final class CallerLogTest {
 
     private static ServicesByAddress at(String service) {
         ServicesByAddress services = new ServicesByAddress();
-        services.add(instance(service));
+        services.add(instance(service).host(), service);
         return services;
     }
 

@@ -4,6 +4,9 @@ package io.tagbahn.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.tagbahn.model.ChangeVerdict;
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.server.node.TestingWeb.Answer;
 import io.tagbahn.server.sim.Seeds;
 import io.tagbahn.thrift.CallContext;
@@ -12,6 +15,7 @@ import io.tagbahn.thrift.ChangeInstancesResult;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.DiscoveryQuery;
 import io.tagbahn.thrift.InstanceStatus;
+import io.tagbahn.wire.WireInstanceChange;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
@@ -37,8 +41,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Type;
 
 /**
- * Makes random conditional changes among random callers, and checks every verdict against a model that shares no code with the registry.
- * Each round has a namespace and a taxonomy of its own. Later rounds have a crashed node, a restarted one and a full record.
+ * Makes random conditional changes among random callers, and checks every verdict against a model that shares no code with the registry,
+ * and against a {@link FullScan}. Each round has a namespace and a taxonomy of its own. Later rounds have a crashed node, a restarted one and a full record.
  */
 final class SafeChangeOracleTest {
     private static final int ROUNDS = 12;
@@ -342,13 +346,20 @@ final class SafeChangeOracleTest {
             case 1 -> query.setWeight(0);
             default -> query.setDeregister(true);
         }
-        ChangeInstancesResult result = cluster.at(pick(cluster.ids()))
+        String node = pick(cluster.ids());
+        ChangeVerdict reference = FullScan.verdict(
+                cluster.node(node),
+                new Namespace(namespace()),
+                WireInstanceChange.fromWire(query),
+                DegradedReason.NONE);
+        ChangeInstancesResult result = cluster.at(node)
                 .call(
                         "changeInstances",
                         new Discovery.changeInstances_args(query),
                         Discovery.changeInstances_result::new,
                         Discovery.changeInstances_result::getSuccess);
         String context = state + ", " + query + ", " + result;
+        assertThat(harmed(WireInstanceChange.fromWire(result))).as(context).isEqualTo(harmed(reference));
         if (result.getStrandedCallersSize() + result.getDoubtsSize() > 0) {
             assertJustified(query, result, leaving, context);
             return;
@@ -359,6 +370,17 @@ final class SafeChangeOracleTest {
         instances.removeIf(each -> query.isDeregister() && leaving.contains(each));
         assertThat(result.getChangedIds()).as(context).isEqualTo(query.getInstanceIds());
         assertStillServed(before, ignored, allowIncomplete, context);
+    }
+
+    /** Leaves out times and gaps, which can change between two reads of the record of callers. */
+    private static List<String> harmed(ChangeVerdict verdict) {
+        return Stream.concat(
+                        verdict.strandedCallers().stream()
+                                .map(row -> row.caller() + " " + row.query() + " " + row.services()),
+                        verdict.doubts().stream()
+                                .filter(doubt -> doubt.caller().isPresent())
+                                .map(Object::toString))
+                .toList();
     }
 
     private void assertJustified(

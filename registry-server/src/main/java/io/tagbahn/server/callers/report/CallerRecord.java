@@ -238,7 +238,9 @@ public final class CallerRecord {
             ServicesByAddress services = new ServicesByAddress();
             all = all.thenCompose(before -> RegistrationReader.of(sources.cluster(), namespace, InstanceSelector.ALL)
                             .forEach(
-                                    each -> services.add(each.instance()),
+                                    each -> services.add(
+                                            each.instance().host(),
+                                            each.instance().serviceName().value()),
                                     thread,
                                     ticker.getAsLong() + RegistrationReader.ALL_PAGES_TIMEOUT.toNanos()))
                     .thenAcceptAsync(

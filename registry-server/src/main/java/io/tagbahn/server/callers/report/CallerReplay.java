@@ -8,6 +8,7 @@ import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.PatternTerms;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.Caller;
@@ -16,9 +17,9 @@ import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay;
 import io.tagbahn.server.callers.Replay.Group;
 import io.tagbahn.server.callers.Replay.Standing;
-import io.tagbahn.server.callers.ServicesByAddress;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.listing.RegistrationView;
+import io.tagbahn.server.protocol.RecordFilter;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -27,11 +28,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Asks recorded queries again as their callers would: with their tokens, filters and fallback lists. Add the registrations of all
- * {@link #namespaces} first. Not thread-safe.
+ * Asks recorded queries again as their callers would: with their tokens, filters and fallback lists. Add the registrations that
+ * the queries {@linkplain #findable can find} first. Not thread-safe.
  */
 final class CallerReplay {
 
@@ -59,34 +62,49 @@ final class CallerReplay {
     private final CallerRecord record;
     private final Closure closure;
     private final Replay replay;
-    private final Set<Namespace> namespaces = new HashSet<>();
-    private final Map<Namespace, ServicesByAddress> addresses = new HashMap<>();
     private final Map<Request, Result> results = new HashMap<>();
 
     /** @param rows at least one for each query that will be asked */
-    CallerReplay(CallerRecord record, List<RecordedLookup> rows) {
+    CallerReplay(CallerRecord record, Closure closure, List<RecordedLookup> rows) {
         this.record = record;
-        this.closure = record.sources().closure().get();
+        this.closure = closure;
         this.replay = new Replay(rows.stream().map(RecordedLookup::query).toList());
-        rows.forEach(row -> namespaces.addAll(topic(row).namespaces()));
     }
 
-    Set<Namespace> namespaces() {
-        return Set.copyOf(namespaces);
+    /**
+     * Returns a filter for each namespace that may answer the rows, or that has one of the services. It is empty if all records are needed.
+     *
+     * @param services an instance of each service that is needed whoever asks for it
+     */
+    Map<Namespace, Optional<RecordFilter>> findable(List<RecordedLookup> rows, List<Instance> services) {
+        PatternTerms terms = new PatternTerms(closure);
+        Map<Namespace, FindableRecords> findable = new HashMap<>();
+        Function<Namespace, FindableRecords> in =
+                namespace -> findable.computeIfAbsent(namespace, first -> new FindableRecords(first, closure, terms));
+        services.forEach(
+                each -> in.apply(each.namespace()).addService(each.serviceName().value()));
+        Set<Topic> topics = new HashSet<>();
+        for (RecordedLookup row : rows) {
+            Topic topic = topic(row);
+            if (topics.add(topic)) {
+                topic.namespaces().forEach(namespace -> in.apply(namespace).add(row));
+            }
+        }
+        return findable.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, each -> each.getValue().filter()));
     }
 
     Group add(RegistrationView registration, Standing standing) {
-        Instance instance = registration.asLookedUp();
-        addresses
-                .computeIfAbsent(instance.namespace(), first -> new ServicesByAddress())
-                .add(instance);
-        return replay.add(instance, registration.tags(), standing, record.foreignView(registration));
+        return replay.add(registration.asLookedUp(), registration.tags(), standing, record.foreignView(registration));
     }
 
-    /** Returns a row's caller. One without a name gets that of the service at its address. */
-    Caller caller(RecordedLookup row) {
-        ServicesByAddress services = addresses.get(row.caller().namespace());
-        return (services == null ? row : services.named(row, record.local().nowMillis())).caller();
+    /** Returns true if a query has found these groups by a name that a service, which has not been added, could hide. */
+    static boolean mayBeHidden(RecordedQuery query, List<Group> found) {
+        return (query.base() instanceof RecordedQuery.ConsulName || query instanceof RecordedQuery.EurekaVip)
+                && found.stream()
+                        .noneMatch(group ->
+                                group.service().equalsIgnoreCase(query.terms().get(0)));
     }
 
     Topic topic(RecordedLookup row) {

@@ -34,6 +34,7 @@ import io.tagbahn.server.callers.report.WithdrawalReplay.Loss;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.listing.RegistrationFilter;
 import io.tagbahn.server.listing.RegistrationView;
+import io.tagbahn.server.protocol.RecordFilter;
 import io.tagbahn.server.store.Utf8;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -131,7 +132,7 @@ final class CallerReport {
         this.selection = selection;
         this.bytesMax = bytesMax;
         this.closure = record.sources().closure().get();
-        this.replay = new CallerReplay(record, List.of());
+        this.replay = new CallerReplay(record, closure, List.of());
         this.without = Set.copyOf(selection.without());
         try {
             this.concept = selection
@@ -143,14 +144,26 @@ final class CallerReport {
         }
     }
 
-    /** Takes the rows, and returns the namespaces whose registrations it needs. */
-    Set<Namespace> begin(ClusterLookups lookups) {
-        replay = new CallerReplay(record, lookups.lookups());
+    /** Takes the rows, and returns the filter for the registrations that it needs from each namespace. */
+    Map<Namespace, Optional<RecordFilter>> begin(ClusterLookups lookups) {
+        replay = new CallerReplay(record, closure, lookups.lookups());
         if (!without.isEmpty()) {
-            withdrawal = Optional.of(new WithdrawalReplay(record, lookups.lookups(), new InstanceChange.Deregister(0)));
+            withdrawal = Optional.of(
+                    new WithdrawalReplay(record, closure, lookups.lookups(), new InstanceChange.Deregister(0)));
         }
         take(lookups);
-        return replay.namespaces();
+        return replay.findable(
+                lookups.lookups().stream().filter(this::mayBeListed).toList(), List.of());
+    }
+
+    /** Whoever reads the whole registry is never unmet or stranded. */
+    private boolean mayBeListed(RecordedLookup row) {
+        return !(row.query() instanceof RecordedQuery.Everything) || (without.isEmpty() && !selection.unmet());
+    }
+
+    /** Returns the rows from which the listing is built. */
+    List<RecordedLookup> rows() {
+        return recorded.lookups();
     }
 
     private void take(ClusterLookups lookups) {
@@ -206,12 +219,11 @@ final class CallerReport {
     }
 
     /** @param scanned the worst reason of the scans */
-    CallerList finish(DegradedReason scanned, Runnable checkDeadline) {
-
+    CallerList finish(DegradedReason scanned, CallerNames names, Runnable checkDeadline) {
         Map<Asked, Optional<Answer>> answers = new HashMap<>();
         Map<RowKey, Line> lines = new HashMap<>();
         Set<String> uncertain = new TreeSet<>();
-        Set<RecordedLookup> newcomers = newcomerDemand();
+        Set<RecordedLookup> newcomers = newcomerDemand(names);
 
         for (RecordedLookup lookup : recorded.lookups()) {
             checkDeadline.run();
@@ -223,7 +235,7 @@ final class CallerReport {
                 continue;
             }
             answers.computeIfAbsent(replay.asked(lookup), this::answer).ifPresent(answer -> {
-                RowKey key = key(replay.caller(lookup), answer.query());
+                RowKey key = key(names.caller(lookup), answer.query());
                 if (isListed) {
                     lines.merge(key, new Line(key, answer, lookup, newcomers.contains(lookup)), Line::merge);
                 } else if (!key.interactive() && !key.monitor()) {
@@ -250,9 +262,9 @@ final class CallerReport {
         return new CallerList(rows, lines.size(), recorded.knownSinceMillis(), incomplete);
     }
 
-    private Set<RecordedLookup> newcomerDemand() {
+    private Set<RecordedLookup> newcomerDemand(CallerNames names) {
         Predicate<RecordedLookup> isProgram =
-                row -> !row.caller().interactive() && !record.isMonitor(replay.caller(row));
+                row -> !row.caller().interactive() && !record.isMonitor(names.caller(row));
         Set<RecordedLookup> demand = Collections.newSetFromMap(new IdentityHashMap<>());
         recorded.lookups().stream()
                 .collect(Collectors.groupingBy(replay::topic))

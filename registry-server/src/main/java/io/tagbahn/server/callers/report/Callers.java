@@ -6,12 +6,8 @@ import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.CallersQuery;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.model.InstanceSelector;
-import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
-import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.ClusterLookups;
@@ -20,10 +16,12 @@ import io.tagbahn.server.callers.RowSelection;
 import io.tagbahn.server.listing.RegistrationFilter;
 import io.tagbahn.server.listing.RegistrationReader;
 import io.tagbahn.server.listing.RegistrationView;
+import io.tagbahn.server.protocol.RecordFilter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -111,15 +109,15 @@ public final class Callers {
         };
         Scans scans = new Scans(executor, deadlineNanos);
         return firstRows(asking, query, scans, rowsDeadline)
-                .thenComposeAsync(
-                        recorded -> scans.read(report.begin(recorded), InstanceSelector.ALL, report::add), executor)
+                .thenComposeAsync(recorded -> scans.read(report.begin(recorded), report::add), executor)
                 .thenComposeAsync(
                         scanned -> query.unmet()
                                 ? allRowsLike(report.unanswered(checkDeadline), asking, rowsDeadline)
                                         .thenAcceptAsync(report::expand, executor)
                                 : CompletableFuture.<Void>completedFuture(null),
                         executor)
-                .thenApplyAsync(done -> report.finish(scans.reason, checkDeadline), executor);
+                .thenComposeAsync(done -> CallerNames.read(record, report.rows(), executor, deadlineNanos), executor)
+                .thenApplyAsync(names -> report.finish(scans.reason, names, checkDeadline), executor);
     }
 
     /** Reads the rows that a query may select. For unmet callers, one row of each query tells which others are needed. */
@@ -142,7 +140,9 @@ public final class Callers {
                 instances.add(each);
             }
         };
-        return scans.read(answering, selector(query), select)
+        return scans.read(
+                        answering.stream().collect(Collectors.toMap(each -> each, each -> subject(query, each))),
+                        select)
                 .thenComposeAsync(
                         done -> record.concerning(
                                 asking,
@@ -155,15 +155,12 @@ public final class Callers {
                         scans.executor);
     }
 
-    private static InstanceSelector selector(CallersQuery query) {
-        try {
-            return query.service()
-                    .map(ServiceName::new)
-                    .map(InstanceSelector::of)
-                    .orElse(InstanceSelector.ALL);
-        } catch (InvalidArgument | InvalidServiceName e) {
-            return InstanceSelector.ALL; // no service has that name, but callers may ask for it
-        }
+    /** Returns the filter for the instances whose callers are sought. */
+    private static Optional<RecordFilter> subject(CallersQuery query, Namespace namespace) {
+        RecordFilter.Builder filter = new RecordFilter.Builder(namespace);
+        query.service()
+                .ifPresentOrElse(filter::addService, () -> query.without().forEach(filter::addId));
+        return filter.build();
     }
 
     /** Includes old rows, because a caller may have found its instances long ago through another node. */
@@ -186,13 +183,12 @@ public final class Callers {
             this.deadlineNanos = deadlineNanos;
         }
 
-        CompletionStage<Void> read(
-                Set<Namespace> namespaces, InstanceSelector selector, Consumer<RegistrationView> visitor) {
+        CompletionStage<Void> read(Map<Namespace, Optional<RecordFilter>> filters, Consumer<RegistrationView> visitor) {
             CompletionStage<Void> all = CompletableFuture.completedFuture(null);
-            for (Namespace namespace : namespaces) {
-                all = all.thenCompose(
-                                before -> RegistrationReader.of(record.sources().cluster(), namespace, selector)
-                                        .forEach(visitor, executor, deadlineNanos))
+            for (Map.Entry<Namespace, Optional<RecordFilter>> each : filters.entrySet()) {
+                all = all.thenCompose(before -> RegistrationReader.filtered(
+                                        record.sources().cluster(), each.getKey(), each::getValue)
+                                .forEach(visitor, executor, deadlineNanos))
                         .thenAccept(scanned -> reason = reason.worst(scanned));
             }
             return all;

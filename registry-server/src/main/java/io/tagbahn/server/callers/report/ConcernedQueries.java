@@ -6,17 +6,21 @@ import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.PatternTerms;
 import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay;
 import io.tagbahn.server.callers.RowSelection;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.listing.RegistrationView;
+import io.tagbahn.server.protocol.RecordFilter;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Tells which queries may find some given instances, whatever else is registered and whoever asks. It errs towards yes. */
@@ -26,11 +30,13 @@ final class ConcernedQueries {
     private final Set<Integer> serviceDigests;
     private final Set<Integer> nameDigests;
     private final Closure closure;
+    private final PatternTerms terms;
 
     /** @param services those whose callers count even if no instance is left */
     ConcernedQueries(List<RegistrationView> instances, List<String> services, Closure closure) {
         this.instances = instances;
         this.closure = closure;
+        this.terms = new PatternTerms(closure);
         this.serviceDigests = services.stream().map(RowSelection::digest).collect(Collectors.toSet());
         this.nameDigests = new HashSet<>(serviceDigests);
         for (RegistrationView each : instances) {
@@ -54,19 +60,38 @@ final class ConcernedQueries {
                 replay.groups().stream().map(Replay.Group::namespace).collect(Collectors.toSet());
         return samples.stream()
                 .filter(row -> isPlainlyConcerned(row)
-                        || namespaces.stream()
-                                .anyMatch(namespace -> finds(replay, row, MeaningSince.NOW, namespace)
-                                        || finds(replay, row, row.caller().since(), namespace)))
+                        || namespaces.stream().anyMatch(namespace -> isConcerned(replay, row, namespace)))
                 .toList();
     }
 
+    private boolean isConcerned(Replay replay, RecordedLookup row, Namespace namespace) {
+        return dependsOnOthers(row.query())
+                ? mayFind(replay, row, namespace)
+                : finds(replay, row, MeaningSince.NOW, namespace)
+                        || finds(replay, row, row.caller().since(), namespace);
+    }
+
     /** Substitutes depend on the other instances, and exclusions on the tags that a token sees. */
+    private static boolean dependsOnOthers(RecordedQuery query) {
+        return query instanceof RecordedQuery.Compound several
+                && (several.query().substitutes() || !several.query().not().isEmpty());
+    }
+
+    private boolean mayFind(Replay replay, RecordedLookup row, Namespace namespace) {
+        FindableRecords findable = new FindableRecords(namespace, closure, terms);
+        findable.add(row);
+        Optional<RecordFilter> filter = findable.filter();
+        return IntStream.range(0, replay.groups().size())
+                .filter(group -> replay.group(group).namespace().equals(namespace))
+                .anyMatch(group -> FindableRecords.selects(
+                        filter,
+                        replay.proxy(group).instance(),
+                        replay.group(group).tags()));
+    }
+
     private boolean isPlainlyConcerned(RecordedLookup row) {
         RecordedQuery query = row.query();
         return query instanceof RecordedQuery.Everything
-                || (query instanceof RecordedQuery.Compound several
-                        && (several.query().substitutes()
-                                || !several.query().not().isEmpty()))
                 || query.terms().stream().map(RowSelection::digest).anyMatch(nameDigests::contains)
                 || row.lastFound().stream().map(RowSelection::digest).anyMatch(serviceDigests::contains);
     }

@@ -4,9 +4,11 @@ package io.tagbahn.server.callers.report;
 import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.ChangeVerdict;
 import io.tagbahn.model.ChangeVerdict.Doubt;
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Origin.Family;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.StoreKeys;
@@ -21,6 +23,8 @@ import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay.Group;
 import io.tagbahn.server.impact.SafetyRule;
 import io.tagbahn.server.listing.RegistrationView;
+import io.tagbahn.server.protocol.RecordFilter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -103,25 +107,52 @@ public final class Withdrawal {
         this.gaps = recorded.incomplete();
     }
 
-    /** Returns the namespaces whose registrations the callers can find. */
-    public Set<Namespace> namespaces() {
-        return new CallerReplay(record, rows).namespaces();
+    /**
+     * Returns, by namespace, the filter for the registrations on which the verdict depends. Those who read the whole registry are judged by
+     * what the leaving services still offer, so they need nothing else.
+     */
+    public Map<Namespace, Optional<RecordFilter>> neededRecords() {
+        return new CallerReplay(record, closure, List.of())
+                .findable(
+                        rows.stream()
+                                .filter(row -> !row.caller().interactive())
+                                .filter(row -> !(row.query() instanceof RecordedQuery.Everything))
+                                .toList(),
+                        leaving.stream().map(RegistrationView::instance).toList());
     }
 
-    /** @param registrations by store key */
-    public Judgement judge(Map<InstanceId, RegistrationView> registrations, Runnable checkDeadline) {
-        Trial trial = new Trial();
+    /**
+     * @param registrations by store key; at least the {@link #neededRecords}
+     * @param scanned the worst reason of the reads that supplied them
+     * @throws NotReady if registrations may be missing, and one of them could make a safe change unsafe
+     */
+    public Judgement judge(
+            Map<InstanceId, RegistrationView> registrations,
+            DegradedReason scanned,
+            CallerNames names,
+            Runnable checkDeadline) {
+        Trial trial = new Trial(names);
         registrations.forEach(trial::add);
         for (RecordedLookup row : rows) {
             checkDeadline.run();
             trial.replay.losses(row).forEach(loss -> trial.weigh(row, loss));
         }
-        return trial.judgement();
+        Judgement judgement = trial.judgement();
+        if (scanned == DegradedReason.INCOMPLETE
+                && judgement.verdict().isSafe()
+                && rows.stream().anyMatch(trial::reliesOnAbsence)) {
+            throw new NotReady(
+                    "some registrations may be missing, and they could change what a caller finds, so nothing was changed;"
+                            + " retry the call",
+                    Optional.of(Duration.ofSeconds(1)));
+        }
+        return judgement;
     }
 
     /** The registrations before and after the change, and what the callers find in them. */
     private final class Trial {
-        private final WithdrawalReplay replay = new WithdrawalReplay(record, rows, action);
+        private final WithdrawalReplay replay = new WithdrawalReplay(record, closure, rows, action);
+        private final CallerNames names;
         private final List<RecordedLookup> waived = new ArrayList<>();
         private final Map<InstanceId, Service> remaining = new HashMap<>();
         private final Set<Offer> lost =
@@ -134,6 +165,15 @@ public final class Withdrawal {
                 .thenComparing(CallerRow::namespace));
         private final Map<String, Doubt> readers = new TreeMap<>();
 
+        Trial(CallerNames names) {
+            this.names = names;
+        }
+
+        boolean reliesOnAbsence(RecordedLookup row) {
+            Caller caller = names.caller(row);
+            return rule.protects(caller) && !rule.ignores(shownName(caller)) && replay.reliesOnAbsence(row);
+        }
+
         void add(InstanceId key, RegistrationView registration) {
             if (replay.add(registration, targets.contains(key))) {
                 remaining.put(key, Service.of(registration));
@@ -143,7 +183,7 @@ public final class Withdrawal {
 
         void weigh(RecordedLookup row, WithdrawalReplay.Loss loss) {
             List<Group> used = loss.used();
-            Caller caller = replay.caller(row);
+            Caller caller = names.caller(row);
             String name = shownName(caller);
             if (!rule.protects(caller)) {
                 return;

@@ -7,7 +7,7 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Origin.Family;
 import io.tagbahn.model.StoreKeys;
-import io.tagbahn.server.callers.Caller;
+import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay.Group;
@@ -46,11 +46,11 @@ final class WithdrawalReplay {
     /** The families of the addresses in each group that leaves or remains. A host name has none. */
     private final Map<Group, Set<Family>> families = new HashMap<>();
 
-    WithdrawalReplay(CallerRecord record, List<RecordedLookup> rows, InstanceChange.Action action) {
+    WithdrawalReplay(CallerRecord record, Closure closure, List<RecordedLookup> rows, InstanceChange.Action action) {
         this.record = record;
         this.action = action;
-        this.before = new CallerReplay(record, rows);
-        this.after = new CallerReplay(record, rows);
+        this.before = new CallerReplay(record, closure, rows);
+        this.after = new CallerReplay(record, closure, rows);
     }
 
     /** Returns true if the instance counts as remaining. */
@@ -91,9 +91,21 @@ final class WithdrawalReplay {
         instance.host().address().map(Family::of).ifPresent(known::add);
     }
 
-    /** See {@link CallerReplay#caller}. */
-    Caller caller(RecordedLookup row) {
-        return before.caller(row);
+    /**
+     * Returns true if an instance that has not been added could take away what a caller keeps. It might hide a concept, end the fallback
+     * or the search for substitutes, or replace a DNS alias. Any other missing instance can only make a change look worse than it is.
+     */
+    boolean reliesOnAbsence(RecordedLookup row) {
+        if (row.query() instanceof RecordedQuery.Compound compound
+                && compound.query().substitutes()) {
+            return true;
+        }
+        return losses(row).stream()
+                .map(Loss::kept)
+                .filter(kept -> !kept.isEmpty())
+                .anyMatch(kept -> CallerReplay.mayBeHidden(row.query(), kept)
+                        || !kept.get(0).namespace().equals(row.caller().namespace())
+                        || (row.family() != Family.ANY && familiesOf(kept).isEmpty()));
     }
 
     /** Returns nothing if the caller uses none of the leaving instances. */
@@ -126,8 +138,13 @@ final class WithdrawalReplay {
 
     /** Returns true if DNS has a record for an A or AAAA question. It answers with an alias only if no instance has an address. */
     private boolean answers(List<Group> groups, Family wanted) {
+        Set<Family> found = familiesOf(groups);
+        return found.isEmpty() || found.contains(wanted);
+    }
+
+    private Set<Family> familiesOf(List<Group> groups) {
         Set<Family> found = EnumSet.noneOf(Family.class);
         groups.forEach(group -> found.addAll(families.getOrDefault(group, Set.of())));
-        return found.isEmpty() || found.contains(wanted);
+        return found;
     }
 }

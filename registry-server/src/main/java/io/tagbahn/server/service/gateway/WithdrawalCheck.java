@@ -5,7 +5,6 @@ import io.tagbahn.model.ChangeVerdict;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.model.NotReady;
@@ -15,10 +14,12 @@ import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.ClusterLookups;
 import io.tagbahn.server.callers.RecordedLookup;
+import io.tagbahn.server.callers.report.CallerNames;
 import io.tagbahn.server.callers.report.Withdrawal;
 import io.tagbahn.server.listing.RegistrationReader;
 import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.RecordFilter;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -48,6 +49,7 @@ public final class WithdrawalCheck {
     private final long deadlineNanos;
     private final Map<InstanceId, RegistrationView> byStoreKey = new HashMap<>();
     private final Set<InstanceId> reread = new HashSet<>();
+    private DegradedReason scanned = DegradedReason.NONE;
     private List<RecordedLookup> waived = List.of();
 
     WithdrawalCheck(RequestGuard guard, Principal writer, Principal reader, InstanceChange change, long deadlineNanos) {
@@ -69,9 +71,7 @@ public final class WithdrawalCheck {
         List<InstanceId> targets = change.ids().stream()
                 .map(id -> StoreKeys.key(writer.namespace(), id))
                 .toList();
-        return scan(writer.namespace())
-                .thenCompose(scanned -> reread(targets))
-                .thenCompose(done -> judge(leaving(targets)));
+        return reread(targets).thenCompose(done -> judge(leaving(targets)));
     }
 
     /** Call once the change is applied, so that the callers that it has ignored raise no alert. */
@@ -106,13 +106,10 @@ public final class WithdrawalCheck {
                 .thenComposeAsync(
                         recorded -> {
                             Withdrawal withdrawal = new Withdrawal(guard.callers(), reader, change, leaving, recorded);
-                            CompletionStage<?> scans = CompletableFuture.completedFuture(null);
-                            for (Namespace namespace : withdrawal.namespaces()) {
-                                if (!namespace.equals(writer.namespace())) {
-                                    scans = scans.thenCompose(previous -> scan(namespace));
-                                }
-                            }
-                            return scans.thenComposeAsync(done -> confirmed(withdrawal), executor);
+                            return scan(withdrawal.neededRecords())
+                                    .thenCompose(done -> CallerNames.read(
+                                            guard.callers(), recorded.lookups(), executor, deadlineNanos))
+                                    .thenComposeAsync(names -> confirmed(withdrawal, names), executor);
                         },
                         executor);
     }
@@ -135,25 +132,36 @@ public final class WithdrawalCheck {
     }
 
     /** A scan reads one replica, which may have missed the previous change. So the instances that the verdict relies on are read again. */
-    private CompletionStage<ChangeVerdict> confirmed(Withdrawal withdrawal) {
-        Withdrawal.Judgement judgement = withdrawal.judge(byStoreKey, () -> guard.checkDeadline(deadlineNanos));
+    private CompletionStage<ChangeVerdict> confirmed(Withdrawal withdrawal, CallerNames names) {
+        Withdrawal.Judgement judgement =
+                withdrawal.judge(byStoreKey, scanned, names, () -> guard.checkDeadline(deadlineNanos));
         waived = judgement.waived();
         List<InstanceId> unchecked = judgement.reliesOn().stream()
                 .filter(key -> !reread.contains(key))
                 .toList();
         return unchecked.isEmpty()
                 ? CompletableFuture.completedFuture(judgement.verdict())
-                : reread(unchecked).thenCompose(done -> confirmed(withdrawal));
+                : reread(unchecked).thenCompose(done -> confirmed(withdrawal, names));
     }
 
-    /** An incomplete scan is good enough, because a missing instance does not count as remaining. */
-    private CompletionStage<DegradedReason> scan(Namespace namespace) {
-        return RegistrationReader.of(guard.data()::cluster, namespace, InstanceSelector.ALL)
-                .forEach(
-                        registration -> byStoreKey.put(
-                                StoreKeys.key(namespace, registration.instance().id()), registration),
-                        executor,
-                        deadlineNanos);
+    private CompletionStage<Void> scan(Map<Namespace, Optional<RecordFilter>> filters) {
+        CompletionStage<Void> all = CompletableFuture.completedFuture(null);
+        for (Map.Entry<Namespace, Optional<RecordFilter>> each : filters.entrySet()) {
+            all = all.thenCompose(previous -> RegistrationReader.filtered(
+                                    guard.data()::cluster, each.getKey(), each::getValue)
+                            .forEach(this::addScanned, executor, deadlineNanos))
+                    .thenAccept(reason -> scanned = scanned.worst(reason));
+        }
+        return all;
+    }
+
+    /** What was read from all homes is at least as new as the scanned replica. */
+    private void addScanned(RegistrationView registration) {
+        InstanceId key = StoreKeys.key(
+                registration.instance().namespace(), registration.instance().id());
+        if (!reread.contains(key)) {
+            byStoreKey.put(key, registration);
+        }
     }
 
     /** Reads instances from all their homes. */
