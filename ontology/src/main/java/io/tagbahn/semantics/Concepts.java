@@ -575,6 +575,12 @@ public final class Concepts {
         return terms;
     }
 
+    /** Returns the IRIs and plain names that {@link #advertisedTerms} recognizes. */
+    public Stream<String> advertisable() {
+        return closure.names().stream()
+                .flatMap(term -> PlainNames.isTerm(term) ? Stream.of(term, PlainNames.name(term)) : Stream.of(term));
+    }
+
     private void addAdvertised(String tag, String service, Set<String> terms) {
         String term = tag;
         if (tag.startsWith("<")) {

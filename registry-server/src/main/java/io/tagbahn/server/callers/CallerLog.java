@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -409,6 +410,21 @@ public final class CallerLog {
         List<Namespace> taken = List.copyOf(withNameless);
         taken.forEach(withNameless::remove);
         return taken;
+    }
+
+    /** Returns the addresses whose services {@link #name} needs. */
+    public Set<InetAddress> addressesToName(Namespace namespace) {
+        long nowMillis = nowMillis();
+        Set<InetAddress> addresses = new HashSet<>(names.getOrDefault(namespace, new Names(Map.of(), 0))
+                .byAddress()
+                .keySet());
+        for (Row row : rows.keySet()) {
+            if (row.caller.address() != null && row.topic.namespace.equals(namespace)) {
+                ServicesByAddress.trustedAddress(row.snapshot(nowMillis), nowMillis)
+                        .ifPresent(addresses::add);
+            }
+        }
+        return addresses;
     }
 
     /** Moves the recent rows of addresses to their services, and records further lookups under those for some time. */

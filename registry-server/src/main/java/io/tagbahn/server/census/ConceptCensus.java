@@ -7,19 +7,21 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.ConceptInfo;
 import io.tagbahn.model.DegradedReason;
-import io.tagbahn.model.ImportMetadata;
-import io.tagbahn.model.InstanceSelector;
-import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.Statement;
 import io.tagbahn.semantics.Concepts;
 import io.tagbahn.server.cluster.Cluster;
-import io.tagbahn.server.listing.RegistrationReader;
-import io.tagbahn.server.listing.RegistrationView;
+import io.tagbahn.server.cluster.read.ServiceCensus;
+import io.tagbahn.server.protocol.GroupCount;
+import io.tagbahn.server.protocol.Grouping;
+import io.tagbahn.server.protocol.InstanceGroup;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -33,7 +35,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the available instances of all concepts in one scan of a namespace's registrations. Thread-safe.
+ * Counts the available instances of all concepts in one scan of a namespace. The homes count the instances that offer the same
+ * terms, so no records are sent. Thread-safe.
  *
  * <p>A small namespace is scanned for each request. The counts of a large one are cached and refreshed in the background
  * (stale-while-revalidate), so that scanning takes at most a fifth of the time, however many consoles are open. If a
@@ -72,7 +75,14 @@ public final class ConceptCensus {
     /** How long the counts of a namespace are kept after their last use. */
     private static final Duration IDLE_MAX = Duration.ofMinutes(5);
 
-    private final RegistrationReader reader;
+    private static final Duration SCAN_TIMEOUT = Duration.ofSeconds(30);
+
+    /** Has the homes count the instances of the namespace. */
+    interface Homes {
+        CompletionStage<ServiceCensus.Groups> count(Grouping grouping, long deadlineNanos);
+    }
+
+    private final Homes homes;
     private final LongSupplier ticker;
 
     @GuardedBy("this")
@@ -81,8 +91,8 @@ public final class ConceptCensus {
     @GuardedBy("this")
     private @Nullable Scan running;
 
-    ConceptCensus(RegistrationReader reader, LongSupplier ticker) {
-        this.reader = reader;
+    ConceptCensus(Homes homes, LongSupplier ticker) {
+        this.homes = homes;
         this.ticker = ticker;
     }
 
@@ -92,8 +102,10 @@ public final class ConceptCensus {
                 .executor(Runnable::run)
                 .ticker(ticker::getAsLong)
                 .expireAfterAccess(IDLE_MAX)
-                .build(namespace ->
-                        new ConceptCensus(RegistrationReader.of(cluster, namespace, InstanceSelector.ALL), ticker));
+                .build(namespace -> new ConceptCensus(
+                        (grouping, deadlineNanos) ->
+                                cluster.get().census(namespace, deadlineNanos).count(grouping),
+                        ticker));
         return censuses::get;
     }
 
@@ -132,7 +144,7 @@ public final class ConceptCensus {
         }
     }
 
-    /** One pass over all pages. Instances that advertise the same terms are counted together. */
+    /** One count at the homes. Groups that advertise the same terms are added up. */
     private final class Scan {
 
         private final Concepts concepts;
@@ -152,9 +164,15 @@ public final class ConceptCensus {
         }
 
         void start() {
-            CompletableFuture.completedStage(startedNanos + RegistrationReader.ALL_PAGES_TIMEOUT.toNanos())
-                    .thenCompose(deadlineNanos -> reader.forEach(this::add, executor, deadlineNanos))
-                    .thenApplyAsync(this::total, executor)
+            CompletableFuture.completedStage(concepts)
+                    .thenApplyAsync(known -> Grouping.byTerms(known.advertisable()), executor)
+                    .thenCompose(grouping -> homes.count(grouping, startedNanos + SCAN_TIMEOUT.toNanos()))
+                    .thenApplyAsync(
+                            groups -> {
+                                groups.counts().forEach(this::add);
+                                return total(groups.degradedReason());
+                            },
+                            executor)
                     .whenComplete((counts, error) -> {
                         ended(this, counts);
                         if (error == null) {
@@ -165,12 +183,15 @@ public final class ConceptCensus {
                     });
         }
 
-        private void add(RegistrationView registration) {
-            scanned++;
-            String service = registration.instance().serviceName().value();
-            Set<String> terms = concepts.advertisedTerms(service, registration.tags());
-            byTerms.merge(terms, registration.status() == InstanceStatus.UP ? 1 : 0, Integer::sum);
-            if (registration.effective().canTakeCalls()) {
+        private void add(InstanceGroup group, GroupCount count) {
+            scanned += count.counts().total();
+            String service = group.service();
+            List<String> tags = new ArrayList<>(group.tags());
+            // The subject of "S a C" makes no difference, so the homes leave it out.
+            group.classes().forEach(type -> tags.add("<> " + Statement.RDF_TYPE.ntriples() + " <" + type + ">"));
+            Set<String> terms = concepts.advertisedTerms(service, tags);
+            byTerms.merge(terms, count.counts().up(), Integer::sum);
+            if (count.counts().callable() > 0) {
                 callableTerms.addAll(terms);
             }
             if (!terms.isEmpty()) {
@@ -178,11 +199,11 @@ public final class ConceptCensus {
                         .computeIfAbsent(service, first -> new HashSet<>(2))
                         .addAll(terms);
             }
-            String source = registration.instance().metadata().get(ImportMetadata.SOURCE);
-            if (source != null && !registration.persistent()) {
-                Duration age = registration.lease().minus(registration.remaining());
-                importAges.merge(source, age, BinaryOperator.minBy(Comparator.naturalOrder()));
-            }
+            group.importName()
+                    .ifPresent(source -> importAges.merge(
+                            source,
+                            Duration.ofMillis(count.ageMillis()),
+                            BinaryOperator.minBy(Comparator.naturalOrder())));
             for (Iri former : concepts.formerNamesAmong(terms)) {
                 TreeSet<String> services = servicesByFormerName.computeIfAbsent(former, first -> new TreeSet<>());
                 if (services.add(service) && services.size() > ConceptInfo.RELATIVES_MAX) {

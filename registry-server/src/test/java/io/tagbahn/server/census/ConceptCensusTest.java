@@ -6,35 +6,38 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceCounts;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.Statement;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Concepts;
 import io.tagbahn.semantics.OntologyReader;
-import io.tagbahn.server.cluster.read.RecordList;
-import io.tagbahn.server.listing.RegistrationReader;
-import io.tagbahn.server.protocol.Change;
-import io.tagbahn.server.protocol.ScanCursor;
-import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.cluster.read.ServiceCensus;
+import io.tagbahn.server.protocol.GroupCount;
+import io.tagbahn.server.protocol.Grouping;
+import io.tagbahn.server.protocol.InstanceGroup;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** Counting and caching, over pages that the test supplies and on virtual time. */
+/** Counting and caching, over instances that the test supplies and on virtual time. */
 final class ConceptCensusTest {
 
     private static final Iri PAYMENT = new Iri("urn:shop#payment");
 
     private final Concepts concepts = concepts();
-    private final List<Change.RecordCopy> records = new ArrayList<>();
+    private final List<Instance> instances = new ArrayList<>();
     private final ConceptCensus census =
-            new ConceptCensus(new RegistrationReader((from, limit, deadlineNanos) -> page(from)), () -> this.nowNanos);
+            new ConceptCensus((grouping, deadlineNanos) -> groups(grouping), () -> this.nowNanos);
+    private List<String> entries = List.of("cards", PAYMENT.value());
     private long nowNanos;
     private int scans;
     private Duration scanTime = Duration.ZERO;
@@ -44,24 +47,25 @@ final class ConceptCensusTest {
         return Closure.of(List.of(new OntologyReader().read(yaml).ontology())).concepts();
     }
 
-    /** Returns the first record alone, and the others on a second page. */
-    private CompletionStage<RecordList> page(ScanCursor from) {
-        boolean isFirst = from.equals(ScanCursor.START);
-        scans += isFirst ? 1 : 0;
-        nowNanos += isFirst ? scanTime.toNanos() : 0;
-        return CompletableFuture.completedFuture(new RecordList(
-                isFirst ? records.subList(0, 1) : records.subList(1, records.size()),
-                isFirst ? Optional.of(new ScanCursor(1, Optional.empty())) : Optional.empty(),
-                DegradedReason.NONE));
+    private CompletionStage<ServiceCensus.Groups> groups(Grouping grouping) {
+        scans++;
+        nowNanos += scanTime.toNanos();
+        Map<InstanceGroup, GroupCount> groups = new HashMap<>();
+        for (Instance instance : instances) {
+            int up = instance.status() == InstanceStatus.UP ? 1 : 0;
+            groups.merge(
+                    grouping.groupOf(instance, entries, true),
+                    new GroupCount(new InstanceCounts(up, 0, 1 - up, 0), 0),
+                    GroupCount::plus);
+        }
+        return CompletableFuture.completedFuture(new ServiceCensus.Groups(groups, DegradedReason.NONE));
     }
 
     private void register(int count, InstanceStatus status) {
         for (int i = 0; i < count; i++) {
-            Instance instance = Instance.of(
-                            new ServiceName("cards"), HostPort.parse("10.0.0.1:" + (records.size() + 1)))
-                    .withStatus(status);
-            records.add(new Change.RecordCopy(
-                    instance, List.of("cards", PAYMENT.value()), 1, 9_000, 9_000, StatusOverride.NONE, 0));
+            instances.add(
+                    Instance.of(new ServiceName(entries.get(0)), HostPort.parse("10.0.0.1:" + (instances.size() + 1)))
+                            .withStatus(status));
         }
     }
 
@@ -81,6 +85,17 @@ final class ConceptCensusTest {
 
         register(1, InstanceStatus.UP);
         assertThat(count(concepts)).isEqualTo(3);
+    }
+
+    @Test
+    void aTagOrAStatementOffersAConceptWhateverTheService() {
+        entries = List.of("acme", PAYMENT.value());
+        register(3, InstanceStatus.UP);
+        assertThat(count(concepts)).isEqualTo(3);
+        entries = List.of("acme", "<urn:acme> " + Statement.RDF_TYPE.ntriples() + " " + PAYMENT.ntriples());
+        assertThat(count(concepts)).isEqualTo(3);
+        entries = List.of("acme", "<urn:acme> <urn:likes> " + PAYMENT.ntriples());
+        assertThat(count(concepts)).isZero();
     }
 
     @Test

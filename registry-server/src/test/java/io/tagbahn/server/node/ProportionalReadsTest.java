@@ -8,6 +8,9 @@ import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.server.callers.CallerLog;
+import io.tagbahn.server.callers.Ledger;
+import io.tagbahn.server.callers.RowSelection;
 import io.tagbahn.thrift.ChangeInstancesQuery;
 import io.tagbahn.wire.WireInstanceChange;
 import java.net.http.HttpResponse;
@@ -17,6 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -39,6 +44,7 @@ final class ProportionalReadsTest {
     private static TestingCluster cluster;
     private static List<TestingWeb> nodes;
     private static int unrelated;
+    private static long recordsReadByNaming;
 
     @BeforeAll
     static void start(@TempDir Path folder) {
@@ -61,9 +67,24 @@ final class ProportionalReadsTest {
         IntStream.range(0, CARDS).forEach(i -> register("cards", i));
         IntStream.range(0, WALLETS).forEach(i -> register("wallet", i));
         addUnrelated(20);
+        recordsReadByNaming = recordsReadBy(ProportionalReadsTest::awaitNaming);
         ok(web.get("/v1/matches?concept=payment")); // has no name, and shares its address with all instances
         ask("refunds", "/v1/query?all=prod&all=cards");
         ask("shipping", "/v1/query?all=logistics&not=other0");
+    }
+
+    /** This must be the first naming, because the rest after one grows with its duration. */
+    private static void awaitNaming() {
+        TestingWeb web = nodes.get(0);
+        ok(web.put("/v1/namespaces/staging", "{}"));
+        String checkout = "{'service':'checkout','host':'127.0.0.1','port':1}";
+        TestingCluster.eventually(
+                () -> web.put("/v1/instances/checkout-0?ns=staging", checkout).status() == 200);
+        ok(web.get("/v1/services/checkout/instances?ns=staging"));
+        CallerLog log = cluster.node("n1").callers().local();
+        RowSelection staging = new RowSelection(Set.of(new Namespace("staging")), OptionalLong.empty());
+        TestingCluster.eventually(() -> log.page(staging, OptionalLong.empty(), Ledger.EMPTY).lookups().stream()
+                .anyMatch(row -> row.caller().name().equals("checkout")));
     }
 
     @AfterAll
@@ -126,6 +147,21 @@ final class ProportionalReadsTest {
             // The listing first reads the service, to tell which queries concern it.
             assertThat(recordsReadBy(ProportionalReadsTest::listCallers)).isEqualTo(CARDS + CARDS + WALLETS);
         }
+    }
+
+    @Test
+    void conceptsAreCountedWithoutRecords() {
+        long read = recordsReadBy(() -> assertThat(ok(nodes.get(0).get("/v1/concepts?search=payment"))
+                        .json()
+                        .findValuesAsText("instances"))
+                .containsExactly(Integer.toString(CARDS + WALLETS)));
+
+        assertThat(read).isZero();
+    }
+
+    @Test
+    void callersAreNamedWithoutRecords() {
+        assertThat(recordsReadByNaming).isZero();
     }
 
     @Test

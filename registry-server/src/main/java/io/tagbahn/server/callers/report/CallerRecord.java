@@ -5,9 +5,7 @@ import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CallerKind;
 import io.tagbahn.model.CallerRow;
-import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
-import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Origin;
 import io.tagbahn.model.Overloaded;
@@ -23,13 +21,12 @@ import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay;
 import io.tagbahn.server.callers.RowSelection;
-import io.tagbahn.server.callers.ServicesByAddress;
 import io.tagbahn.server.callers.cluster.ClusterRecord;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.inference.MeaningSince;
-import io.tagbahn.server.listing.RegistrationReader;
 import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.namespace.Namespaces;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -58,11 +55,13 @@ public final class CallerRecord {
 
     private static final Logger log = LoggerFactory.getLogger(CallerRecord.class);
 
-    /** Naming callers by their addresses takes a scan, which gets at most a hundredth of the time. */
+    /** Naming callers by their addresses takes a count at the homes, which gets at most a hundredth of the time. */
     private static final int REST_PER_NAMING = 100;
 
     private static final Duration NAMING_REST_MIN = Duration.ofSeconds(10);
     private static final Duration NAMING_REST_MAX = CallerLog.ADDRESS_TRUST.dividedBy(2);
+
+    private static final Duration NAMING_TIMEOUT = Duration.ofSeconds(30);
 
     /** The most listings of callers at once, because each merges the record in memory. */
     private static final int LISTINGS_MAX = 4;
@@ -231,24 +230,19 @@ public final class CallerRecord {
     // ------------------------------------------------------------ naming
 
     private void nameCallers(Scheduler thread, Duration lastRest) {
-
         long beganNanos = ticker.getAsLong();
         CompletionStage<Void> all = CompletableFuture.completedFuture(null);
         for (Namespace namespace : lookups.takeNamespacesToName()) {
-            ServicesByAddress services = new ServicesByAddress();
-            all = all.thenCompose(before -> RegistrationReader.of(sources.cluster(), namespace, InstanceSelector.ALL)
-                            .forEach(
-                                    each -> services.add(
-                                            each.instance().host(),
-                                            each.instance().serviceName().value()),
-                                    thread,
-                                    ticker.getAsLong() + RegistrationReader.ALL_PAGES_TIMEOUT.toNanos()))
+            Set<InetAddress> addresses = lookups.addressesToName(namespace);
+            all = all.thenCompose(before -> CallerNames.servicesAt(
+                            sources.cluster().get(),
+                            namespace,
+                            addresses,
+                            thread,
+                            ticker.getAsLong() + NAMING_TIMEOUT.toNanos()))
                     .thenAcceptAsync(
-                            reason -> {
-                                if (reason != DegradedReason.INCOMPLETE) {
-                                    lookups.name(namespace, services, lastRest.multipliedBy(2));
-                                }
-                            },
+                            found -> found.ifPresent(
+                                    services -> lookups.name(namespace, services, lastRest.multipliedBy(2))),
                             thread);
         }
         all.whenComplete((done, error) -> {

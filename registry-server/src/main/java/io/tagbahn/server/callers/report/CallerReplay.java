@@ -3,6 +3,7 @@ package io.tagbahn.server.callers.report;
 
 import io.tagbahn.model.Availability;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.Namespace;
@@ -31,6 +32,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Asks recorded queries again as their callers would: with their tokens, filters and fallback lists. Add the registrations that
@@ -97,6 +99,40 @@ final class CallerReplay {
 
     Group add(RegistrationView registration, Standing standing) {
         return replay.add(registration.asLookedUp(), registration.tags(), standing, record.foreignView(registration));
+    }
+
+    /** Returns true if a row's query finds an instance that gets calls, and would find one whatever else were added. */
+    boolean staysAnswered(RecordedLookup row) {
+        Topic topic = topic(row);
+        RecordedQuery query = topic.query();
+        if (query instanceof RecordedQuery.AtPort && topic.namespaces().size() > 1) {
+            return false; // an instance without the port may end the fallback
+        }
+        Topic exact = new Topic(withoutSubstitutes(query), topic.namespaces());
+        return Stream.of(MeaningSince.NOW, row.caller().since())
+                .map(since -> called(new Asked(exact, Optional.empty(), since), Set.of(Standing.AVAILABLE)))
+                .noneMatch(found -> found.isEmpty() || mayBeHidden(query, found));
+    }
+
+    /** Which terms are widened depends on all instances. */
+    private static RecordedQuery withoutSubstitutes(RecordedQuery recorded) {
+        if (!(recorded instanceof RecordedQuery.Compound compound)
+                || !compound.query().substitutes()) {
+            return recorded;
+        }
+        InstanceQuery query = compound.query();
+        return new RecordedQuery.Compound(new InstanceQuery(
+                query.all(),
+                query.any(),
+                query.not(),
+                query.prefer(),
+                query.where(),
+                false,
+                query.explain(),
+                query.limit(),
+                query.near(),
+                query.mode(),
+                query.rank()));
     }
 
     /** Returns true if a query has found these groups by a name that a service, which has not been added, could hide. */

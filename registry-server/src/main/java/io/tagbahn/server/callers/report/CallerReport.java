@@ -144,6 +144,10 @@ final class CallerReport {
         }
     }
 
+    Closure closure() {
+        return closure;
+    }
+
     /** Takes the rows, and returns the filter for the registrations that it needs from each namespace. */
     Map<Namespace, Optional<RecordFilter>> begin(ClusterLookups lookups) {
         replay = new CallerReplay(record, closure, lookups.lookups());
@@ -156,9 +160,9 @@ final class CallerReport {
                 lookups.lookups().stream().filter(this::mayBeListed).toList(), List.of());
     }
 
-    /** Whoever reads the whole registry is never unmet or stranded. */
+    /** Whoever reads the whole registry is never stranded. */
     private boolean mayBeListed(RecordedLookup row) {
-        return !(row.query() instanceof RecordedQuery.Everything) || (without.isEmpty() && !selection.unmet());
+        return without.isEmpty() || !(row.query() instanceof RecordedQuery.Everything);
     }
 
     /** Returns the rows from which the listing is built. */
@@ -178,11 +182,9 @@ final class CallerReport {
         List<RecordedLookup> unanswered = new ArrayList<>();
         for (RecordedLookup row : recorded.lookups()) {
             checkDeadline.run();
-            if (!(row.query() instanceof RecordedQuery.Everything)
-                    && Stream.of(MeaningSince.NOW, row.caller().since())
-                            .anyMatch(since -> replay.called(
-                                            new Asked(replay.topic(row), Optional.empty(), since), AVAILABLE)
-                                    .isEmpty())) {
+            if (Stream.of(MeaningSince.NOW, row.caller().since())
+                    .anyMatch(since -> replay.called(new Asked(replay.topic(row), Optional.empty(), since), AVAILABLE)
+                            .isEmpty())) {
                 unanswered.add(row);
             }
         }

@@ -30,6 +30,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
@@ -109,15 +110,30 @@ public final class Callers {
         };
         Scans scans = new Scans(executor, deadlineNanos);
         return firstRows(asking, query, scans, rowsDeadline)
-                .thenComposeAsync(recorded -> scans.read(report.begin(recorded), report::add), executor)
                 .thenComposeAsync(
-                        scanned -> query.unmet()
-                                ? allRowsLike(report.unanswered(checkDeadline), asking, rowsDeadline)
+                        recorded -> query.unmet()
+                                ? readUnanswered(recorded, report, scans, checkDeadline)
+                                        .thenCompose(samples -> allRowsLike(samples, asking, rowsDeadline))
                                         .thenAcceptAsync(report::expand, executor)
-                                : CompletableFuture.<Void>completedFuture(null),
+                                : scans.read(report.begin(recorded), report::add),
                         executor)
                 .thenComposeAsync(done -> CallerNames.read(record, report.rows(), executor, deadlineNanos), executor)
                 .thenApplyAsync(names -> report.finish(scans.reason, names, checkDeadline), executor);
+    }
+
+    /** Begins the report with the queries that may find nothing, and returns those that do. */
+    private CompletionStage<List<RecordedLookup>> readUnanswered(
+            ClusterLookups samples, CallerReport report, Scans scans, Runnable checkDeadline) {
+        OpenQueries open = new OpenQueries(record, report.closure(), samples.lookups(), checkDeadline);
+        return scans.read(open.namespaces(), open::filter, open::add)
+                .thenApplyAsync(
+                        done -> {
+                            report.begin(
+                                    new ClusterLookups(open.rows(), samples.knownSinceMillis(), samples.incomplete()));
+                            open.registrations().forEach(report::add);
+                            return report.unanswered(checkDeadline);
+                        },
+                        scans.executor);
     }
 
     /** Reads the rows that a query may select. For unmet callers, one row of each query tells which others are needed. */
@@ -140,9 +156,7 @@ public final class Callers {
                 instances.add(each);
             }
         };
-        return scans.read(
-                        answering.stream().collect(Collectors.toMap(each -> each, each -> subject(query, each))),
-                        select)
+        return scans.read(answering, namespace -> subject(query, namespace), select)
                 .thenComposeAsync(
                         done -> record.concerning(
                                 asking,
@@ -184,11 +198,21 @@ public final class Callers {
         }
 
         CompletionStage<Void> read(Map<Namespace, Optional<RecordFilter>> filters, Consumer<RegistrationView> visitor) {
+            return read(filters.keySet(), namespace -> filters.getOrDefault(namespace, Optional.empty()), visitor);
+        }
+
+        /** @param filter is asked before each batch, on the executor */
+        CompletionStage<Void> read(
+                Set<Namespace> namespaces,
+                Function<Namespace, Optional<RecordFilter>> filter,
+                Consumer<RegistrationView> visitor) {
             CompletionStage<Void> all = CompletableFuture.completedFuture(null);
-            for (Map.Entry<Namespace, Optional<RecordFilter>> each : filters.entrySet()) {
-                all = all.thenCompose(before -> RegistrationReader.filtered(
-                                        record.sources().cluster(), each.getKey(), each::getValue)
-                                .forEach(visitor, executor, deadlineNanos))
+            for (Namespace namespace : namespaces) {
+                all = all.thenComposeAsync(
+                                before -> RegistrationReader.filtered(
+                                                record.sources().cluster(), namespace, () -> filter.apply(namespace))
+                                        .forEach(visitor, executor, deadlineNanos),
+                                executor)
                         .thenAccept(scanned -> reason = reason.worst(scanned));
             }
             return all;

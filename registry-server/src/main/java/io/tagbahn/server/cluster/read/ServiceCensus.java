@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.read;
 
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.InstanceCounts;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.RegistryFault;
 import io.tagbahn.server.cluster.ownership.Ownership;
-import io.tagbahn.server.cluster.replica.FeatureSupport;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.protocol.Change;
@@ -64,21 +65,24 @@ public final class ServiceCensus {
         return count(Grouping.BY_SERVICE).thenApply(groups -> groups.byService(group -> true));
     }
 
-    /** Counts instances in groups. The records of a node that cannot do so, because it runs an earlier release, are counted here. */
+    /**
+     * Counts instances in groups. The records of a node that cannot do so are counted here. It may run an earlier release, or have a bucket
+     * whose groups do not fit into a message.
+     */
     public CompletionStage<Groups> count(Grouping grouping) {
-        return homes.askFewest((replica, among) -> FeatureSupport.orElse(
-                        countThere(
-                                bucket -> replica.countServices(namespace, grouping, bucket, among, deadlineNanos),
-                                0,
-                                new HashMap<>()),
-                        () -> countHere(
-                                replica,
-                                among,
-                                grouping,
-                                record -> grouping.counts(record.instance()),
-                                ScanCursor.START,
-                                new HashMap<>())))
+        return homes.askFewest((replica, among) -> count(replica, among, grouping))
                 .thenApply(ServiceCensus::sum);
+    }
+
+    private CompletionStage<Share> count(Replica replica, Set<String> among, Grouping grouping) {
+        Predicate<Change.RecordCopy> counted = record -> grouping.counts(record.instance());
+        return countThere(
+                        bucket -> replica.countServices(namespace, grouping, bucket, among, deadlineNanos),
+                        0,
+                        new HashMap<>())
+                .exceptionallyCompose(error -> Futures.cause(error) instanceof RegistryFault
+                        ? countHere(replica, among, grouping, counted, ScanCursor.START, new HashMap<>())
+                        : CompletableFuture.failedFuture(error));
     }
 
     /** Counts the instances whose records pass a test. This reads all records, so it is slower. */

@@ -29,6 +29,7 @@ import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.listing.RegistrationsCursor;
 import io.tagbahn.server.listing.RegistrationsPage;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.Grouping;
 import io.tagbahn.server.protocol.ScanCursor;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,6 +41,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -155,7 +157,13 @@ public final class Records {
     /** Counts the instances of each service. */
     public CompletionStage<ServiceCensus.Result> countByService(long deadlineNanos) {
         ServiceCensus census = cluster().census(caller.namespace(), deadlineNanos);
-        return guard.visibility(caller).isLimited() ? census.count(isVisible()) : census.countAll();
+        TokenVisibility visibility = guard.visibility(caller);
+        return visibility.isLimited()
+                ? census.count(Grouping.BY_TAGS)
+                        .thenApplyAsync(
+                                groups -> groups.byService(group -> visibility.shows(group.service(), group.tags())),
+                                ForkJoinPool.commonPool())
+                : census.countAll();
     }
 
     /**

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +75,13 @@ final class TokenVisibility implements Visibility, RegistrationFilter {
         } catch (InvalidArgument | InvalidServiceName e) {
             return false; // the id does not begin with a name
         }
+    }
+
+    /** Returns true if the token may see the instances that have this service and these tags. */
+    boolean shows(String service, List<String> tags) {
+        return Stream.concat(Stream.of(service), tags.stream())
+                .anyMatch(entry ->
+                        Permissions.mayReadOn(caller, entry, closure.get()).test(service));
     }
 
     /** Returns true if the token may see that an instance has the entry. */
