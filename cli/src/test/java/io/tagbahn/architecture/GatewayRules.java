@@ -37,8 +37,8 @@ import io.tagbahn.server.cluster.write.WriteResult;
 import io.tagbahn.server.inference.ClusterInference;
 import io.tagbahn.server.inference.Fallback;
 import io.tagbahn.server.inference.InferenceEngine;
-import io.tagbahn.server.inference.QueryLookupResult;
-import io.tagbahn.server.inference.SemanticLookupResult;
+import io.tagbahn.server.inference.MultiTermLookupResult;
+import io.tagbahn.server.inference.PatternLookupResult;
 import io.tagbahn.server.inference.explain.Outcome;
 import io.tagbahn.server.listing.CatalogPages;
 import io.tagbahn.server.listing.RegistrationReader;
@@ -68,9 +68,9 @@ final class GatewayRules {
             InstanceView.class,
             LookupResult.class,
             Outcome.class,
-            QueryLookupResult.class,
+            MultiTermLookupResult.class,
             ReadGap.class,
-            SemanticLookupResult.class,
+            PatternLookupResult.class,
             ServiceCensus.Result.class,
             Utf8.class,
             WatchAnswer.class,

@@ -107,7 +107,7 @@ public final class CallerLog {
      * @param result returns the instances that it has found; called only now and then
      */
     public void lookedUp(
-            Caller caller, RecordedQuery query, int network, Family family, Supplier<Stream<Instance>> result) {
+            CallerIdentity caller, RecordedQuery query, int network, Family family, Supplier<Stream<Instance>> result) {
         long nowMillis = nowMillis();
         Row key = key(caller, query, network, nowMillis);
         Row row = rows.get(key);
@@ -132,7 +132,7 @@ public final class CallerLog {
      *
      * @return to be run once the caller has got the result
      */
-    public Runnable asked(Caller caller, RecordedQuery query, int network) {
+    public Runnable asked(CallerIdentity caller, RecordedQuery query, int network) {
         Row row = row(caller, query, network, LookupOutcome.NOTHING);
         return () -> row.answered(row.topic.hasSharedInstances);
     }
@@ -142,7 +142,7 @@ public final class CallerLog {
      *
      * @param isFirst whether the request begins a watch, rather than continues one
      */
-    public OpenPoll watching(Caller caller, RecordedQuery query, int network, boolean isFirst) {
+    public OpenPoll watching(CallerIdentity caller, RecordedQuery query, int network, boolean isFirst) {
         Row row = row(caller, query, network, isFirst ? LookupOutcome.NOTHING : LookupOutcome.UNKNOWN);
         row.pollStarted();
         return new OpenPoll(row, isFirst);
@@ -186,7 +186,7 @@ public final class CallerLog {
         lookups.forEach(lookup -> add(lookup).waived(nowMillis()));
     }
 
-    private Row row(Caller caller, RecordedQuery query, int network, LookupOutcome ifNew) {
+    private Row row(CallerIdentity caller, RecordedQuery query, int network, LookupOutcome ifNew) {
         long nowMillis = nowMillis();
         Row key = key(caller, query, network, nowMillis);
         Row row = rows.get(key);
@@ -198,12 +198,12 @@ public final class CallerLog {
         return row;
     }
 
-    private Row key(Caller caller, RecordedQuery query, int network, long nowMillis) {
+    private Row key(CallerIdentity caller, RecordedQuery query, int network, long nowMillis) {
         return new Row(
                 named(caller, nowMillis), new Topic(caller.namespace(), caller.fallback(), query), network, nowMillis);
     }
 
-    private Caller named(Caller caller, long nowMillis) {
+    private CallerIdentity named(CallerIdentity caller, long nowMillis) {
         InetAddress address = caller.address();
         if (address == null) {
             return caller;
@@ -353,7 +353,7 @@ public final class CallerLog {
     }
 
     private Row add(RecordedLookup lookup) {
-        Caller caller = lookup.caller();
+        CallerIdentity caller = lookup.caller();
         Topic topic = new Topic(caller.namespace(), caller.fallback(), lookup.query());
         topic.found(lookup.lastFound());
         topic.foundMillis = lookup.foundMillis();

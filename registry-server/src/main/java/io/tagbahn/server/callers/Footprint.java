@@ -24,7 +24,7 @@ public final class Footprint {
         return ROW + of(lookup.caller()) + of(lookup.query()) + of(lookup.lastFound());
     }
 
-    static long of(Caller caller) {
+    static long of(CallerIdentity caller) {
         return ENTRY
                 + 48
                 + of(caller.name())

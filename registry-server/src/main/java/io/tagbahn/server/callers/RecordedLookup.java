@@ -14,7 +14,7 @@ import java.util.List;
  * @param waivedMillis when a conditional change last ignored the caller and left it without an instance, or else 0
  */
 public record RecordedLookup(
-        Caller caller,
+        CallerIdentity caller,
         RecordedQuery query,
         int network,
         long firstSeenMillis,
@@ -51,7 +51,7 @@ public record RecordedLookup(
     }
 
     /** Returns the same history under another key. */
-    public RecordedLookup as(Caller newCaller, RecordedQuery newQuery) {
+    public RecordedLookup as(CallerIdentity newCaller, RecordedQuery newQuery) {
         return new RecordedLookup(
                 newCaller,
                 newQuery,

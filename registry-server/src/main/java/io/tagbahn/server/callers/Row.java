@@ -17,7 +17,7 @@ final class Row implements Comparable<Row> {
     private static final LookupOutcome[] OUTCOMES = LookupOutcome.values();
     private static final Family[] FAMILIES = Family.values();
 
-    final Caller caller;
+    final CallerIdentity caller;
     final Topic topic;
     final int network;
     final long firstSeenMillis;
@@ -32,7 +32,7 @@ final class Row implements Comparable<Row> {
     /** An ordinal too. It is set before the row is shared, and then only widens to {@link Family#ANY}, so a stale read is harmless. */
     private byte family;
 
-    Row(Caller caller, Topic topic, int network, long firstSeenMillis) {
+    Row(CallerIdentity caller, Topic topic, int network, long firstSeenMillis) {
         this.caller = caller;
         this.topic = topic;
         this.network = network;

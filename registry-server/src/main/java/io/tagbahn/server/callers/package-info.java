@@ -2,7 +2,7 @@
 /**
  * The record of callers: who has asked for what, and when last. Each node keeps the part that it has served.
  *
- * <p>A {@link Caller} is who asks, and a {@link RecordedQuery} is what it asks for. The record has one row, a {@link RecordedLookup}, for each pair.
+ * <p>A {@link CallerIdentity} is who asks, and a {@link RecordedQuery} is what it asks for. The record has one row, a {@link RecordedLookup}, for each pair.
  */
 @NullMarked
 package io.tagbahn.server.callers;

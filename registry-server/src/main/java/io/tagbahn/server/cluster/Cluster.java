@@ -46,11 +46,11 @@ import io.tagbahn.server.cluster.write.LeaseExpiry;
 import io.tagbahn.server.cluster.write.WriteCoordinator;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.OntologyVersion;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.OverridePage;
 import io.tagbahn.server.protocol.PersistentPage;
 import io.tagbahn.server.protocol.RecordFilter;
 import io.tagbahn.server.protocol.ScanCursor;
-import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.replication.Hints;
 import io.tagbahn.server.store.Now;
 import java.time.Duration;
@@ -420,7 +420,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Returns an instance's override if it is in effect. It needs a majority. */
-    public CompletionStage<Optional<StatusOverride>> override(InstanceId id) {
+    public CompletionStage<Optional<OperatorOverride>> override(InstanceId id) {
         return overrides
                 .sync()
                 .pullFromMajority()

@@ -34,6 +34,7 @@ import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChanges;
 import io.tagbahn.server.protocol.LookupResponse;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.OverridePage;
 import io.tagbahn.server.protocol.PersistentCopy;
@@ -42,7 +43,6 @@ import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.RestoredLeases;
 import io.tagbahn.server.protocol.ScanCursor;
-import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.protocol.VoterOffer;
 import io.tagbahn.server.protocol.VoterSet;
 import io.tagbahn.server.protocol.WriteRequest;
@@ -401,17 +401,17 @@ final class InProcessReplica implements Replica {
     }
 
     @Override
-    public CompletionStage<StatusOverride> override(InstanceId instance, long deadlineNanos) {
+    public CompletionStage<OperatorOverride> override(InstanceId instance, long deadlineNanos) {
         return local.write(deadlineNanos, (store, now) -> store.overrides().newest(instance));
     }
 
     @Override
-    public CompletionStage<StatusOverride> overrideWithWeight(InstanceId instance, long deadlineNanos) {
+    public CompletionStage<OperatorOverride> overrideWithWeight(InstanceId instance, long deadlineNanos) {
         return override(instance, deadlineNanos);
     }
 
     @Override
-    public CompletionStage<Boolean> storeOverride(InstanceId instance, StatusOverride override, long deadlineNanos) {
+    public CompletionStage<Boolean> storeOverride(InstanceId instance, OperatorOverride override, long deadlineNanos) {
         return local.storeOverride(instance, override, deadlineNanos);
     }
 

@@ -9,8 +9,8 @@ import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.read.RecordBatch;
 import io.tagbahn.server.cluster.repair.OverrideRepair;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.OverrideCopy;
-import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.store.Now;
 import io.tagbahn.server.store.RegistrationStore;
 import java.util.ArrayList;
@@ -45,8 +45,8 @@ public final class OverrideCleanup {
     }
 
     /** Clears the parts of an override that are in effect. Never fails: anti-entropy reaches the nodes that do not respond. */
-    public CompletionStage<Void> clear(InstanceId id, StatusOverride override, long deadlineNanos) {
-        StatusOverride tombstone = override.cleared(0);
+    public CompletionStage<Void> clear(InstanceId id, OperatorOverride override, long deadlineNanos) {
+        OperatorOverride tombstone = override.cleared(0);
         return Futures.all(context.replicas(context.view()).stream()
                 .filter(node -> !node.isStalled())
                 .map(node -> node.storeOverride(id, tombstone, context.readDeadline(deadlineNanos)))

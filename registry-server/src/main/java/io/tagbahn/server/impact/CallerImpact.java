@@ -9,7 +9,7 @@ import io.tagbahn.model.TokenLimits;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.callers.Caller;
+import io.tagbahn.server.callers.CallerIdentity;
 import io.tagbahn.server.callers.QueryText;
 import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.RecordedQuery;
@@ -64,7 +64,7 @@ final class CallerImpact {
     private final List<OpenWatch> countedWatches = new ArrayList<>();
 
     CallerImpact(List<OpenWatch> open, List<RecordedLookup> recorded, Reviewer reviewer) {
-        Map<Watched, List<Caller>> watchers = recorded.stream()
+        Map<Watched, List<CallerIdentity>> watchers = recorded.stream()
                 .filter(RecordedLookup::watching)
                 .collect(Collectors.groupingBy(
                         lookup -> new Watched(lookup.caller().namespace(), lookup.query()),
@@ -93,7 +93,7 @@ final class CallerImpact {
                             names));
         }
         for (RecordedLookup lookup : recorded) {
-            Caller caller = lookup.caller();
+            CallerIdentity caller = lookup.caller();
             boolean isOpenWatch =
                     lookup.watching() && watched.contains(new Watched(caller.namespace(), lookup.query()));
             if (reviewer.rule().protects(caller)
@@ -115,12 +115,12 @@ final class CallerImpact {
     }
 
     /** Only the record knows the callers of event streams, and which callers are people or monitors. It also has the names that waive them. */
-    private static List<String> countedCallers(OpenWatch watch, List<Caller> recorded, Reviewer reviewer) {
+    private static List<String> countedCallers(OpenWatch watch, List<CallerIdentity> recorded, Reviewer reviewer) {
         Stream<String> names = watch.callers().stream().flatMap(name -> {
-            List<Caller> callers = askersBehind(name, recorded);
+            List<CallerIdentity> callers = askersBehind(name, recorded);
             return callers.isEmpty()
                     ? Stream.of(name)
-                    : callers.stream().filter(reviewer.rule()::protects).map(Caller::label);
+                    : callers.stream().filter(reviewer.rule()::protects).map(CallerIdentity::label);
         });
         return names.filter(name -> !reviewer.ignores(name, watch.namespace()))
                 .distinct()
@@ -128,11 +128,11 @@ final class CallerImpact {
     }
 
     /** A watch knows a caller by its name, by its address and port, or not at all. */
-    private static List<Caller> askersBehind(String name, List<Caller> recorded) {
+    private static List<CallerIdentity> askersBehind(String name, List<CallerIdentity> recorded) {
         if (name.equals(Watcher.UNKNOWN.name())) {
             return recorded;
         }
-        List<Caller> named =
+        List<CallerIdentity> named =
                 recorded.stream().filter(caller -> caller.name().equals(name)).toList();
         return named.isEmpty()
                 ? recorded.stream()

@@ -2,7 +2,7 @@
 package io.tagbahn.server.impact;
 
 import io.tagbahn.model.ChangeOptions;
-import io.tagbahn.server.callers.Caller;
+import io.tagbahn.server.callers.CallerIdentity;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -12,9 +12,9 @@ import java.util.function.Predicate;
  *
  * @param isMonitor selects the callers that only observe
  */
-public record SafetyRule(ChangeOptions options, Predicate<Caller> isMonitor) {
+public record SafetyRule(ChangeOptions options, Predicate<CallerIdentity> isMonitor) {
     /** Returns true for a program that calls what it finds. */
-    public boolean protects(Caller caller) {
+    public boolean protects(CallerIdentity caller) {
         return !caller.interactive() && !isMonitor.test(caller);
     }
 

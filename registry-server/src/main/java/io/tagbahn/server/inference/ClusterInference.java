@@ -92,12 +92,13 @@ public final class ClusterInference {
      * @return fails with {@link NotReady} if missing data could let an excluded instance pass
      * @throws io.tagbahn.model.InvalidArgument if a short name is ambiguous
      */
-    public CompletionStage<QueryLookupResult> query(InstanceQuery query, Visibility visibility, long deadlineNanos) {
+    public CompletionStage<MultiTermLookupResult> query(
+            InstanceQuery query, Visibility visibility, long deadlineNanos) {
         return query(query, MeaningSince.NOW, visibility, deadlineNanos);
     }
 
     /** Like {@link #query(InstanceQuery, Visibility, long)}, for a watch, whose terms outlive their concepts. */
-    public CompletionStage<QueryLookupResult> query(
+    public CompletionStage<MultiTermLookupResult> query(
             InstanceQuery query, MeaningSince since, Visibility visibility, long deadlineNanos) {
         // An exclusion takes effect as soon as its tag is acknowledged, even for a caller that accepts stale reads.
         ClusterInference reads = mode == ReadMode.STALE && !query.not().isEmpty() ? in(ReadMode.CONFIRMED) : this;
@@ -120,17 +121,17 @@ public final class ClusterInference {
         return Span.carried(ontologies.awaitCaughtUp(patience)).thenCompose(released -> lookup.get());
     }
 
-    private CompletionStage<QueryLookupResult> query(
+    private CompletionStage<MultiTermLookupResult> query(
             InstanceQuery query, MeaningSince since, Visibility visibility, int restartsLeft, long deadlineNanos) {
         checkMayExclude(query);
         boolean isBehind = !ontologies.isCaughtUp(); // before the closure is read, which may then only be newer
         Closure closure = closure();
         Reads reads = new Reads(visibility, deadlineNanos);
         QueryPlan plan = QueryPlan.of(query, closure, since);
-        QueryLookup lookup = new QueryLookup(
+        MultiTermLookup lookup = new MultiTermLookup(
                 plan, engine, () -> reads.termReads(closure), reads.recordCheck(closure), deadlineNanos);
         if (isBehind) {
-            lookup.markBehind(ontologies.unreadableAdvice().orElse(SemanticLookup.MIXED));
+            lookup.markBehind(ontologies.unreadableAdvice().orElse(MatchFanOut.MIXED));
         }
         return lookup.find().thenCompose(result -> {
             if (result.isPresent()) {
@@ -149,18 +150,18 @@ public final class ClusterInference {
      *
      * @return fails with {@link InvalidArgument} if a short name is ambiguous
      */
-    public CompletionStage<SemanticLookupResult> match(
+    public CompletionStage<PatternLookupResult> match(
             MatchQuery query, Selector selector, Visibility visibility, long deadlineNanos) {
         return match(query, selector, Optional.empty(), new Reads(visibility, deadlineNanos));
     }
 
-    private CompletionStage<SemanticLookupResult> match(
+    private CompletionStage<PatternLookupResult> match(
             MatchQuery query, Selector selector, Optional<LastMeaning> last, Reads reads) {
         return afterCatchUp(reads.deadlineNanos, () -> new PatternLookup(query, selector, last, reads, engine).find());
     }
 
     /** Like {@link #match(MatchQuery, Selector, Visibility, long)}, for a watch, whose pattern outlives its concept. */
-    public CompletionStage<SemanticLookupResult> match(
+    public CompletionStage<PatternLookupResult> match(
             MatchQuery query, Selector selector, MeaningSince since, Visibility visibility, long deadlineNanos) {
         Closure closure = closure();
         Optional<LastMeaning> last = since.kept(query.pattern().spelling(), closure);
@@ -182,7 +183,7 @@ public final class ClusterInference {
                 });
     }
 
-    private static boolean isMeaningless(TagPattern pattern, SemanticLookupResult found, Closure closure) {
+    private static boolean isMeaningless(TagPattern pattern, PatternLookupResult found, Closure closure) {
         return found.found().isEmpty()
                 && !found.mayBeIncomplete()
                 && pattern instanceof TagPattern.Concept concept
@@ -247,7 +248,7 @@ public final class ClusterInference {
 
         /** Fails with {@link InvalidArgument} if another node has more matches than fit into a message. */
         @Override
-        public CompletionStage<SemanticLookupResult> matchAll(MatchQuery query) {
+        public CompletionStage<PatternLookupResult> matchAll(MatchQuery query) {
             return match(query.limitedTo(MatchQuery.LIMIT_MAX), true)
                     .thenApply(visibility::visible)
                     .exceptionallyCompose(error -> CompletableFuture.failedFuture(
@@ -258,7 +259,7 @@ public final class ClusterInference {
         }
 
         /** Returns the stored matches, including those that the caller may not see. */
-        CompletionStage<SemanticLookupResult> match(MatchQuery query, boolean exhaustive) {
+        CompletionStage<PatternLookupResult> match(MatchQuery query, boolean exhaustive) {
             boolean isBehind = !ontologies.isCaughtUp();
             if (isBehind) {
                 ontologies.checkHasVersion();
@@ -274,24 +275,24 @@ public final class ClusterInference {
                 }
             }
             MatchRead read = new MatchRead(visibility.namespace(), query.withPattern(pattern), exhaustive);
-            Supplier<SemanticLookup> lookup = () ->
-                    new SemanticLookup(read, engine, ontologies::isCurrent, cluster.context(), peers, deadlineNanos);
-            CompletionStage<SemanticLookup.Gathered> gathered = isBehind
+            Supplier<MatchFanOut> lookup =
+                    () -> new MatchFanOut(read, engine, ontologies::isCurrent, cluster.context(), peers, deadlineNanos);
+            CompletionStage<MatchFanOut.Gathered> gathered = isBehind
                     ? lookup.get().findWithAnyVersion()
                     : cache.read(read, mode, deadlineNanos, new MatchLoader(lookup));
-            return gathered.thenApply(SemanticLookup.Gathered::merged);
+            return gathered.thenApply(MatchFanOut.Gathered::merged);
         }
     }
 
     /** An ambiguous short name is an error, and an unknown one matches nothing. */
-    private CompletionStage<SemanticLookupResult> unresolved(
+    private CompletionStage<PatternLookupResult> unresolved(
             TagPattern name, InvalidArgument error, Closure closure, boolean isBehind) {
         if (closure.concepts().candidates(name.spelling()).size() > 1) {
             return CompletableFuture.failedFuture(error);
         }
         DegradedReason reason = isBehind ? DegradedReason.INCOMPLETE : DegradedReason.NONE;
         return engine.withSuggestions(error)
-                .thenApply(unknown -> new SemanticLookupResult(
+                .thenApply(unknown -> new PatternLookupResult(
                         List.of(), closure.version(), reason, List.of(unknown.reason()), Set.of()));
     }
 

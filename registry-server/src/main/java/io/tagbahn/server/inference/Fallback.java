@@ -101,8 +101,8 @@ public final class Fallback {
     }
 
     /** Runs a semantic query. */
-    public static CompletionStage<SemanticLookupResult> matches(
-            Visibility visibility, Function<Visibility, CompletionStage<SemanticLookupResult>> lookup) {
+    public static CompletionStage<PatternLookupResult> matches(
+            Visibility visibility, Function<Visibility, CompletionStage<PatternLookupResult>> lookup) {
         return first(
                         visibility,
                         lookup,
@@ -113,13 +113,13 @@ public final class Fallback {
                         : result);
     }
 
-    private static Stream<InstanceView> peers(SemanticLookupResult result) {
+    private static Stream<InstanceView> peers(PatternLookupResult result) {
         return result.found().stream().flatMap(found -> found.peers().stream());
     }
 
     /** Runs a query over several terms. It fails with {@link NotReady} if the result is empty and incomplete. */
-    public static CompletionStage<QueryLookupResult> query(
-            Visibility visibility, Function<Visibility, CompletionStage<QueryLookupResult>> lookup) {
+    public static CompletionStage<MultiTermLookupResult> query(
+            Visibility visibility, Function<Visibility, CompletionStage<MultiTermLookupResult>> lookup) {
         return first(visibility, lookup, found -> Availability.ofBest(instances(found)), Fallback::including)
                 .thenApply(found -> {
                     QueryResult result = found.result();
@@ -135,7 +135,7 @@ public final class Fallback {
                         : found);
     }
 
-    private static Stream<Instance> instances(QueryLookupResult found) {
+    private static Stream<Instance> instances(MultiTermLookupResult found) {
         return found.result().instances().stream().map(RankedInstance::instance);
     }
 
@@ -177,8 +177,8 @@ public final class Fallback {
                 union(result.by(), empty.by()));
     }
 
-    private static SemanticLookupResult including(SemanticLookupResult result, SemanticLookupResult empty) {
-        return new SemanticLookupResult(
+    private static PatternLookupResult including(PatternLookupResult result, PatternLookupResult empty) {
+        return new PatternLookupResult(
                 result.found(),
                 result.ontologyVersion(),
                 worst(result.degradedReason(), empty.degradedReason()),
@@ -186,11 +186,11 @@ public final class Fallback {
                 union(result.by(), empty.by()));
     }
 
-    private static SemanticLookupResult with(SemanticLookupResult result, DegradedReason reason, Set<String> by) {
-        return new SemanticLookupResult(result.found(), result.ontologyVersion(), reason, result.diagnostics(), by);
+    private static PatternLookupResult with(PatternLookupResult result, DegradedReason reason, Set<String> by) {
+        return new PatternLookupResult(result.found(), result.ontologyVersion(), reason, result.diagnostics(), by);
     }
 
-    private static QueryLookupResult including(QueryLookupResult found, QueryLookupResult empty) {
+    private static MultiTermLookupResult including(MultiTermLookupResult found, MultiTermLookupResult empty) {
         return with(
                 found,
                 confirmed(found.result().diagnostics(), empty.result().diagnostics()),
@@ -205,10 +205,10 @@ public final class Fallback {
                 .toList();
     }
 
-    private static QueryLookupResult with(
-            QueryLookupResult found, List<String> diagnostics, DegradedReason reason, Set<String> by) {
+    private static MultiTermLookupResult with(
+            MultiTermLookupResult found, List<String> diagnostics, DegradedReason reason, Set<String> by) {
         QueryResult result = found.result();
-        return new QueryLookupResult(
+        return new MultiTermLookupResult(
                 new QueryResult(
                         result.instances(),
                         result.total(),

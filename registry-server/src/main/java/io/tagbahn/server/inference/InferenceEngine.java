@@ -255,9 +255,9 @@ public final class InferenceEngine implements AutoCloseable {
     }
 
     /** @throws InvalidArgument if the matches do not fit into a response */
-    void checkSize(List<SemanticLookupResult.Found> found) {
+    void checkSize(List<PatternLookupResult.Found> found) {
         long bytes = 0;
-        for (SemanticLookupResult.Found each : found) {
+        for (PatternLookupResult.Found each : found) {
             bytes += LocalMatcher.bytes(each.match(), each.peers());
         }
         if (bytes > responseBytesMax) {

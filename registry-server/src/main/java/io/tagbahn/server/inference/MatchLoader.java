@@ -2,7 +2,7 @@
 package io.tagbahn.server.inference;
 
 import io.tagbahn.server.cache.Loader;
-import io.tagbahn.server.inference.SemanticLookup.Gathered;
+import io.tagbahn.server.inference.MatchFanOut.Gathered;
 import io.tagbahn.server.protocol.MatchResponse;
 import io.tagbahn.server.store.InstanceView;
 import java.util.HashMap;
@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** Loads the result of a {@link MatchRead}. To replace a result, it asks only the nodes whose tags have changed. */
-record MatchLoader(Supplier<SemanticLookup> lookups) implements Loader<Gathered> {
+record MatchLoader(Supplier<MatchFanOut> lookups) implements Loader<Gathered> {
     @Override
     public CompletionStage<Gathered> load() {
         return lookups.get().find(Map.of());

@@ -8,14 +8,14 @@ import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.cache.CacheableRead;
 import io.tagbahn.server.cache.Topics;
 import io.tagbahn.server.cluster.view.ClusterView;
-import io.tagbahn.server.inference.SemanticLookup.Gathered;
+import io.tagbahn.server.inference.MatchFanOut.Gathered;
 import io.tagbahn.server.protocol.MatchResponse;
 import io.tagbahn.server.store.InstanceView;
 import java.util.Collection;
 import java.util.Set;
 
 /**
- * The query of a {@link SemanticLookup}, and its key in the read cache.
+ * The query of a {@link MatchFanOut}, and its key in the read cache.
  *
  * @param exhaustive see {@link io.tagbahn.server.protocol.MatchRequest#exhaustive}
  */
@@ -40,7 +40,7 @@ record MatchRead(Namespace namespace, MatchQuery query, boolean exhaustive) impl
     /** Other nodes may have been complete only for a previous ring, so their logs would not show every change. */
     @Override
     public boolean isReusable(Gathered gathered, ClusterView view, Closure closure) {
-        SemanticLookupResult result = gathered.merged();
+        PatternLookupResult result = gathered.merged();
         return !result.degraded()
                 && result.ontologyVersion().equals(closure.version())
                 && result.by().equals(cover(view));

@@ -11,7 +11,7 @@ import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.ConceptHistory.LastMeaning;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.cluster.read.LookupResult;
-import io.tagbahn.server.inference.SemanticLookupResult.Found;
+import io.tagbahn.server.inference.PatternLookupResult.Found;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.text.TermWarnings;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** One lookup of a concept or pattern, whose result lists tags. Its steps are those of a {@link QueryLookup}, and one runs at a time. */
+/** One lookup of a concept or pattern, whose result lists tags. Its steps are those of a {@link MultiTermLookup}, and one runs at a time. */
 final class PatternLookup {
 
     private final MatchQuery query;
@@ -75,18 +75,18 @@ final class PatternLookup {
         selector.entries().forEach(entry -> terms.add(ResolvedTerm.exactly(entry)));
     }
 
-    CompletionStage<SemanticLookupResult> find() {
+    CompletionStage<PatternLookupResult> find() {
         return read().thenCompose(this::verify).thenApply(this::rank);
     }
 
     /** Fills in the hits. Returns the pattern's matches, with the marks and the nodes of all reads. */
-    private CompletionStage<SemanticLookupResult> read() {
+    private CompletionStage<PatternLookupResult> read() {
         if (!selector.isNone() || isRemoved()) {
             return readAll();
         }
         // The owners can apply the limit, unless matches that the caller may not see or cannot call use it up.
         return cluster.match(query, false).thenCompose(stored -> {
-            SemanticLookupResult visible = cluster.visibility.visible(stored);
+            PatternLookupResult visible = cluster.visibility.visible(stored);
             boolean isFull = visible.found().size() == query.limit();
             boolean isConfirmed =
                     visible.found().stream().anyMatch(each -> availability(each) == Availability.CONFIRMED);
@@ -101,13 +101,13 @@ final class PatternLookup {
         });
     }
 
-    private CompletionStage<SemanticLookupResult> acceptRanked(SemanticLookupResult visible) {
+    private CompletionStage<PatternLookupResult> acceptRanked(PatternLookupResult visible) {
         isRanked = true;
         return CompletableFuture.completedFuture(addHits(visible));
     }
 
-    private CompletionStage<SemanticLookupResult> readAll() {
-        CompletionStage<SemanticLookupResult> matched = isRemoved()
+    private CompletionStage<PatternLookupResult> readAll() {
+        CompletionStage<PatternLookupResult> matched = isRemoved()
                 ? readRemoved()
                 : cluster.matchAll(terms.get(0).queries().get(0));
         return matched.thenApply(this::addHits).thenCombine(cluster.find(selector.entries()), this::addRequiredTags);
@@ -122,7 +122,7 @@ final class PatternLookup {
     }
 
     /** Matches the terms that were under a removed concept. Several of them may match the same tag. */
-    private CompletionStage<SemanticLookupResult> readRemoved() {
+    private CompletionStage<PatternLookupResult> readRemoved() {
         TermReads reads = cluster.termReads(closure);
         return reads.read(List.of(terms.get(0))).thenApply(all -> {
             Set<String> seen = new HashSet<>();
@@ -131,12 +131,12 @@ final class PatternLookup {
                     .filter(hit -> seen.add(hit.match().tag()))
                     .map(hit -> new Found(hit.match(), hit.peers()))
                     .toList();
-            return new SemanticLookupResult(
+            return new PatternLookupResult(
                     best, closure.version(), reads.degradedReason(), List.of(), reads.by(), reads.retagged());
         });
     }
 
-    private SemanticLookupResult addHits(SemanticLookupResult matched) {
+    private PatternLookupResult addHits(PatternLookupResult matched) {
         List<Hit> ofPattern = new ArrayList<>(matched.found().size());
         matched.found()
                 .forEach(
@@ -145,11 +145,11 @@ final class PatternLookup {
         return matched;
     }
 
-    private SemanticLookupResult addRequiredTags(SemanticLookupResult matched, LookupResult tagged) {
+    private PatternLookupResult addRequiredTags(PatternLookupResult matched, LookupResult tagged) {
         hits.addAll(Hit.ofEach(selector.entries(), tagged));
         Set<String> by = new HashSet<>(matched.by());
         by.addAll(tagged.by());
-        return new SemanticLookupResult(
+        return new PatternLookupResult(
                 matched.found(),
                 matched.ontologyVersion(),
                 matched.degradedReason().worst(tagged.degradedReason()),
@@ -159,18 +159,18 @@ final class PatternLookup {
     }
 
     /** Replaces the hits of each instance in doubt with those of its record. */
-    private CompletionStage<SemanticLookupResult> verify(SemanticLookupResult matched) {
+    private CompletionStage<PatternLookupResult> verify(PatternLookupResult matched) {
         return records.findMissed(matched.retagged(), matched.by(), List.of(terms.get(0)), Hit.peers(hits.get(0)))
                 .thenCompose(missed -> missed.isEmpty() ? checkRequiredTags(matched) : addMissed(missed, matched));
     }
 
-    private CompletionStage<SemanticLookupResult> addMissed(List<InstanceId> missed, SemanticLookupResult matched) {
+    private CompletionStage<PatternLookupResult> addMissed(List<InstanceId> missed, PatternLookupResult matched) {
         isRanked = false;
         return records.correct(missed, hits, reads -> reads.readEach(terms)).thenCompose(used -> verify(matched));
     }
 
     /** Continues on a matching thread if there is work left, because the hits may be too many for an event loop. */
-    private CompletionStage<SemanticLookupResult> checkRequiredTags(SemanticLookupResult matched) {
+    private CompletionStage<PatternLookupResult> checkRequiredTags(PatternLookupResult matched) {
         return isRanked
                 ? CompletableFuture.completedFuture(matched)
                 : engine.submit(cluster.deadlineNanos, () -> records.checkIntersection(terms, hits))
@@ -178,13 +178,13 @@ final class PatternLookup {
                         .thenApply(done -> matched);
     }
 
-    private SemanticLookupResult rank(SemanticLookupResult matched) {
+    private PatternLookupResult rank(PatternLookupResult matched) {
         List<Found> found = isRanked ? matched.found() : best();
         // Near misses explain an empty result, which a record may have filled.
         List<String> diagnostics = matched.found().isEmpty() && !found.isEmpty()
                 ? TermWarnings.among(matched.diagnostics())
                 : matched.diagnostics();
-        SemanticLookupResult result = new SemanticLookupResult(
+        PatternLookupResult result = new PatternLookupResult(
                 found,
                 matched.ontologyVersion(),
                 matched.degradedReason().worst(records.degradedReason()),

@@ -58,8 +58,8 @@ final class RecordSource implements TermSource {
     }
 
     @Override
-    public CompletionStage<SemanticLookupResult> matchAll(MatchQuery query) {
-        List<SemanticLookupResult.Found> found = new ArrayList<>();
+    public CompletionStage<PatternLookupResult> matchAll(MatchQuery query) {
+        List<PatternLookupResult.Found> found = new ArrayList<>();
         if (!closure.concepts().resolveOrNothing(query.pattern()).isEmpty()) {
             MatchResult result = index().matchAll(query);
             for (Match match : result.matches()) {
@@ -67,12 +67,12 @@ final class RecordSource implements TermSource {
                         .filter(peer -> result.admits(match, peer.instance()))
                         .toList();
                 if (!peers.isEmpty()) {
-                    found.add(new SemanticLookupResult.Found(match, peers));
+                    found.add(new PatternLookupResult.Found(match, peers));
                 }
             }
         }
         return CompletableFuture.completedFuture(visibility.visible(
-                new SemanticLookupResult(found, closure.version(), DegradedReason.NONE, List.of(), Set.of())));
+                new PatternLookupResult(found, closure.version(), DegradedReason.NONE, List.of(), Set.of())));
     }
 
     private TagIndex index() {

@@ -156,7 +156,7 @@ public final class TermReads {
     /** Returns the error for a result that cannot be given, because these reads are incomplete. */
     synchronized NotReady incomplete(String consequence) {
         String cause = diagnostics.stream()
-                .filter(text -> text.equals(SemanticLookup.TOO_OLD) || text.equals(SemanticLookup.MIXED))
+                .filter(text -> text.equals(MatchFanOut.TOO_OLD) || text.equals(MatchFanOut.MIXED))
                 .findFirst()
                 .orElse("some nodes did not respond or have only part of their data; retry later");
         return new NotReady(consequence + ": " + cause, Optional.of(RETRY_AFTER));

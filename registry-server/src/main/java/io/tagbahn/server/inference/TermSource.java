@@ -12,5 +12,5 @@ interface TermSource {
     CompletionStage<LookupResult> find(String entry);
 
     /** Finds all matches that the caller may see, whatever the query's limit. */
-    CompletionStage<SemanticLookupResult> matchAll(MatchQuery query);
+    CompletionStage<PatternLookupResult> matchAll(MatchQuery query);
 }

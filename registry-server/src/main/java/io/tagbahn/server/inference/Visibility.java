@@ -32,16 +32,16 @@ public interface Visibility {
     }
 
     /** Returns the matches that the caller may see. A limited caller gets only the diagnostics about its terms, because others name near misses. */
-    default SemanticLookupResult visible(SemanticLookupResult found) {
+    default PatternLookupResult visible(PatternLookupResult found) {
         if (!isLimited() && namespace().isDefault()) {
             return found;
         }
-        List<SemanticLookupResult.Found> matches = found.found().stream()
-                .map(each -> new SemanticLookupResult.Found(
+        List<PatternLookupResult.Found> matches = found.found().stream()
+                .map(each -> new PatternLookupResult.Found(
                         each.match(), visible(each.match().tag(), each.peers())))
                 .filter(each -> !each.peers().isEmpty())
                 .toList();
-        return new SemanticLookupResult(
+        return new PatternLookupResult(
                 matches,
                 found.ontologyVersion(),
                 found.degradedReason(),

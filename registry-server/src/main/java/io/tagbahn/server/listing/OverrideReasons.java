@@ -2,7 +2,7 @@
 package io.tagbahn.server.listing;
 
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.WeightOverride;
 import io.tagbahn.server.store.Utf8;
 import java.util.Optional;
@@ -19,7 +19,7 @@ public final class OverrideReasons {
     private OverrideReasons() {}
 
     /** Returns the override with each such service moved from the reason into its field. */
-    public static StatusOverride unmarked(StatusOverride stored) {
+    public static OperatorOverride unmarked(OperatorOverride stored) {
         WeightOverride weight = stored.weight();
         if (weight.isSet()) {
             weight = mark(weight.reason(), weight.service())
@@ -27,7 +27,7 @@ public final class OverrideReasons {
                     .orElse(weight);
         }
         return mark(stored.reason(), stored.service())
-                .map(mark -> new StatusOverride(stored.status(), mark.group(1), stored.version(), stored.author())
+                .map(mark -> new OperatorOverride(stored.status(), mark.group(1), stored.version(), stored.author())
                         .forService(mark.group(2)))
                 .orElse(stored)
                 .withWeight(weight);

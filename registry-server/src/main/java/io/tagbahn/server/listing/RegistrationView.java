@@ -12,7 +12,7 @@ import io.tagbahn.server.protocol.CheckResult;
 import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.NamedChecks;
-import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.WeightOverride;
 import io.tagbahn.server.store.ImportedCopies;
 import java.time.Duration;
@@ -79,7 +79,7 @@ public record RegistrationView(
     public static RegistrationView of(Change.RecordCopy record) {
         Instance instance = StoreKeys.plain(record.instance());
         String name = instance.serviceName().value();
-        StatusOverride override = OverrideReasons.unmarked(record.override());
+        OperatorOverride override = OverrideReasons.unmarked(record.override());
         boolean overridden = override.status() != InstanceStatus.UP;
         return new RegistrationView(
                 instance,

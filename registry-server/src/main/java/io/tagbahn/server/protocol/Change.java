@@ -35,7 +35,7 @@ public sealed interface Change {
             long generation,
             int leaseMillis,
             long leftMillis,
-            StatusOverride override,
+            OperatorOverride override,
             long origin,
             HealthVerdict verdict,
             boolean restored)
@@ -62,7 +62,7 @@ public sealed interface Change {
                 long generation,
                 int leaseMillis,
                 long leftMillis,
-                StatusOverride override,
+                OperatorOverride override,
                 long origin,
                 HealthVerdict verdict) {
             this(instance, entries, generation, leaseMillis, leftMillis, override, origin, verdict, false);
@@ -75,7 +75,7 @@ public sealed interface Change {
                 long generation,
                 int leaseMillis,
                 long leftMillis,
-                StatusOverride override,
+                OperatorOverride override,
                 long origin) {
             this(instance, entries, generation, leaseMillis, leftMillis, override, origin, HealthVerdict.NONE);
         }
@@ -117,7 +117,7 @@ public sealed interface Change {
                     instance, entries, generation, leaseMillis, leftMillis, override, origin, newVerdict, restored);
         }
 
-        public RecordCopy withOverride(StatusOverride newOverride) {
+        public RecordCopy withOverride(OperatorOverride newOverride) {
             return new RecordCopy(
                     instance, entries, generation, leaseMillis, leftMillis, newOverride, origin, verdict, restored);
         }
@@ -159,7 +159,7 @@ public sealed interface Change {
             Instance instance,
             List<String> entries,
             long generation,
-            StatusOverride override,
+            OperatorOverride override,
             long origin,
             HealthVerdict verdict,
             RecordFingerprint fingerprint)
@@ -172,7 +172,7 @@ public sealed interface Change {
 
         /** Creates a copy without a health verdict or a fingerprint. */
         public PostedCopy(
-                Instance instance, List<String> entries, long generation, StatusOverride override, long origin) {
+                Instance instance, List<String> entries, long generation, OperatorOverride override, long origin) {
             this(instance, entries, generation, override, origin, HealthVerdict.NONE, RecordFingerprint.UNKNOWN);
         }
 

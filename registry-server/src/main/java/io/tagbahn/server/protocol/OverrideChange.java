@@ -3,7 +3,7 @@ package io.tagbahn.server.protocol;
 
 import io.tagbahn.model.InstanceId;
 
-/** A request to set or clear one part of an instance's {@link StatusOverride}. */
+/** A request to set or clear one part of an instance's {@link OperatorOverride}. */
 public sealed interface OverrideChange permits WriteRequest.StatusChange, WeightChange {
 
     InstanceId id();
@@ -17,7 +17,7 @@ public sealed interface OverrideChange permits WriteRequest.StatusChange, Weight
     String valueText();
 
     /** Returns an override that has this part only. */
-    StatusOverride at(long version);
+    OperatorOverride at(long version);
 
     /** Returns false if the change clears its part. */
     boolean sets();

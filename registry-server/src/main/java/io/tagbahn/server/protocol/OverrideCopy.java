@@ -8,4 +8,4 @@ import io.tagbahn.model.InstanceId;
  *
  * @param absentMillis how long the sender has not heard of the instance being registered; 0 if it stores the instance
  */
-public record OverrideCopy(InstanceId id, StatusOverride override, long absentMillis) {}
+public record OverrideCopy(InstanceId id, OperatorOverride override, long absentMillis) {}

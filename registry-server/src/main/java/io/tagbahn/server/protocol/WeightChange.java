@@ -27,8 +27,8 @@ public record WeightChange(InstanceId id, OptionalInt weight, String reason, Str
     }
 
     @Override
-    public StatusOverride at(long version) {
-        return StatusOverride.NONE.withWeight(
+    public OperatorOverride at(long version) {
+        return OperatorOverride.NONE.withWeight(
                 sets() ? new WeightOverride(weight, reason, version, author, "") : WeightOverride.cleared(version));
     }
 

@@ -52,8 +52,8 @@ public sealed interface WriteRequest {
         }
 
         @Override
-        public StatusOverride at(long version) {
-            return new StatusOverride(status, reason, version, author);
+        public OperatorOverride at(long version) {
+            return new OperatorOverride(status, reason, version, author);
         }
 
         @Override

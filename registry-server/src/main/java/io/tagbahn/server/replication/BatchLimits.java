@@ -6,9 +6,9 @@ import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CheckResult;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.InstanceDigest;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.PersistentCopy;
-import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.protocol.WeightOverride;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.Utf8;
@@ -58,7 +58,7 @@ public final class BatchLimits {
         return bytes;
     }
 
-    private static long bytesOf(StatusOverride override) {
+    private static long bytesOf(OperatorOverride override) {
         return TEXT_BYTES
                 + Utf8.length(override.reason())
                 + bytesOfService(override.service())

@@ -4,7 +4,7 @@ package io.tagbahn.server.store;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.server.protocol.Change;
-import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.OperatorOverride;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -109,7 +109,7 @@ public final class CheckpointedLeases {
                 stored.generation(),
                 stored.leaseMillis(),
                 leftMillis,
-                StatusOverride.NONE,
+                OperatorOverride.NONE,
                 stored.origin(),
                 stored.verdict(),
                 stored.isRestored());

@@ -4,8 +4,8 @@ package io.tagbahn.server.store;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.RecordFingerprint;
-import io.tagbahn.server.protocol.StatusOverride;
 import java.util.List;
 
 /**
@@ -27,7 +27,7 @@ public record InstanceSnapshot(
         List<String> posted,
         int leaseMillis,
         long leftMillis,
-        StatusOverride statusOverride,
+        OperatorOverride statusOverride,
         long origin,
         HealthVerdict verdict,
         RecordFingerprint fingerprint,

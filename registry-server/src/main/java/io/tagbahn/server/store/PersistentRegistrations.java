@@ -11,9 +11,9 @@ import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.DigestScope;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.KnownGenerations;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.RegisterCommand;
-import io.tagbahn.server.protocol.StatusOverride;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +79,7 @@ public final class PersistentRegistrations {
                 generation,
                 Change.RecordCopy.NO_LEASE,
                 Change.RecordCopy.NO_LEASE,
-                StatusOverride.NONE,
+                OperatorOverride.NONE,
                 origin,
                 verdict);
     }

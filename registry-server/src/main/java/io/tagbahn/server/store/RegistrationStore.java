@@ -14,9 +14,9 @@ import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.RegisterCommand;
-import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.protocol.WriteRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -263,13 +263,13 @@ public final class RegistrationStore {
     /** Like the other {@code setStatus}, and records who set it. */
     public void setStatus(InstanceId id, InstanceStatus status, String reason, String author, Now now) {
         StoredInstance stored = state.find(id);
-        StatusOverride newest = state.overrides.newest(id);
+        OperatorOverride newest = state.overrides.newest(id);
         var change = new WriteRequest.StatusChange(id, status, reason, author);
         if (stored == null || !stored.isHome()) {
-            StatusOverrides.checkUnregistered(change, newest);
+            OperatorOverrides.checkUnregistered(change, newest);
         }
         state.overrides.checkLimit(change);
-        StatusOverride override = change.at(state.clock.after(newest.version(), now));
+        OperatorOverride override = change.at(state.clock.after(newest.version(), now));
         String service = stored == null ? newest.latestService() : stored.service();
         state.overrides.merge(new OverrideCopy(id, override.forService(service), 0), now);
     }
@@ -395,7 +395,7 @@ public final class RegistrationStore {
     }
 
     /** Returns the status overrides. Writer only. */
-    public StatusOverrides overrides() {
+    public OperatorOverrides overrides() {
         return state.overrides;
     }
 

@@ -7,10 +7,10 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.RecordFingerprint;
-import io.tagbahn.server.protocol.StatusOverride;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -234,8 +234,8 @@ final class ReplicaMerge {
         return new ApplyOutcome(deregistered ? ApplyOutcome.Kind.GONE : ApplyOutcome.Kind.STALE, newest);
     }
 
-    private void mergeOverride(InstanceId id, StatusOverride override, Now now) {
-        StatusOverride known = state.overrides.newest(id);
+    private void mergeOverride(InstanceId id, OperatorOverride override, Now now) {
+        OperatorOverride known = state.overrides.newest(id);
         if (override.version() > known.version()
                 || override.weight().version() > known.weight().version()) {
             state.overrides.merge(new OverrideCopy(id, override, 0), now);

@@ -36,7 +36,7 @@ final class StoreState {
     final ListeningClock listening;
 
     final Tombstones tombstones;
-    final StatusOverrides overrides;
+    final OperatorOverrides overrides;
     final PersistentTable persistent;
     final HybridClock clock = new HybridClock();
     final CheckedInstances checked = new CheckedInstances();
@@ -69,7 +69,7 @@ final class StoreState {
         this.tombstones =
                 new Tombstones(limits.tombstonesMax(), leaseLimits.tombstone().toNanos());
         tombstones.onDeregistration(checkpointed::changed);
-        this.overrides = new StatusOverrides(limits.operatorStatusesMax(), id -> find(id) != null, this::overridden);
+        this.overrides = new OperatorOverrides(limits.operatorStatusesMax(), id -> find(id) != null, this::overridden);
     }
 
     private void overridden(InstanceId id) {

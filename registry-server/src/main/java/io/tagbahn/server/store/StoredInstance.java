@@ -6,8 +6,8 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.RecordFingerprint;
-import io.tagbahn.server.protocol.StatusOverride;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -112,7 +112,7 @@ final class StoredInstance implements Posting {
      * @param write the number of the current write
      * @return whether readers see a change
      */
-    boolean change(Instance newInstance, StatusOverride override, ImportedCopies imported, long write) {
+    boolean change(Instance newInstance, OperatorOverride override, ImportedCopies imported, long write) {
         if (!instance.equals(newInstance)) {
             imported.replace(instance, newInstance);
             instance = newInstance; // only if it differs, or the view and the slot would retain two equal copies

@@ -9,8 +9,8 @@ import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.cluster.read.ReadGap;
-import io.tagbahn.server.inference.QueryLookupResult;
-import io.tagbahn.server.inference.SemanticLookupResult;
+import io.tagbahn.server.inference.MultiTermLookupResult;
+import io.tagbahn.server.inference.PatternLookupResult;
 import io.tagbahn.server.store.ContentHash;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.text.TermWarnings;
@@ -120,12 +120,12 @@ public sealed interface WatchAnswer extends Degradable {
     }
 
     /** The result of a semantic query. */
-    record Semantic(SemanticLookupResult found, String token) implements WatchAnswer {
+    record Semantic(PatternLookupResult found, String token) implements WatchAnswer {
 
         @Override
         public void forEachRow(Consumer<ResultRows.Row> action) {
             for (int group = 0; group < found.found().size(); group++) {
-                SemanticLookupResult.Found each = found.found().get(group);
+                PatternLookupResult.Found each = found.found().get(group);
                 rows(group, RowHash.mixed(0, each.match()), each.peers(), action);
             }
         }
@@ -138,19 +138,16 @@ public sealed interface WatchAnswer extends Degradable {
         @Override
         public WatchAnswer only(BitSet positions) {
             List<List<InstanceView>> peers = selected(
-                    found.found().stream()
-                            .map(SemanticLookupResult.Found::peers)
-                            .toList(),
-                    positions);
-            List<SemanticLookupResult.Found> matches = new ArrayList<>();
+                    found.found().stream().map(PatternLookupResult.Found::peers).toList(), positions);
+            List<PatternLookupResult.Found> matches = new ArrayList<>();
             for (int group = 0; group < peers.size(); group++) {
                 if (!peers.get(group).isEmpty()) {
-                    matches.add(new SemanticLookupResult.Found(
+                    matches.add(new PatternLookupResult.Found(
                             found.found().get(group).match(), peers.get(group)));
                 }
             }
             return new Semantic(
-                    new SemanticLookupResult(
+                    new PatternLookupResult(
                             matches, found.ontologyVersion(), found.degradedReason(), found.diagnostics(), found.by()),
                     token);
         }
@@ -173,7 +170,7 @@ public sealed interface WatchAnswer extends Degradable {
         @Override
         public long bytes() {
             long bytes = FIXED_BYTES;
-            for (SemanticLookupResult.Found each : found.found()) {
+            for (PatternLookupResult.Found each : found.found()) {
                 bytes += FIXED_BYTES + 2L * each.match().tag().length() + WatchAnswer.bytes(each.peers());
                 for (String axiom : each.match().explanation()) {
                     bytes += FIXED_BYTES + 2L * axiom.length();
@@ -184,7 +181,7 @@ public sealed interface WatchAnswer extends Degradable {
     }
 
     /** The result of a query over several terms. */
-    record Ranked(QueryLookupResult found, String token) implements WatchAnswer {
+    record Ranked(MultiTermLookupResult found, String token) implements WatchAnswer {
 
         @Override
         public void forEachRow(Consumer<ResultRows.Row> action) {
@@ -203,7 +200,7 @@ public sealed interface WatchAnswer extends Degradable {
             QueryResult whole = found.result();
             QueryResult part = whole.withInstances(
                     positions.stream().mapToObj(whole.instances()::get).toList());
-            return new Ranked(new QueryLookupResult(part, found.by(), found.bytes()), token);
+            return new Ranked(new MultiTermLookupResult(part, found.by(), found.bytes()), token);
         }
 
         @Override
@@ -227,7 +224,7 @@ public sealed interface WatchAnswer extends Degradable {
         }
     }
 
-    static WatchAnswer of(InstanceQuery query, QueryLookupResult found) {
+    static WatchAnswer of(InstanceQuery query, MultiTermLookupResult found) {
         // An older node ignores the mode and the rank. Its token must differ, so that it answers and the reader
         // notices.
         long hash = query.hasModeOrRank() ? 4 : 3;
@@ -252,9 +249,9 @@ public sealed interface WatchAnswer extends Degradable {
     }
 
     /** The token excludes most diagnostics and the ontology version, so changes to those do not wake readers. */
-    static WatchAnswer of(SemanticLookupResult found) {
+    static WatchAnswer of(PatternLookupResult found) {
         long hash = 2;
-        for (SemanticLookupResult.Found each : found.found()) {
+        for (PatternLookupResult.Found each : found.found()) {
             hash = ContentHash.mixed(RowHash.mixed(hash, each.match()), hash(each.peers()));
         }
         return new Semantic(found, DeltaTokens.of(withWarnings(hash, found.diagnostics()), found.degradedReason(), 0));

@@ -38,15 +38,16 @@ final class CallerLogTest {
     private long nowMillis = 1_800_000_000_000L;
     private CallerLog log = new CallerLog(() -> nowMillis, 16 * MIB);
 
-    private static Caller caller(String name, Namespace namespace) {
-        return new Caller(name, false, null, "open", Origin.Api.HTTP, namespace, true, false, MeaningSince.EVER);
+    private static CallerIdentity caller(String name, Namespace namespace) {
+        return new CallerIdentity(
+                name, false, null, "open", Origin.Api.HTTP, namespace, true, false, MeaningSince.EVER);
     }
 
     private static Instance instance(String service) {
         return Instance.of(new ServiceName(service), HostPort.parse("127.0.0.7:80"));
     }
 
-    private void find(Caller caller, String service, int network) {
+    private void find(CallerIdentity caller, String service, int network) {
         log.lookedUp(
                 caller,
                 RecordedQuery.of(List.of(service), Where.NONE),
@@ -88,7 +89,7 @@ final class CallerLogTest {
 
     @Test
     void aWaiverOutlivesALateResultAndARestartButNotTheReturnOfTheService() {
-        Caller traefik = caller("traefik", PROD);
+        CallerIdentity traefik = caller("traefik", PROD);
         Runnable pollInVain = () -> {
             nowMillis += 15_000;
             log.lookedUp(traefik, RecordedQuery.of(List.of("cards"), Where.NONE), 1, Family.ANY, Stream::empty);
@@ -176,7 +177,7 @@ final class CallerLogTest {
     @Test
     void aFullRecordEvictsTheUnnamedAndLeastRecentlySeenFirst() {
         for (int i = 0; i < 10_000; i++) {
-            Caller pod = new Caller(
+            CallerIdentity pod = new CallerIdentity(
                     "",
                     false,
                     Host.parse("127.1." + i / 250 + "." + i % 250).address().orElseThrow(),
@@ -254,7 +255,7 @@ final class CallerLogTest {
 
     @Test
     void aCallerKeepsTheNameOfItsServiceWhenItsAddressChangesHands() {
-        Caller nameless = new Caller(
+        CallerIdentity nameless = new CallerIdentity(
                 "",
                 false,
                 instance("any").host().address().orElseThrow(),

@@ -11,7 +11,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
-import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.store.InstanceSnapshot;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,7 +54,7 @@ class BigRecordsTest {
         Instance instance =
                 Instance.of(new ServiceName("s"), HostPort.parse("10.0.0.1:80")).withId(id(i));
         int lease = Math.toIntExact(Duration.ofHours(1).toMillis());
-        return new Change.RecordCopy(instance, entries(i), GENERATION, lease, lease, StatusOverride.NONE, 0);
+        return new Change.RecordCopy(instance, entries(i), GENERATION, lease, lease, OperatorOverride.NONE, 0);
     }
 
     private void giveAll(SimulatedNode node) {

@@ -9,7 +9,7 @@ import io.tagbahn.model.Selector;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.cache.ReadMode;
 import io.tagbahn.server.cluster.read.LookupResult;
-import io.tagbahn.server.inference.SemanticLookupResult;
+import io.tagbahn.server.inference.PatternLookupResult;
 import io.tagbahn.server.inference.Visibility;
 import io.tagbahn.server.ontology.Sha256;
 import io.tagbahn.server.protocol.OntologyHead;
@@ -35,7 +35,7 @@ final class CacheConfirmationTest {
         return reader.cache.find(Namespace.DEFAULT, List.of(tag), ReadMode.CONFIRMED, cluster.deadline());
     }
 
-    private CompletionStage<SemanticLookupResult> match() {
+    private CompletionStage<PatternLookupResult> match() {
         return reader.inference
                 .in(ReadMode.CONFIRMED)
                 .match(

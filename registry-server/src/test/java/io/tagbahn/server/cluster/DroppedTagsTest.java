@@ -17,7 +17,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.cache.ReadMode;
-import io.tagbahn.server.inference.SemanticLookupResult;
+import io.tagbahn.server.inference.PatternLookupResult;
 import io.tagbahn.server.inference.Visibility;
 import io.tagbahn.server.ontology.Sha256;
 import io.tagbahn.server.protocol.OntologyHead;
@@ -299,7 +299,7 @@ class DroppedTagsTest {
         Selector selector = new Selector(Where.NONE, List.of(Tag.parse(required)));
         cluster.loss = 0.1;
 
-        List<SemanticLookupResult> results = new ArrayList<>();
+        List<PatternLookupResult> results = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
             cluster.node("n0")
                     .inference
@@ -310,7 +310,7 @@ class DroppedTagsTest {
 
         assertThat(results)
                 .filteredOn(result -> result.found().isEmpty())
-                .extracting(SemanticLookupResult::degradedReason)
+                .extracting(PatternLookupResult::degradedReason)
                 .containsOnly(DegradedReason.INCOMPLETE);
     }
 
@@ -367,7 +367,7 @@ class DroppedTagsTest {
                         .toArray(String[]::new)));
         await(register("n0", "large"));
 
-        SemanticLookupResult marked = await(match("n0", PAYMENT));
+        PatternLookupResult marked = await(match("n0", PAYMENT));
         assertThat(ids(marked)).containsExactly("stable");
         assertThat(marked.degradedReason()).isEqualTo(DegradedReason.INCOMPLETE);
         InstanceQuery query = InstanceQuery.builder().all(PAYMENT).build();
@@ -423,14 +423,14 @@ class DroppedTagsTest {
         return cluster.node(node).cluster.coordinator().register(RegisterCommand.of(request), cluster.deadline());
     }
 
-    private CompletionStage<SemanticLookupResult> match(String node, String concept) {
+    private CompletionStage<PatternLookupResult> match(String node, String concept) {
         return cluster.node(node)
                 .inference
                 .in(ReadMode.CONFIRMED)
                 .match(MatchQuery.parse(concept), Selector.NONE, Visibility.ALL, cluster.deadline());
     }
 
-    private static List<String> ids(SemanticLookupResult result) {
+    private static List<String> ids(PatternLookupResult result) {
         return result.found().stream()
                 .flatMap(found -> found.peers().stream())
                 .map(peer -> peer.instance().id().value())

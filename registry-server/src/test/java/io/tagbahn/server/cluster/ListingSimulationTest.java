@@ -25,9 +25,9 @@ import io.tagbahn.server.cluster.read.ServiceCensus;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.Grouping;
 import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.RecordFilter;
 import io.tagbahn.server.protocol.ScanCursor;
-import io.tagbahn.server.protocol.StatusOverride;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -179,8 +179,8 @@ final class ListingSimulationTest {
         InstanceId id = new InstanceId(service + suffix);
         Instance instance = Instance.of(new ServiceName(service), HostPort.parse("10.0.0.1:80"))
                 .withId(id);
-        Change record =
-                new Change.RecordCopy(instance, List.of(service), 1, leaseMillis, leaseMillis, StatusOverride.NONE, 0);
+        Change record = new Change.RecordCopy(
+                instance, List.of(service), 1, leaseMillis, leaseMillis, OperatorOverride.NONE, 0);
         cluster.node("n0")
                 .cluster
                 .view()
@@ -224,7 +224,7 @@ final class ListingSimulationTest {
                     1,
                     LEASE_MILLIS,
                     LEASE_MILLIS,
-                    StatusOverride.NONE,
+                    OperatorOverride.NONE,
                     0,
                     verdict);
             for (String home : cluster.node("n0").cluster.view().homes(id)) {

@@ -16,7 +16,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
-import io.tagbahn.server.inference.SemanticLookupResult;
+import io.tagbahn.server.inference.PatternLookupResult;
 import io.tagbahn.server.inference.Visibility;
 import io.tagbahn.server.ontology.Sha256;
 import io.tagbahn.server.protocol.OntologyHead;
@@ -84,7 +84,7 @@ class NamespaceQueriesTest {
         await(node().cluster.coordinator().register(RegisterCommand.of(namespace, request), cluster.deadline()));
     }
 
-    private static SemanticLookupResult match(Namespace namespace, String concept, String... tags) {
+    private static PatternLookupResult match(Namespace namespace, String concept, String... tags) {
         Selector selector = new Selector(Where.NONE, Tag.parseAll("tag", List.of(tags)));
         return await(node().inference
                 .match(MatchQuery.parse(concept), selector, new Unlimited(namespace), cluster.deadline()));

@@ -21,7 +21,7 @@ import io.tagbahn.server.cache.ReadCacheStats;
 import io.tagbahn.server.cache.ReadMode;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.read.LookupResult;
-import io.tagbahn.server.inference.SemanticLookupResult;
+import io.tagbahn.server.inference.PatternLookupResult;
 import io.tagbahn.server.inference.Visibility;
 import io.tagbahn.server.ontology.Sha256;
 import io.tagbahn.server.protocol.OntologyHead;
@@ -115,11 +115,11 @@ class ReadCacheSimulationTest {
         return ids(await(find(name, mode)).peers().get(0).stream());
     }
 
-    private SemanticLookupResult match(String concept) {
+    private PatternLookupResult match(String concept) {
         return match(concept, ReadMode.CONFIRMED);
     }
 
-    private SemanticLookupResult match(String concept, ReadMode mode) {
+    private PatternLookupResult match(String concept, ReadMode mode) {
         return await(reader().inference
                 .in(mode)
                 .match(MatchQuery.parse(concept), Selector.NONE, Visibility.ALL, cluster.deadline()));

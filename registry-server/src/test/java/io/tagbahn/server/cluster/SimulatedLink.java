@@ -29,12 +29,12 @@ import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChanges;
 import io.tagbahn.server.protocol.LookupResponse;
 import io.tagbahn.server.protocol.OntologyVersion;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.OverridePage;
 import io.tagbahn.server.protocol.RecordFilter;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
-import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.protocol.VoterOffer;
 import io.tagbahn.server.protocol.VoterSet;
 import io.tagbahn.server.protocol.WriteRequest;
@@ -312,17 +312,17 @@ final class SimulatedLink implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<StatusOverride> override(InstanceId id, long deadlineNanos) {
+    public CompletionStage<OperatorOverride> override(InstanceId id, long deadlineNanos) {
         return callNewMethod(deadlineNanos, node -> node.override(id, deadlineNanos));
     }
 
     @Override
-    public CompletionStage<StatusOverride> overrideWithWeight(InstanceId instance, long deadlineNanos) {
+    public CompletionStage<OperatorOverride> overrideWithWeight(InstanceId instance, long deadlineNanos) {
         return callNewMethod(deadlineNanos, node -> node.overrideWithWeight(instance, deadlineNanos));
     }
 
     @Override
-    public CompletionStage<Boolean> storeOverride(InstanceId id, StatusOverride override, long deadlineNanos) {
+    public CompletionStage<Boolean> storeOverride(InstanceId id, OperatorOverride override, long deadlineNanos) {
         return callNewMethod(deadlineNanos, node -> node.storeOverride(id, override, deadlineNanos));
     }
 

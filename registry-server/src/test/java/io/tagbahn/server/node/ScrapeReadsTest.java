@@ -9,7 +9,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.listing.RegistrationReader;
 import io.tagbahn.server.protocol.Change;
-import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.OperatorOverride;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -61,7 +61,7 @@ final class ScrapeReadsTest {
         List<Change> records = IntStream.rangeClosed(1, WORKERS)
                 .mapToObj(port -> Instance.of(new ServiceName("worker"), HostPort.parse("10.0.0.1:" + port)))
                 .<Change>map(instance -> new Change.RecordCopy(
-                        instance, List.of("worker"), 1, leaseMillis, leaseMillis, StatusOverride.NONE, 0))
+                        instance, List.of("worker"), 1, leaseMillis, leaseMillis, OperatorOverride.NONE, 0))
                 .toList();
         node.self()
                 .apply(records, System.nanoTime() + Duration.ofMinutes(1).toNanos())

@@ -17,8 +17,8 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.InstanceDigest;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.RegisterCommand;
-import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.sim.Seeds;
 import io.tagbahn.server.store.Buckets;
 import io.tagbahn.server.store.InstanceSnapshot;
@@ -128,9 +128,9 @@ class DigestsTest {
                 () -> store.register(
                         new RegisterCommand(instance, entries, lease, mode, OptionalLong.of(generation)), now),
                 () -> store.apply(
-                        new Change.RecordCopy(instance, entries, generation, 9_000, 9_000, StatusOverride.NONE, 0),
+                        new Change.RecordCopy(instance, entries, generation, 9_000, 9_000, OperatorOverride.NONE, 0),
                         now),
-                () -> store.apply(new Change.PostedCopy(instance, entries, generation, StatusOverride.NONE, 0), now),
+                () -> store.apply(new Change.PostedCopy(instance, entries, generation, OperatorOverride.NONE, 0), now),
                 () -> store.apply(new Change.Removal(id, generation, coin), now),
                 () -> store.setStatus(id, coin ? InstanceStatus.UP : InstanceStatus.DRAINING, "", now),
                 () -> store.setVerdict(instance, coin, "", now),
@@ -150,13 +150,14 @@ class DigestsTest {
                 .limit(20)
                 .toList();
         List<String> many = IntStream.range(1_000, 2_000).mapToObj(i -> "t" + i).toList();
-        neighbours.forEach(
-                each -> store.apply(new Change.RecordCopy(each, many, 1, 9_000, 9_000, StatusOverride.NONE, 0), at(0)));
+        neighbours.forEach(each ->
+                store.apply(new Change.RecordCopy(each, many, 1, 9_000, 9_000, OperatorOverride.NONE, 0), at(0)));
         digests.refresh(store, bucket, at(0));
         entriesRead = 0;
 
         store.apply(
-                new Change.RecordCopy(neighbours.get(0), List.of("s"), 2, 9_000, 9_000, StatusOverride.NONE, 0), at(1));
+                new Change.RecordCopy(neighbours.get(0), List.of("s"), 2, 9_000, 9_000, OperatorOverride.NONE, 0),
+                at(1));
         store.apply(new Change.Removal(neighbours.get(1).id(), 1, false), at(1));
         digests.refresh(store, bucket, at(1));
 
@@ -174,7 +175,7 @@ class DigestsTest {
     @Test
     void heartbeatsRereadNoEntries() {
         Instance instance = instance(1);
-        store.apply(new Change.RecordCopy(instance, List.of("s"), 1, 9_000, 9_000, StatusOverride.NONE, 0), at(0));
+        store.apply(new Change.RecordCopy(instance, List.of("s"), 1, 9_000, 9_000, OperatorOverride.NONE, 0), at(0));
         digests.refresh(store, Buckets.of(instance.id()), at(0));
         int before = entriesRead;
 

@@ -8,7 +8,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.protocol.Change;
-import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.OperatorOverride;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -31,7 +31,7 @@ class HintsTest {
         for (int i = 0; i < entries; i++) {
             names.add("e" + i);
         }
-        return new Change.RecordCopy(instance(id), names, generation, 30_000, 30_000, StatusOverride.NONE, 0);
+        return new Change.RecordCopy(instance(id), names, generation, 30_000, 30_000, OperatorOverride.NONE, 0);
     }
 
     private static Change.Removal removal(String id, long generation) {

@@ -8,7 +8,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.Change;
-import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.OperatorOverride;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,7 @@ class CheckpointedLeasesTest {
     void onlyAConfirmedCopyRevivesARestoredLeaseThatHasExpired() {
         Instance instance = Instance.of(new ServiceName("cards"), HostPort.parse("10.0.0.1:80"));
         Change.RecordCopy confirmed =
-                new Change.RecordCopy(instance, List.of("cards"), 1, 5_000, 5_000, StatusOverride.NONE, 7);
+                new Change.RecordCopy(instance, List.of("cards"), 1, 5_000, 5_000, OperatorOverride.NONE, 7);
         Change.RecordCopy restored = confirmed.withRestored(true);
         store.apply(restored, at(0));
         assertThat(store.tick(at(6)).ended()).hasSize(1);

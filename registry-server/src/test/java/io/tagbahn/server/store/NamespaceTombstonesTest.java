@@ -7,8 +7,8 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.StoreKeys;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.OverrideCopy;
-import io.tagbahn.server.protocol.StatusOverride;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -44,20 +44,20 @@ class NamespaceTombstonesTest {
     @Test
     void clearedOverridesOfAQuietNamespaceAreRememberedInAnyOrder() {
         List<OverrideCopy> copies = new ArrayList<>();
-        for (int i = 1; i <= 2 * StatusOverrides.CLEARED_MAX; i++) {
+        for (int i = 1; i <= 2 * OperatorOverrides.CLEARED_MAX; i++) {
             String namespace = i <= 3 ? "prod" : "preview-" + i % 2;
-            copies.add(new OverrideCopy(id(namespace, i), new StatusOverride(InstanceStatus.UP, "", i), 0));
+            copies.add(new OverrideCopy(id(namespace, i), new OperatorOverride(InstanceStatus.UP, "", i), 0));
         }
-        StatusOverrides inOrder = merged(copies);
+        OperatorOverrides inOrder = merged(copies);
         Collections.shuffle(copies, new Random(1));
 
         assertThat(inOrder.newest(id("prod", 1)).version()).isOne();
-        assertThat(inOrder.snapshot(NOW)).hasSize(StatusOverrides.CLEARED_MAX);
+        assertThat(inOrder.snapshot(NOW)).hasSize(OperatorOverrides.CLEARED_MAX);
         assertThat(merged(copies).digest()).isEqualTo(inOrder.digest());
     }
 
-    private static StatusOverrides merged(List<OverrideCopy> copies) {
-        StatusOverrides overrides = new StatusOverrides(10, id -> false, id -> {});
+    private static OperatorOverrides merged(List<OverrideCopy> copies) {
+        OperatorOverrides overrides = new OperatorOverrides(10, id -> false, id -> {});
         copies.forEach(copy -> overrides.merge(copy, NOW));
         return overrides;
     }

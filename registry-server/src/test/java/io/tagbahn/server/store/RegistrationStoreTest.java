@@ -276,12 +276,12 @@ class RegistrationStoreTest {
     @Test
     void onlyTheNewestClearingsAreKept() {
         List<OperatorStatus> cleared = new ArrayList<>();
-        for (int i = StatusOverrides.CLEARED_MAX + 1; i > 0; i--) {
+        for (int i = OperatorOverrides.CLEARED_MAX + 1; i > 0; i--) {
             cleared.add(new OperatorStatus(new InstanceId("i" + i), InstanceStatus.UP, "", i, OptionalLong.empty()));
         }
         store.overrides().restore(cleared, START);
 
-        assertThat(store.overrides().snapshot(at(Duration.ofDays(1_000)))).hasSize(StatusOverrides.CLEARED_MAX);
+        assertThat(store.overrides().snapshot(at(Duration.ofDays(1_000)))).hasSize(OperatorOverrides.CLEARED_MAX);
         assertThat(store.overrides().newest(new InstanceId("i1")).version()).isZero();
         assertThat(store.overrides().newest(new InstanceId("i2")).version()).isEqualTo(2);
     }

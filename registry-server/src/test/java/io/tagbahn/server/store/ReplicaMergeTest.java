@@ -19,8 +19,8 @@ import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.RegisterCommand;
-import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.replication.ExpectedCopies;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,12 +62,13 @@ class ReplicaMergeTest {
     private static Change.RecordCopy record(Instance instance, long generation, String... tags) {
         Set<String> entries = new TreeSet<>(List.of(tags));
         entries.add("s");
-        return new Change.RecordCopy(instance, List.copyOf(entries), generation, LEASE, LEASE, StatusOverride.NONE, 0);
+        return new Change.RecordCopy(
+                instance, List.copyOf(entries), generation, LEASE, LEASE, OperatorOverride.NONE, 0);
     }
 
     private static Change.PostedCopy posted(int port, long generation, String... entries) {
         return new Change.PostedCopy(
-                instance(port), List.copyOf(new TreeSet<>(List.of(entries))), generation, StatusOverride.NONE, 0);
+                instance(port), List.copyOf(new TreeSet<>(List.of(entries))), generation, OperatorOverride.NONE, 0);
     }
 
     private ApplyOutcome.Kind apply(Change change) {
@@ -228,7 +229,7 @@ class ReplicaMergeTest {
             Change.RecordCopy without = record(port, 5, "urn:a");
             Instance checked = instance(port).withCheck(HealthCheck.of(new HealthProbe.Tcp()));
             Change.RecordCopy with =
-                    new Change.RecordCopy(checked, without.entries(), 5, LEASE, LEASE, StatusOverride.NONE, 0);
+                    new Change.RecordCopy(checked, without.entries(), 5, LEASE, LEASE, OperatorOverride.NONE, 0);
             RegistrationStore one = store();
             RegistrationStore other = store();
             one.apply(with, NOW);
@@ -328,14 +329,14 @@ class ReplicaMergeTest {
 
     @Test
     void newerStatusOverrideWinsFromAnyCopy() {
-        StatusOverride word = new StatusOverride(InstanceStatus.DRAINING, "why", 7);
+        OperatorOverride word = new OperatorOverride(InstanceStatus.DRAINING, "why", 7);
         apply(record(1, 5, "a"));
         apply(new Change.PostedCopy(instance(1), List.of("a"), 4, word, 0));
         assertThat(store.forEachAvailable("a", peer -> assertThat(peer).isNull()))
                 .isTrue();
 
         apply(new Change.RecordCopy(
-                instance(1), List.of("a", "s"), 6, LEASE, LEASE, new StatusOverride(InstanceStatus.UP, "", 8), 0));
+                instance(1), List.of("a", "s"), 6, LEASE, LEASE, new OperatorOverride(InstanceStatus.UP, "", 8), 0));
         apply(new Change.PostedCopy(instance(1), List.of("a"), 6, word, 0));
         List<InstanceView> peers = new ArrayList<>();
         store.forEachAvailable("a", peers::add);

@@ -4,7 +4,7 @@ package io.tagbahn.server.callers.cluster;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.RegistryFault;
-import io.tagbahn.server.callers.Caller;
+import io.tagbahn.server.callers.CallerIdentity;
 import io.tagbahn.server.callers.CallerLog;
 import io.tagbahn.server.callers.CallerLogPage;
 import io.tagbahn.server.callers.ClusterLookups;
@@ -53,7 +53,7 @@ public final class ClusterRecord {
     /** Changes when a node restarts. */
     private record Presence(long incarnation, NodeStage stage) {}
 
-    private record Key(Caller caller, RecordedQuery query) {}
+    private record Key(CallerIdentity caller, RecordedQuery query) {}
 
     private final CallerLogKeeper keeper;
     private final CallerLog lookups;

@@ -4,7 +4,7 @@ package io.tagbahn.server.callers.report;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Host;
 import io.tagbahn.model.Namespace;
-import io.tagbahn.server.callers.Caller;
+import io.tagbahn.server.callers.CallerIdentity;
 import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.ServicesByAddress;
 import io.tagbahn.server.cluster.Cluster;
@@ -66,7 +66,7 @@ public record CallerNames(Map<Namespace, ServicesByAddress> byNamespace, long no
     }
 
     /** Returns a row's caller. One without a name gets that of the service at its address. */
-    Caller caller(RecordedLookup row) {
+    CallerIdentity caller(RecordedLookup row) {
         ServicesByAddress services = byNamespace.get(row.caller().namespace());
         return (services == null ? row : services.named(row, nowMillis)).caller();
     }

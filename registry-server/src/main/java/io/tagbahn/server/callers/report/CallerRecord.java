@@ -14,7 +14,7 @@ import io.tagbahn.model.Signal;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.callers.Caller;
+import io.tagbahn.server.callers.CallerIdentity;
 import io.tagbahn.server.callers.CallerLog;
 import io.tagbahn.server.callers.ClusterLookups;
 import io.tagbahn.server.callers.RecordedLookup;
@@ -106,7 +106,7 @@ public final class CallerRecord {
     }
 
     /** Returns true if a caller only observes instances, so that it blocks no change and raises no alert. */
-    public boolean isMonitor(Caller caller) {
+    public boolean isMonitor(CallerIdentity caller) {
         return caller.name().equals(CallerRow.PROMETHEUS) || (!monitors.isEmpty() && monitors.contains(caller.label()));
     }
 
@@ -138,7 +138,7 @@ public final class CallerRecord {
         }
         Origin origin = context.origin().get();
         RecordedQuery query = origin.port().isEmpty() ? base : new RecordedQuery.AtPort(base, origin.port());
-        Caller caller = caller(principal, context, origin, MeaningSince.EVER);
+        CallerIdentity caller = caller(principal, context, origin, MeaningSince.EVER);
         CompletionStage<T> result;
         try {
             result = lookup.get();
@@ -210,8 +210,8 @@ public final class CallerRecord {
         lookups.found(principal.namespace(), context.fallback(), query, found);
     }
 
-    private static Caller caller(Principal principal, CallContext context, Origin origin, MeaningSince since) {
-        return new Caller(
+    private static CallerIdentity caller(Principal principal, CallContext context, Origin origin, MeaningSince since) {
+        return new CallerIdentity(
                 context.caller().orElse(""),
                 false,
                 context.caller().isPresent() ? null : origin.address().orElse(null),

@@ -12,7 +12,7 @@ import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.PatternTerms;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.callers.Caller;
+import io.tagbahn.server.callers.CallerIdentity;
 import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.callers.Replay;
@@ -144,7 +144,7 @@ final class CallerReplay {
     }
 
     Topic topic(RecordedLookup row) {
-        Caller caller = row.caller();
+        CallerIdentity caller = row.caller();
         List<Namespace> order = new ArrayList<>(List.of(caller.namespace()));
         if (caller.fallback() && !(row.query() instanceof RecordedQuery.Everything)) {
             order.addAll(record.sources().namespaces().fallback(caller.namespace()));

@@ -20,7 +20,7 @@ import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Concepts;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.callers.Caller;
+import io.tagbahn.server.callers.CallerIdentity;
 import io.tagbahn.server.callers.ClusterLookups;
 import io.tagbahn.server.callers.QueryText;
 import io.tagbahn.server.callers.RecordedLookup;
@@ -282,7 +282,7 @@ final class CallerReport {
                 + (more > 0 ? " and " + more + " more." : ".");
     }
 
-    private RowKey key(Caller caller, String text) {
+    private RowKey key(CallerIdentity caller, String text) {
         Principal there = reader.in(caller.namespace());
         if (!there.has(Scope.READ)) {
             return new RowKey(

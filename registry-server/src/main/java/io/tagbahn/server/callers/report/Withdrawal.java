@@ -15,7 +15,7 @@ import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.callers.Caller;
+import io.tagbahn.server.callers.CallerIdentity;
 import io.tagbahn.server.callers.ClusterLookups;
 import io.tagbahn.server.callers.QueryText;
 import io.tagbahn.server.callers.RecordedLookup;
@@ -170,7 +170,7 @@ public final class Withdrawal {
         }
 
         boolean reliesOnAbsence(RecordedLookup row) {
-            Caller caller = names.caller(row);
+            CallerIdentity caller = names.caller(row);
             return rule.protects(caller) && !rule.ignores(shownName(caller)) && replay.reliesOnAbsence(row);
         }
 
@@ -183,7 +183,7 @@ public final class Withdrawal {
 
         void weigh(RecordedLookup row, WithdrawalReplay.Loss loss) {
             List<Group> used = loss.used();
-            Caller caller = names.caller(row);
+            CallerIdentity caller = names.caller(row);
             String name = shownName(caller);
             if (!rule.protects(caller)) {
                 return;
@@ -253,7 +253,7 @@ public final class Withdrawal {
                         : " with one of its " + offer.kind() + "s");
     }
 
-    private String shownName(Caller caller) {
+    private String shownName(CallerIdentity caller) {
         Principal there = reader.in(caller.namespace());
         boolean isShown = there.has(Scope.READ)
                 && (!caller.isInferred()

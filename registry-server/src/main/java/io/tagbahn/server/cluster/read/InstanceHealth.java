@@ -8,7 +8,7 @@ import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
-import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.store.InstanceSnapshot;
 
 /**
@@ -27,7 +27,7 @@ record InstanceHealth(ServiceName service, InstanceStatus status, boolean failin
         return of(stored.instance(), stored.statusOverride(), stored.verdict());
     }
 
-    private static InstanceHealth of(Instance instance, StatusOverride override, HealthVerdict verdict) {
+    private static InstanceHealth of(Instance instance, OperatorOverride override, HealthVerdict verdict) {
         InstanceStatus status = verdict.failing()
                 ? InstanceStatus.OUT_OF_SERVICE
                 : instance.status().stricter(override.status());

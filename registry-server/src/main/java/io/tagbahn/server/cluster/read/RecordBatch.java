@@ -8,8 +8,8 @@ import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CopyPage;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.ScanCursor;
-import io.tagbahn.server.protocol.StatusOverride;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -164,7 +164,7 @@ public record RecordBatch(
                 goneUpTo = Math.max(goneUpTo, removal.generation());
             } else if (change instanceof Change.RecordCopy copy) {
                 Change.RecordCopy known = record == null ? copy : record;
-                StatusOverride override = known.override().merge(copy.override());
+                OperatorOverride override = known.override().merge(copy.override());
                 record = (isNewer(copy, known) ? copy : known).withOverride(override);
             }
         }

@@ -10,11 +10,11 @@ import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.Checkpoint;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.protocol.RestoredLeases;
-import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.store.BucketScan;
 import io.tagbahn.server.store.Buckets;
@@ -105,7 +105,7 @@ public final class LocalStore implements AutoCloseable {
             LongSupplier ticker,
             InstantSource clock,
             List<OperatorStatus> persisted,
-            StatusOverrideStore overrides) {
+            OverrideStore overrides) {
         this(
                 new RegistrationStore(limits, leaseLimits, leaseLimits.selfPreservation()),
                 tick -> new WriteQueue(writesQueuedMax, ticker, clock, tick),
@@ -119,7 +119,7 @@ public final class LocalStore implements AutoCloseable {
             Function<StoreWriter.Tick, StoreWriter> writer,
             Now now,
             List<OperatorStatus> persisted,
-            StatusOverrideStore overrides) {
+            OverrideStore overrides) {
         this.store = store;
         this.writes = writer.apply(this::tick);
         this.ticked = now;
@@ -197,7 +197,7 @@ public final class LocalStore implements AutoCloseable {
     }
 
     /** Returns an instance's override if it is in effect, without locking. */
-    public Optional<StatusOverride> findOverride(InstanceId id) {
+    public Optional<OperatorOverride> findOverride(InstanceId id) {
         return store.overrides().active(id);
     }
 
@@ -218,7 +218,7 @@ public final class LocalStore implements AutoCloseable {
     }
 
     /** Merges a status override. Returns true once it or a newer one is on disk, and false if the write failed. */
-    public CompletionStage<Boolean> storeOverride(InstanceId id, StatusOverride override, long deadlineNanos) {
+    public CompletionStage<Boolean> storeOverride(InstanceId id, OperatorOverride override, long deadlineNanos) {
         Function<Now, CompletionStage<Boolean>> write = now -> {
             store.clock().observe(override.latestVersion(), now);
             store.overrides().merge(new OverrideCopy(id, override, 0), now);

@@ -2,7 +2,7 @@
 package io.tagbahn.server.cluster.replica;
 
 import io.tagbahn.server.store.Now;
-import io.tagbahn.server.store.StatusOverrides;
+import io.tagbahn.server.store.OperatorOverrides;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -15,15 +15,15 @@ final class OverrideSaver {
 
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
-    private final StatusOverrides overrides;
-    private final StatusOverrideStore disk;
+    private final OperatorOverrides overrides;
+    private final OverrideStore disk;
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
     private long savedChanges;
     private long savedSightings;
     private long savedNanos;
 
     /** @param overrides as they are on disk */
-    OverrideSaver(StatusOverrides overrides, StatusOverrideStore disk, Now now) {
+    OverrideSaver(OperatorOverrides overrides, OverrideStore disk, Now now) {
         this.overrides = overrides;
         this.disk = disk;
         markSaved(now);

@@ -19,12 +19,12 @@ import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChanges;
 import io.tagbahn.server.protocol.LookupResponse;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.OverridePage;
 import io.tagbahn.server.protocol.RecordFilter;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
-import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.protocol.VoterOffer;
 import io.tagbahn.server.protocol.VoterSet;
 import io.tagbahn.server.protocol.WriteRequest;
@@ -125,13 +125,13 @@ public interface Replica {
     CompletionStage<CompareResponse> compare(String requester, int rank, long[] buckets, long deadlineNanos);
 
     /** Returns the node's newest status override of an instance. */
-    CompletionStage<StatusOverride> override(InstanceId id, long deadlineNanos);
+    CompletionStage<OperatorOverride> override(InstanceId id, long deadlineNanos);
 
     /** Like {@link #override}. A node that does not apply weight overrides reports this method as unknown. */
-    CompletionStage<StatusOverride> overrideWithWeight(InstanceId instance, long deadlineNanos);
+    CompletionStage<OperatorOverride> overrideWithWeight(InstanceId instance, long deadlineNanos);
 
     /** Merges a status override. Returns true once it or a newer one is on disk, and false if it is only in memory. */
-    CompletionStage<Boolean> storeOverride(InstanceId id, StatusOverride override, long deadlineNanos);
+    CompletionStage<Boolean> storeOverride(InstanceId id, OperatorOverride override, long deadlineNanos);
 
     /** Returns a page of the node's status overrides, which is empty if they have the given digest. */
     CompletionStage<OverridePage> overrides(OptionalLong digest, Optional<InstanceId> after, long deadlineNanos);

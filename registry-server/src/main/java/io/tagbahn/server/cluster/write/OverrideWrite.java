@@ -13,11 +13,11 @@ import io.tagbahn.server.cluster.table.MajorityWrite;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.Quorum;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.OverrideChange;
-import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.protocol.WeightChange;
 import io.tagbahn.server.protocol.WriteRequest;
-import io.tagbahn.server.store.StatusOverrides;
+import io.tagbahn.server.store.OperatorOverrides;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -70,7 +70,7 @@ final class OverrideWrite {
     private final Set<String> older = new HashSet<>();
 
     @GuardedBy("this")
-    private StatusOverride newest = StatusOverride.NONE;
+    private OperatorOverride newest = OperatorOverride.NONE;
 
     @GuardedBy("this")
     private Change.@Nullable RecordCopy record;
@@ -137,7 +137,7 @@ final class OverrideWrite {
         return Futures.all(calls);
     }
 
-    private synchronized void onRead(FeatureSupport<StatusOverride> support) {
+    private synchronized void onRead(FeatureSupport<OperatorOverride> support) {
         responsive.addAll(support.responses().keySet());
         older.addAll(support.lacking());
         support.responses().values().forEach(this::learn);
@@ -156,7 +156,7 @@ final class OverrideWrite {
     }
 
     @GuardedBy("this")
-    private void learn(StatusOverride override) {
+    private void learn(OperatorOverride override) {
         newest = newest.merge(override);
     }
 
@@ -170,7 +170,7 @@ final class OverrideWrite {
         String service = registered == null
                 ? newest.latestService()
                 : registered.instance().serviceName().value();
-        StatusOverride override = change.at(Math.max(newest.latestVersion() + 1, millis))
+        OperatorOverride override = change.at(Math.max(newest.latestVersion() + 1, millis))
                 .forService(restoredService.isEmpty() ? service : restoredService);
         if (registered != null) {
             return write(override).thenCombine(sendToOlder(view, registered, override), (done, sent) -> null);
@@ -193,11 +193,11 @@ final class OverrideWrite {
                     "too few homes of instance " + id + " responded; the " + change.subject() + " was not changed",
                     Optional.of(MajorityWrite.RETRY_AFTER));
         }
-        StatusOverrides.checkUnregistered(change, newest);
+        OperatorOverrides.checkUnregistered(change, newest);
     }
 
     @GuardedBy("this")
-    private CompletionStage<?> sendToOlder(ClusterView view, Change.RecordCopy copy, StatusOverride override) {
+    private CompletionStage<?> sendToOlder(ClusterView view, Change.RecordCopy copy, OperatorOverride override) {
         Map<String, Change> changes = WriteFanOut.changesByNode(view, copy.withOverride(override), List.of());
         // A node that did not respond may be an older one too.
         changes.keySet().removeAll(responsive);
@@ -220,7 +220,7 @@ final class OverrideWrite {
         return known;
     }
 
-    private synchronized CompletionStage<Void> write(StatusOverride override) {
+    private synchronized CompletionStage<Void> write(OperatorOverride override) {
         List<Replica> nodes = new ArrayList<>();
         for (Replica node : context.replicas(context.view())) {
             if (!older.contains(node.id())) {

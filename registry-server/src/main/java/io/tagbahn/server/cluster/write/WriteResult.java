@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.write;
 
-import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.OperatorOverride;
 import java.time.Duration;
 
 /**
@@ -19,21 +19,21 @@ public record WriteResult(
         int copiesMade,
         int copiesWanted,
         boolean displacing,
-        StatusOverride inherited) {
+        OperatorOverride inherited) {
 
     public WriteResult(long generation, Duration lease, int copiesMade, int copiesWanted) {
         this(generation, lease, copiesMade, copiesWanted, false);
     }
 
     WriteResult(long generation, Duration lease, int copiesMade, int copiesWanted, boolean displacing) {
-        this(generation, lease, copiesMade, copiesWanted, displacing, StatusOverride.NONE);
+        this(generation, lease, copiesMade, copiesWanted, displacing, OperatorOverride.NONE);
     }
 
     WriteResult asDisplacing() {
         return new WriteResult(generation, lease, copiesMade, copiesWanted, true, inherited);
     }
 
-    public WriteResult withInherited(StatusOverride override) {
+    public WriteResult withInherited(OperatorOverride override) {
         return new WriteResult(generation, lease, copiesMade, copiesWanted, displacing, override);
     }
 }

@@ -29,12 +29,12 @@ import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChanges;
 import io.tagbahn.server.protocol.LookupResponse;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.OverridePage;
 import io.tagbahn.server.protocol.RecordFilter;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
-import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.protocol.VoterOffer;
 import io.tagbahn.server.protocol.VoterSet;
 import io.tagbahn.server.protocol.WriteRequest;
@@ -360,7 +360,7 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<StatusOverride> override(InstanceId instance, long deadlineNanos) {
+    public CompletionStage<OperatorOverride> override(InstanceId instance, long deadlineNanos) {
         return call(
                 "overrideOf",
                 deadlineNanos,
@@ -370,7 +370,7 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<StatusOverride> overrideWithWeight(InstanceId instance, long deadlineNanos) {
+    public CompletionStage<OperatorOverride> overrideWithWeight(InstanceId instance, long deadlineNanos) {
         return call(
                 "overrideWithWeight",
                 deadlineNanos,
@@ -380,7 +380,7 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<Boolean> storeOverride(InstanceId instance, StatusOverride override, long deadlineNanos) {
+    public CompletionStage<Boolean> storeOverride(InstanceId instance, OperatorOverride override, long deadlineNanos) {
         return call(
                 "storeOverride",
                 deadlineNanos,

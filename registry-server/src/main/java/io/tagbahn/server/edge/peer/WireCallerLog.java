@@ -8,7 +8,7 @@ import io.tagbahn.model.Origin.Family;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Where;
-import io.tagbahn.server.callers.Caller;
+import io.tagbahn.server.callers.CallerIdentity;
 import io.tagbahn.server.callers.CallerLogPage;
 import io.tagbahn.server.callers.ConsulFilter;
 import io.tagbahn.server.callers.Ledger;
@@ -147,7 +147,7 @@ public final class WireCallerLog {
     }
 
     private static LookupRow toWire(RecordedLookup lookup) {
-        Caller caller = lookup.caller();
+        CallerIdentity caller = lookup.caller();
         InetAddress address = caller.address();
         LookupRow wire = new LookupRow()
                 .setName(caller.name())
@@ -181,7 +181,7 @@ public final class WireCallerLog {
     }
 
     private static RecordedLookup fromWire(LookupRow wire, Namespace namespace) {
-        Caller caller = new Caller(
+        CallerIdentity caller = new CallerIdentity(
                 wire.getName().isEmpty() ? "" : wire.getName(),
                 wire.isInferred(),
                 address(wire.getAddress()),

@@ -7,8 +7,8 @@ import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CheckResult;
 import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.RecordFingerprint;
-import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.thrift.peer.NamedCheckResult;
 import io.tagbahn.thrift.peer.PostedCopy;
 import io.tagbahn.thrift.peer.RecordCopy;
@@ -124,12 +124,12 @@ public final class WireChange {
         return value;
     }
 
-    private static io.tagbahn.thrift.peer.@Nullable Word override(StatusOverride override) {
+    private static io.tagbahn.thrift.peer.@Nullable Word override(OperatorOverride override) {
         return override.latestVersion() == 0 ? null : WireOverride.toWire(override);
     }
 
-    private static StatusOverride override(io.tagbahn.thrift.peer.@Nullable Word wire) {
-        return wire == null ? StatusOverride.NONE : WireOverride.fromWire(wire);
+    private static OperatorOverride override(io.tagbahn.thrift.peer.@Nullable Word wire) {
+        return wire == null ? OperatorOverride.NONE : WireOverride.fromWire(wire);
     }
 
     private static io.tagbahn.thrift.peer.@Nullable Verdict verdict(HealthVerdict verdict) {

@@ -6,9 +6,9 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.protocol.Authors;
 import io.tagbahn.server.protocol.ClockReading;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.OverridePage;
-import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.protocol.WeightOverride;
 import io.tagbahn.thrift.peer.OperatorWeight;
 import io.tagbahn.thrift.peer.Word;
@@ -21,7 +21,7 @@ final class WireOverride {
 
     private WireOverride() {}
 
-    static Word toWire(StatusOverride override) {
+    static Word toWire(OperatorOverride override) {
         return new Word(WireInstance.toWire(override.status()), override.reason(), override.version())
                 .setAuthor(override.author().isEmpty() ? null : override.author())
                 .setServiceName(override.service().isEmpty() ? null : override.service())
@@ -37,11 +37,11 @@ final class WireOverride {
     }
 
     /** @throws InvalidArgument if the version is negative */
-    static StatusOverride fromWire(Word wire) {
+    static OperatorOverride fromWire(Word wire) {
         if (wire.getVersion() < 0) {
             throw new InvalidArgument("word.version", "must be at least 0, got " + wire.getVersion());
         }
-        return new StatusOverride(
+        return new OperatorOverride(
                 WireInstance.fromWire(wire.getStatus()),
                 wire.getReason(),
                 wire.getVersion(),

@@ -3,7 +3,7 @@ package io.tagbahn.server.node.disk;
 
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
-import io.tagbahn.server.cluster.replica.StatusOverrideStore;
+import io.tagbahn.server.cluster.replica.OverrideStore;
 import io.tagbahn.server.store.OperatorStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each file is replaced atomically.
  */
-public final class OperatorStatusFile implements StatusOverrideStore, AutoCloseable {
+public final class OperatorStatusFile implements OverrideStore, AutoCloseable {
 
     static final String NAME = "operator-statuses";
 

@@ -16,10 +16,10 @@ import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.OverridePage;
 import io.tagbahn.server.protocol.PersistentPage;
-import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.protocol.WeightOverride;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -123,7 +123,7 @@ public final class Exports {
         Map<InstanceId, ServiceName> services = new HashMap<>();
         for (OverrideCopy copy : copies) {
             InstanceId id = StoreKeys.plain(copy.id());
-            StatusOverride override = copy.override();
+            OperatorOverride override = copy.override();
             if (!override.latestService().isEmpty()) {
                 services.put(id, new ServiceName(override.latestService()));
             }

@@ -19,9 +19,9 @@ import io.tagbahn.server.cluster.read.EntryPage;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.inference.Fallback;
 import io.tagbahn.server.inference.MeaningSince;
-import io.tagbahn.server.inference.QueryLookupResult;
+import io.tagbahn.server.inference.MultiTermLookupResult;
+import io.tagbahn.server.inference.PatternLookupResult;
 import io.tagbahn.server.inference.QueryPlan;
-import io.tagbahn.server.inference.SemanticLookupResult;
 import io.tagbahn.server.inference.Visibility;
 import io.tagbahn.server.listing.NamesCursor;
 import io.tagbahn.server.listing.PageBuilder;
@@ -111,7 +111,7 @@ public final class Lookups {
     }
 
     /** Runs a semantic query. */
-    public CompletionStage<SemanticLookupResult> match(MatchQuery query, Selector selector, long deadlineNanos) {
+    public CompletionStage<PatternLookupResult> match(MatchQuery query, Selector selector, long deadlineNanos) {
         return Fallback.matches(
                 visibility,
                 scope ->
@@ -131,7 +131,7 @@ public final class Lookups {
                                 .inference()
                                 .in(ReadMode.of(context))
                                 .query(query, scope, deadlineNanos))
-                .thenApply(QueryLookupResult::result);
+                .thenApply(MultiTermLookupResult::result);
     }
 
     /** Returns the ids of the nodes that own an entry, primary first. */

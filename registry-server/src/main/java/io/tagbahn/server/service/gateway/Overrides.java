@@ -19,9 +19,9 @@ import io.tagbahn.server.cluster.read.ServiceCensus;
 import io.tagbahn.server.listing.OverrideReasons;
 import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.OverridePage;
-import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.replication.BatchLimits;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -66,7 +66,7 @@ public final class Overrides {
     CompletionStage<Boolean> mayClearDeparted(InstanceId id, long deadlineNanos) {
         return cluster()
                 .override(StoreKeys.key(caller.namespace(), id))
-                .thenApply(found -> found.map(OverrideReasons::unmarked).orElse(StatusOverride.NONE))
+                .thenApply(found -> found.map(OverrideReasons::unmarked).orElse(OperatorOverride.NONE))
                 .thenCompose(override -> mayOperateDeparted(id, override, Set.of())
                         ? CompletableFuture.completedFuture(true)
                         : servicesOperatedByTags(deadlineNanos)
@@ -83,7 +83,7 @@ public final class Overrides {
                 caller, plain.instance(), plain.entries(), plain.generation(), guard.closureFor(caller));
     }
 
-    private boolean mayOperateDeparted(InstanceId id, StatusOverride override, Set<String> operated) {
+    private boolean mayOperateDeparted(InstanceId id, OperatorOverride override, Set<String> operated) {
         boolean isOwn = override.isInEffect()
                 && (override.status() == InstanceStatus.UP || AuditEntry.isAuthor(caller, override.author()))
                 && (!override.weight().isSet()
@@ -96,7 +96,7 @@ public final class Overrides {
     }
 
     /** An override of an earlier release records no service, but its id may show it. */
-    private static Optional<String> serviceOf(InstanceId id, StatusOverride override) {
+    private static Optional<String> serviceOf(InstanceId id, OperatorOverride override) {
         return Optional.of(override.latestService())
                 .filter(service -> !service.isEmpty())
                 .or(() -> Permissions.serviceOfDefaultId(id));
@@ -194,7 +194,7 @@ public final class Overrides {
 
         private Optional<ListedOverride> row(OverrideCopy copy, Optional<Change.RecordCopy> record) {
             InstanceId id = StoreKeys.plain(copy.id());
-            StatusOverride override = OverrideReasons.unmarked(copy.override());
+            OperatorOverride override = OverrideReasons.unmarked(copy.override());
             Optional<String> service =
                     record.map(known -> known.instance().serviceName().value()).or(() -> serviceOf(id, override));
             if (!override.isInEffect()
@@ -214,7 +214,7 @@ public final class Overrides {
                     record.isPresent()));
         }
 
-        private boolean isVisible(InstanceId id, StatusOverride override, Optional<Change.RecordCopy> record) {
+        private boolean isVisible(InstanceId id, OperatorOverride override, Optional<Change.RecordCopy> record) {
             if (seesAll()) {
                 return true;
             }

@@ -31,12 +31,12 @@ import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CheckResult;
 import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.LeaseEvent;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.RegisterCommand;
-import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.protocol.WeightChange;
 import io.tagbahn.server.protocol.WeightOverride;
 import io.tagbahn.server.protocol.WriteRequest;
-import io.tagbahn.server.store.StatusOverrides;
+import io.tagbahn.server.store.OperatorOverrides;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,7 +91,7 @@ public final class Writes {
             // One rule must allow both. The content is checked last, because its denial names a tag, which may come
             // from the stored registration.
             guard.check(caller, modifying(id, known).and(writing(request, keys, known)));
-            Optional<StatusOverride> override = guard.data().store().findOverride(key(id));
+            Optional<OperatorOverride> override = guard.data().store().findOverride(key(id));
             return override.isPresent() && request.mode() == RegisterMode.REPLACE
                     ? registerOverridden(
                             request.instance(),
@@ -312,7 +312,7 @@ public final class Writes {
     private CompletionStage<Void> writeMakingRoom(
             InstanceId id, Supplier<CompletionStage<Void>> write, long deadlineNanos) {
         return write.get().exceptionallyCompose(error -> {
-            if (!StatusOverrides.isLimitReached(Futures.cause(error))) {
+            if (!OperatorOverrides.isLimitReached(Futures.cause(error))) {
                 return CompletableFuture.failedFuture(error);
             }
             return evictFor(id, deadlineNanos)
@@ -393,11 +393,11 @@ public final class Writes {
             RegisterRequest request, Predicate<String> endsWithLease, long deadlineNanos) {
         guard.check(caller, Permissions.register(request.instance(), request.tags(), 0));
         InstanceId id = request.instance().id();
-        StatusOverride override = guard.data()
+        OperatorOverride override = guard.data()
                 .store()
                 .findOverride(key(id))
                 .map(OverrideReasons::unmarked)
-                .orElse(StatusOverride.NONE);
+                .orElse(OperatorOverride.NONE);
         boolean isForAnotherService = !override.service().isEmpty()
                 && !override.service().equals(request.instance().serviceName().value());
         if (override.status() == InstanceStatus.UP || !(isForAnotherService || endsWithLease.test(override.reason()))) {
@@ -417,11 +417,11 @@ public final class Writes {
     /** Registers an instance whose id has an override. The result says what a new instance has inherited. */
     private CompletionStage<WriteResult> registerOverridden(
             Instance instance,
-            StatusOverride override,
+            OperatorOverride override,
             Supplier<CompletionStage<WriteResult>> write,
             long deadlineNanos) {
         boolean endsWeight = override.weight().isSet() && !override.weight().appliesTo(instance);
-        StatusOverride inherited = endsWeight ? override.withWeight(WeightOverride.NONE) : override;
+        OperatorOverride inherited = endsWeight ? override.withWeight(WeightOverride.NONE) : override;
         return stored(instance.id(), deadlineNanos)
                 .handle((known, error) -> error == null
                         && known.filter(record -> isSameProcess(record.instance(), instance))
@@ -449,7 +449,7 @@ public final class Writes {
                 guard.data()
                         .cluster()
                         .overrideCleanup()
-                        .clear(key(id), StatusOverride.NONE.withWeight(weight), deadlineNanos));
+                        .clear(key(id), OperatorOverride.NONE.withWeight(weight), deadlineNanos));
     }
 
     /**

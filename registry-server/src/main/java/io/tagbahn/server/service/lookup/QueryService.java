@@ -16,7 +16,7 @@ import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.cluster.read.ReadGap;
-import io.tagbahn.server.inference.SemanticLookupResult;
+import io.tagbahn.server.inference.PatternLookupResult;
 import io.tagbahn.server.service.gateway.Lookups;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import io.tagbahn.server.store.InstanceView;
@@ -146,10 +146,10 @@ public final class QueryService {
     }
 
     /** Sorts each match's instances by distance. */
-    static SemanticDiscoverResult ordered(SemanticLookupResult found, Optional<Locality> near) {
+    static SemanticDiscoverResult ordered(PatternLookupResult found, Optional<Locality> near) {
         List<SemanticDiscoverResult.Found> matches =
                 new ArrayList<>(found.found().size());
-        for (SemanticLookupResult.Found each : found.found()) {
+        for (PatternLookupResult.Found each : found.found()) {
             List<InstanceView> peers = each.peers();
             if (peers.isEmpty()) {
                 continue;

@@ -12,7 +12,7 @@ import io.tagbahn.model.TagWarning;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Concepts;
 import io.tagbahn.server.cluster.write.WriteResult;
-import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.OperatorOverride;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ final class RegistrationWarnings {
                                     ? "replaced a running instance with this id, whose heartbeats now fail; use another id to keep both"
                                     : "replaced a persistent registration with this id, which will not return when the lease ends"));
         }
-        StatusOverride inherited = written.inherited();
+        OperatorOverride inherited = written.inherited();
         if (inherited.status() != InstanceStatus.UP) {
             warnings.add(ofOverride("status " + inherited.status(), "set-status ID up"));
         }

@@ -22,7 +22,7 @@ import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.OntologyReader;
 import io.tagbahn.semantics.PatternTerms;
 import io.tagbahn.server.access.Principal;
-import io.tagbahn.server.callers.Caller;
+import io.tagbahn.server.callers.CallerIdentity;
 import io.tagbahn.server.callers.ConsulFilter;
 import io.tagbahn.server.callers.LookupOutcome;
 import io.tagbahn.server.callers.RecordedLookup;
@@ -99,8 +99,8 @@ final class FindableRecordsTest {
     }
 
     private RecordedLookup row(RecordedQuery query, Namespace namespace) {
-        Caller caller =
-                new Caller("checkout", false, null, "open", Origin.Api.DNS, namespace, false, false, MeaningSince.EVER);
+        CallerIdentity caller = new CallerIdentity(
+                "checkout", false, null, "open", Origin.Api.DNS, namespace, false, false, MeaningSince.EVER);
         return new RecordedLookup(
                 caller, query, 0, 0, 0, true, List.of(name("s")), LookupOutcome.FOUND, Origin.Family.ANY, 0, 0);
     }

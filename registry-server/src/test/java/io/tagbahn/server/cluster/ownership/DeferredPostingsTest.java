@@ -9,7 +9,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.Change;
-import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.OperatorOverride;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -52,7 +52,7 @@ final class DeferredPostingsTest {
 
     /** Merges one source's part of a version, as a state transfer does. */
     private void receive(long generation, String... entries) {
-        Change part = new Change.PostedCopy(CARDS, List.of(entries), generation, StatusOverride.NONE, 0);
+        Change part = new Change.PostedCopy(CARDS, List.of(entries), generation, OperatorOverride.NONE, 0);
         join(local.merge(join(deferred.takeFrom(List.of(part), DEADLINE_NANOS)), DEADLINE_NANOS));
     }
 

@@ -12,8 +12,8 @@ import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CopyPage;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.ScanCursor;
-import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.store.InstanceSnapshot;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,7 +53,7 @@ class CopyPagesTest {
                     .store
                     .apply(
                             new Change.RecordCopy(
-                                    instance, List.copyOf(entries), 1, lease, lease, StatusOverride.NONE, 0),
+                                    instance, List.copyOf(entries), 1, lease, lease, OperatorOverride.NONE, 0),
                             cluster.now());
             if (i % 10 == 0) {
                 cluster.node("n0").store.apply(new Change.Removal(id(INSTANCES + i), 1, false), cluster.now());

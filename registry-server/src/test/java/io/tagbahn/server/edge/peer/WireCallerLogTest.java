@@ -12,7 +12,7 @@ import io.tagbahn.model.Selector;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.server.callers.Caller;
+import io.tagbahn.server.callers.CallerIdentity;
 import io.tagbahn.server.callers.CallerLogPage;
 import io.tagbahn.server.callers.ConsulFilter;
 import io.tagbahn.server.callers.Ledger;
@@ -35,9 +35,9 @@ final class WireCallerLogTest {
     private static CallerLogPage page() {
         Where where = new Where(Map.of("zone", "eu-1"));
         Selector selector = new Selector(where, List.of(Tag.parse("tls")));
-        Caller named = new Caller(
+        CallerIdentity named = new CallerIdentity(
                 "café", true, null, "open", Origin.Api.CONSUL, new Namespace("prod"), false, true, new MeaningSince(5));
-        Caller nameless = new Caller(
+        CallerIdentity nameless = new CallerIdentity(
                 "",
                 false,
                 InetAddress.getLoopbackAddress(),

@@ -12,7 +12,7 @@ import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.LeaseEvent;
 import io.tagbahn.server.protocol.LeaseEventPage;
-import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.OperatorOverride;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -25,7 +25,7 @@ final class WireLeaseEventsTest {
         Namespace prod = new Namespace("prod");
         Instance stored = StoreKeys.stored(prod, Instance.of(new ServiceName("cards"), HostPort.parse("10.0.0.1:80")));
         Change.RecordCopy record = new Change.RecordCopy(
-                stored, List.of(StoreKeys.key(prod, "cards")), 7, 1_000, 0, StatusOverride.NONE, 3);
+                stored, List.of(StoreKeys.key(prod, "cards")), 7, 1_000, 0, OperatorOverride.NONE, 3);
         LeaseEventPage page = new LeaseEventPage(
                 List.of(
                         new LeaseEvent.Expired(record, 1),

@@ -14,7 +14,7 @@ import io.tagbahn.server.cluster.replica.CheckpointStore;
 import io.tagbahn.server.edge.peer.ChangeCodec;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.Checkpoint;
-import io.tagbahn.server.protocol.StatusOverride;
+import io.tagbahn.server.protocol.OperatorOverride;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -50,7 +50,7 @@ class CheckpointFileTest {
     private static Change.RecordCopy record(String id, long generation) {
         Instance instance = Instance.of(new ServiceName("cards"), HostPort.parse("10.0.0.1:80"))
                 .withId(new InstanceId(id));
-        return new Change.RecordCopy(instance, List.of("cards"), generation, 30_000, 30_000, StatusOverride.NONE, 5);
+        return new Change.RecordCopy(instance, List.of("cards"), generation, 30_000, 30_000, OperatorOverride.NONE, 5);
     }
 
     private static CheckpointStore.Pages paged(List<Change> changes) {

@@ -18,7 +18,7 @@ import java.util.Set;
  * @param diagnostics human-readable hints
  * @param by the nodes that supplied the result
  */
-public record SemanticLookupResult(
+public record PatternLookupResult(
         List<Found> found,
         String ontologyVersion,
         DegradedReason degradedReason,
@@ -27,7 +27,7 @@ public record SemanticLookupResult(
         RetaggedInstances retagged)
         implements Degradable {
 
-    public SemanticLookupResult(
+    public PatternLookupResult(
             List<Found> found,
             String ontologyVersion,
             DegradedReason degradedReason,
@@ -39,9 +39,9 @@ public record SemanticLookupResult(
     /** A matching tag and its instances, of which there is at least one. */
     public record Found(Match match, List<InstanceView> peers) {}
 
-    SemanticLookupResult withDiagnostic(String diagnostic) {
+    PatternLookupResult withDiagnostic(String diagnostic) {
         List<String> all = new ArrayList<>(diagnostics);
         all.add(diagnostic);
-        return new SemanticLookupResult(found, ontologyVersion, degradedReason, all, by, retagged);
+        return new PatternLookupResult(found, ontologyVersion, degradedReason, all, by, retagged);
     }
 }

@@ -13,41 +13,41 @@ import java.util.Comparator;
  * @param author who set it; empty if that is unknown. Nodes of earlier releases drop it, so it never decides a merge
  * @param service the service for which the status was set; empty if that is unknown. It is merged like the author
  */
-public record StatusOverride(
+public record OperatorOverride(
         InstanceStatus status, String reason, long version, String author, String service, WeightOverride weight) {
 
     /** No override. */
-    public static final StatusOverride NONE = new StatusOverride(InstanceStatus.UP, "", 0);
+    public static final OperatorOverride NONE = new OperatorOverride(InstanceStatus.UP, "", 0);
 
-    private static final Comparator<StatusOverride> PRECEDENCE = Comparator.comparingLong(StatusOverride::version)
-            .thenComparing(StatusOverride::status)
-            .thenComparing(StatusOverride::reason);
+    private static final Comparator<OperatorOverride> PRECEDENCE = Comparator.comparingLong(OperatorOverride::version)
+            .thenComparing(OperatorOverride::status)
+            .thenComparing(OperatorOverride::reason);
 
-    public StatusOverride {
+    public OperatorOverride {
         if (version < 0) {
             throw new IllegalArgumentException("version must be at least 0, got " + version);
         }
     }
 
     /** Creates an override of an unknown author. */
-    public StatusOverride(InstanceStatus status, String reason, long version) {
+    public OperatorOverride(InstanceStatus status, String reason, long version) {
         this(status, reason, version, "");
     }
 
     /** Creates an override of the status alone. */
-    public StatusOverride(InstanceStatus status, String reason, long version, String author) {
+    public OperatorOverride(InstanceStatus status, String reason, long version, String author) {
         this(status, reason, version, author, "", WeightOverride.NONE);
     }
 
-    public StatusOverride withWeight(WeightOverride newWeight) {
+    public OperatorOverride withWeight(WeightOverride newWeight) {
         return newWeight.equals(weight)
                 ? this
-                : new StatusOverride(status, reason, version, author, service, newWeight);
+                : new OperatorOverride(status, reason, version, author, service, newWeight);
     }
 
     /** Returns a copy in which each part that is in effect belongs to this service. */
-    public StatusOverride forService(String name) {
-        return new StatusOverride(
+    public OperatorOverride forService(String name) {
+        return new OperatorOverride(
                 status, reason, version, author, status == InstanceStatus.UP ? "" : name, weight.withService(name));
     }
 
@@ -68,7 +68,7 @@ public record StatusOverride(
     }
 
     /** Returns the newer status and the newer weight of two copies. */
-    public StatusOverride merge(StatusOverride other) {
+    public OperatorOverride merge(OperatorOverride other) {
         int order = PRECEDENCE.compare(other, this);
         // A copy that came through an earlier release has lost its service, and perhaps its author.
         boolean knowsMore = service.isEmpty() && (author.isEmpty() || !other.service.isEmpty());
@@ -80,16 +80,16 @@ public record StatusOverride(
     }
 
     /** Returns true if the same write is in effect in both copies, for the status or for the weight. */
-    public boolean sharesWriteWith(StatusOverride other) {
+    public boolean sharesWriteWith(OperatorOverride other) {
         return (status != InstanceStatus.UP && PRECEDENCE.compare(this, other) == 0)
                 || (weight.isSet() && WeightOverride.PRECEDENCE.compare(weight, other.weight) == 0);
     }
 
     /** Returns a copy in which each part that is in effect is cleared, at this version or a later one. */
-    public StatusOverride cleared(long versionMin) {
-        StatusOverride up = status == InstanceStatus.UP
+    public OperatorOverride cleared(long versionMin) {
+        OperatorOverride up = status == InstanceStatus.UP
                 ? this
-                : new StatusOverride(InstanceStatus.UP, "", Math.max(version + 1, versionMin));
+                : new OperatorOverride(InstanceStatus.UP, "", Math.max(version + 1, versionMin));
         return up.withWeight(
                 weight.isSet() ? WeightOverride.cleared(Math.max(weight.version() + 1, versionMin)) : weight);
     }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Several owners report the same tag while its postings move between them. */
-class SemanticLookupTest {
+class MatchFanOutTest {
 
     private static MatchResponse.Found<InstanceView> found(boolean complete, Integer... ports) {
         List<InstanceView> peers = Stream.of(ports)
@@ -29,13 +29,13 @@ class SemanticLookupTest {
         var complete = found(true, 1, 2);
         var partial = found(false, 2, 3);
 
-        assertThat(SemanticLookup.better(complete, partial)).isEqualTo(complete);
-        assertThat(SemanticLookup.better(partial, complete)).isEqualTo(complete);
+        assertThat(MatchFanOut.better(complete, partial)).isEqualTo(complete);
+        assertThat(MatchFanOut.better(partial, complete)).isEqualTo(complete);
     }
 
     @Test
     void incompleteOwnersContributeEachInstanceOnce() {
-        var merged = SemanticLookup.better(found(false, 1, 2), found(false, 2, 3));
+        var merged = MatchFanOut.better(found(false, 1, 2), found(false, 2, 3));
 
         assertThat(merged.peers()).extracting(peer -> peer.instance().port()).containsExactly(1, 2, 3);
         assertThat(merged.complete()).isFalse();

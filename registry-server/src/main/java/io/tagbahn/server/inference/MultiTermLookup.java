@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * it: all its hits have one fingerprint, and that fingerprint is known to meet no excluded term. The {@link RecordCheck}
  * decides the other rows. For example, a canary that is registering may be under {@code card}, and not yet under {@code canary}.
  */
-final class QueryLookup {
+final class MultiTermLookup {
 
     /** An upper bound on the encoded size of a row or a match, without its strings and its instance. */
     private static final int FIXED_BYTES = 64;
@@ -71,7 +71,7 @@ final class QueryLookup {
     /** The fingerprints of which one instance's record has been requested. */
     private final Set<Long> sampled = new HashSet<>();
 
-    QueryLookup(
+    MultiTermLookup(
             QueryPlan plan,
             InferenceEngine engine,
             Supplier<TermReads> reads,
@@ -93,7 +93,7 @@ final class QueryLookup {
     }
 
     /** Returns the result, or empty if the ontologies changed meanwhile. */
-    CompletionStage<Optional<QueryLookupResult>> find() {
+    CompletionStage<Optional<MultiTermLookupResult>> find() {
         return read().thenCompose(done -> join())
                 .thenCompose(rows ->
                         QueryJoin.isMiss(plan, rows) ? afterNoMatch(rows) : CompletableFuture.completedFuture(rows))
@@ -108,11 +108,11 @@ final class QueryLookup {
         });
     }
 
-    private CompletionStage<Optional<QueryLookupResult>> rank(List<QueryJoin.Row> rows) {
+    private CompletionStage<Optional<MultiTermLookupResult>> rank(List<QueryJoin.Row> rows) {
         if (reads.isOutdated() || exclusionReads.isOutdated()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        Supplier<Optional<QueryLookupResult>> work = () -> Optional.of(result(rows));
+        Supplier<Optional<MultiTermLookupResult>> work = () -> Optional.of(result(rows));
         return needsSuggestions() ? engine.submit(deadlineNanos, work) : compute(rows.size(), work);
     }
 
@@ -256,7 +256,7 @@ final class QueryLookup {
 
     // ------------------------------------------------------------ the result
 
-    private QueryLookupResult result(List<QueryJoin.Row> rows) {
+    private MultiTermLookupResult result(List<QueryJoin.Row> rows) {
         if (exclusionReads.degradedReason() == DegradedReason.INCOMPLETE && !records.isRecovering()) {
             throw exclusionReads.incomplete("cannot tell which instances the not terms exclude");
         }
@@ -281,7 +281,7 @@ final class QueryLookup {
         List<String> hints = new ArrayList<>(diagnostics);
         hints.addAll(unmet);
         DegradedReason degraded = reads.degradedReason().worst(exclusionReads.degradedReason());
-        return new QueryLookupResult(
+        return new MultiTermLookupResult(
                 new QueryResult(instances, total, plan.closure().version(), hints, degraded, Freshness.NOW),
                 by(),
                 bytes);

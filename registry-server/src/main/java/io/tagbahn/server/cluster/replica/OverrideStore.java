@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Persists status overrides across restarts. */
-public interface StatusOverrideStore {
+public interface OverrideStore {
 
     /**
      * Replaces all persisted overrides.

@@ -7,9 +7,9 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.StoreKeys;
+import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.OverrideChange;
 import io.tagbahn.server.protocol.OverrideCopy;
-import io.tagbahn.server.protocol.StatusOverride;
 import io.tagbahn.server.protocol.WeightOverride;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ import java.util.function.Predicate;
  * <p>A cleared override stays as a tombstone, so that a node which missed the clearing cannot restore it. Tombstones
  * are bounded by number, not by age, because a node may be away for any time.
  */
-public final class StatusOverrides {
+public final class OperatorOverrides {
 
     /** The number of tombstones kept, newest first. It is not a setting, because all nodes must keep the same ones. */
     public static final int CLEARED_MAX = 10_000;
@@ -56,7 +56,7 @@ public final class StatusOverrides {
             .thenComparing(NavigableSet::first, OLDEST_FIRST);
 
     /** @param seenNanos when the instance was last known to be registered; irrelevant while it is stored here */
-    private record Entry(InstanceId id, StatusOverride override, long seenNanos) {
+    private record Entry(InstanceId id, OperatorOverride override, long seenNanos) {
 
         boolean isCleared() {
             return !override.isInEffect();
@@ -78,7 +78,7 @@ public final class StatusOverrides {
     private final NavigableMap<InstanceId, Entry> entries = new TreeMap<>();
 
     /** The overrides in effect, for readers on other threads. */
-    private final Map<InstanceId, StatusOverride> active = new ConcurrentHashMap<>();
+    private final Map<InstanceId, OperatorOverride> active = new ConcurrentHashMap<>();
     /** The tombstones of each namespace that has any, oldest first. */
     private final Map<Namespace, NavigableSet<Entry>> cleared = new HashMap<>();
     /** The number of overrides in effect in each namespace that has any. */
@@ -97,7 +97,7 @@ public final class StatusOverrides {
      * @param isStored whether this node stores a registration of the instance
      * @param listener receives each instance whose override has changed
      */
-    StatusOverrides(int countMax, Predicate<InstanceId> isStored, Consumer<InstanceId> listener) {
+    OperatorOverrides(int countMax, Predicate<InstanceId> isStored, Consumer<InstanceId> listener) {
         this.countMax = countMax;
         this.isStored = isStored;
         this.listener = listener;
@@ -119,7 +119,7 @@ public final class StatusOverrides {
     }
 
     /** Returns an instance's override if it is in effect. Thread-safe. */
-    public Optional<StatusOverride> active(InstanceId id) {
+    public Optional<OperatorOverride> active(InstanceId id) {
         return Optional.ofNullable(active.get(id));
     }
 
@@ -130,9 +130,9 @@ public final class StatusOverrides {
     }
 
     /** Returns the newest override, with status UP if it was cleared. */
-    public StatusOverride newest(InstanceId id) {
+    public OperatorOverride newest(InstanceId id) {
         Entry entry = entries.get(id);
-        return entry == null ? StatusOverride.NONE : entry.override();
+        return entry == null ? OperatorOverride.NONE : entry.override();
     }
 
     /**
@@ -142,7 +142,7 @@ public final class StatusOverrides {
      * @param newest the instance's current override
      * @throws NotFound if it may not
      */
-    public static void checkUnregistered(OverrideChange change, StatusOverride newest) {
+    public static void checkUnregistered(OverrideChange change, OperatorOverride newest) {
         if (newest.latestVersion() == 0 || (!newest.isInEffect() && change.sets())) {
             throw new NotFound("instance " + change.id() + " is not registered");
         }
@@ -173,18 +173,18 @@ public final class StatusOverrides {
     /** Stores each part of a copy unless a newer one is known. Of equal copies, the shorter absence counts. */
     public void merge(OverrideCopy copy, Now now) {
         InstanceId id = copy.id();
-        StatusOverride override = copy.override().status() == InstanceStatus.UP
-                ? new StatusOverride(InstanceStatus.UP, "", copy.override().version())
+        OperatorOverride override = copy.override().status() == InstanceStatus.UP
+                ? new OperatorOverride(InstanceStatus.UP, "", copy.override().version())
                         .withWeight(copy.override().weight())
                 : copy.override();
         long absentMillis = Math.max(0, Math.min(ABSENT_MILLIS_MAX, copy.absentMillis()));
         long seenNanos = now.nanos() - Duration.ofMillis(absentMillis).toNanos();
-        StatusOverride known = newest(id);
+        OperatorOverride known = newest(id);
         if (override.sharesWriteWith(known)) {
             seen(id, seenNanos);
             seenNanos = Objects.requireNonNull(entries.get(id)).seenNanos();
         }
-        StatusOverride merged = known.merge(override);
+        OperatorOverride merged = known.merge(override);
         if (!merged.equals(known)) {
             put(new Entry(id, merged, seenNanos));
         }
@@ -280,7 +280,7 @@ public final class StatusOverrides {
     public List<OperatorStatus> snapshot(Now now) {
         List<OperatorStatus> all = new ArrayList<>(entries.size());
         for (Entry entry : entries.values()) {
-            StatusOverride override = entry.override();
+            OperatorOverride override = entry.override();
             OptionalLong goneSince = entry.isCleared() || isStored.test(entry.id())
                     ? OptionalLong.empty()
                     : OptionalLong.of(now.epochMillis() - absentMillis(entry, now));
@@ -301,7 +301,7 @@ public final class StatusOverrides {
     public void restore(List<OperatorStatus> persisted, Now now) {
         for (OperatorStatus saved : persisted) {
             long absentMillis = now.epochMillis() - saved.goneSinceEpochMillis().orElse(now.epochMillis());
-            StatusOverride override = new StatusOverride(
+            OperatorOverride override = new OperatorOverride(
                     saved.status(), saved.reason(), saved.version(), saved.author(), saved.service(), saved.weight());
             merge(new OverrideCopy(saved.id(), override, absentMillis), now);
         }

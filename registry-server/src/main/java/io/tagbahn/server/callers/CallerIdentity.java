@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param interactive whether a person asked
  * @param since the changes of the ontologies that its terms outlive while it watches
  */
-public record Caller(
+public record CallerIdentity(
         String name,
         boolean isInferred,
         @Nullable InetAddress address,
@@ -30,14 +30,14 @@ public record Caller(
         boolean fallback,
         boolean interactive,
         MeaningSince since)
-        implements Comparable<Caller> {
+        implements Comparable<CallerIdentity> {
 
     /** The ids of the callers that have no token of their own. */
     private static final Set<String> SHARED_IDS = Set.of("open", Access.ANONYMOUS, Access.DNS);
 
     /** Returns this caller as the service that is registered at its address. */
-    public Caller as(String service) {
-        return new Caller(service, true, null, tokenId, api, namespace, fallback, interactive, since);
+    public CallerIdentity as(String service) {
+        return new CallerIdentity(service, true, null, tokenId, api, namespace, fallback, interactive, since);
     }
 
     /** Returns the name, or else the token, or else the address. */
@@ -55,7 +55,7 @@ public record Caller(
 
     /** Orders by the name alone; see {@link Row#compareTo}. */
     @Override
-    public int compareTo(Caller other) {
+    public int compareTo(CallerIdentity other) {
         return name.compareTo(other.name);
     }
 }

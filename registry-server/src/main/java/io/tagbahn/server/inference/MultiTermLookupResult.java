@@ -10,4 +10,4 @@ import java.util.Set;
  * @param by the nodes that supplied the result
  * @param bytes an upper bound on its encoded size
  */
-public record QueryLookupResult(QueryResult result, Set<String> by, long bytes) {}
+public record MultiTermLookupResult(QueryResult result, Set<String> by, long bytes) {}

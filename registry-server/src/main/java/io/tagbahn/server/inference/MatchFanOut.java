@@ -45,7 +45,7 @@ import java.util.function.LongSupplier;
  * query is retried for up to 2 s or half its deadline. After that the mixed result is marked incomplete. Other owners stand in
  * for a node that knows that it is behind.
  */
-final class SemanticLookup {
+final class MatchFanOut {
 
     private static final Duration RETRY = Duration.ofMillis(25);
     /** How long to retry while nodes use different ontologies. */
@@ -58,11 +58,11 @@ final class SemanticLookup {
     static final String TOO_OLD =
             "some nodes run an earlier release, which cannot match plain names or prefixes; upgrade them";
 
-    private static final Comparator<SemanticLookupResult.Found> BEST_FIRST =
-            Comparator.comparing(SemanticLookupResult.Found::match, Match.BEST_FIRST);
+    private static final Comparator<PatternLookupResult.Found> BEST_FIRST =
+            Comparator.comparing(PatternLookupResult.Found::match, Match.BEST_FIRST);
 
     /** A result, and the responses from which it was merged. */
-    record Gathered(SemanticLookupResult merged, Map<String, MatchResponse<InstanceView>> byNode) {}
+    record Gathered(PatternLookupResult merged, Map<String, MatchResponse<InstanceView>> byNode) {}
 
     private final Namespace namespace;
     private final MatchQuery query;
@@ -76,7 +76,7 @@ final class SemanticLookup {
     private final long deadlineNanos;
     private final long retryUntilNanos;
 
-    SemanticLookup(
+    MatchFanOut(
             MatchRead read,
             InferenceEngine engine,
             BooleanSupplier ontologiesCurrent,
@@ -171,7 +171,7 @@ final class SemanticLookup {
             ScatterGather.Responses<MatchResponse<InstanceView>> responses, String version, boolean mixed) {
         Map<String, MatchResponse<InstanceView>> counted = responses.counted();
         Collection<MatchResponse<InstanceView>> all = counted.values();
-        List<SemanticLookupResult.Found> found =
+        List<PatternLookupResult.Found> found =
                 all.size() == 1 ? only(all.iterator().next()) : united(all);
         if (!exhaustive) {
             engine.checkSize(found);
@@ -199,7 +199,7 @@ final class SemanticLookup {
         if (mixed) {
             reported.add(MIXED);
         }
-        SemanticLookupResult merged = new SemanticLookupResult(
+        PatternLookupResult merged = new PatternLookupResult(
                 found,
                 version,
                 mixed ? DegradedReason.INCOMPLETE : responses.degradedReason(),
@@ -215,24 +215,23 @@ final class SemanticLookup {
                 && !response.getKey().equals(ownership.view().self());
     }
 
-    private static List<SemanticLookupResult.Found> only(MatchResponse<InstanceView> response) {
-        List<SemanticLookupResult.Found> found =
-                new ArrayList<>(response.found().size());
+    private static List<PatternLookupResult.Found> only(MatchResponse<InstanceView> response) {
+        List<PatternLookupResult.Found> found = new ArrayList<>(response.found().size());
         for (MatchResponse.Found<InstanceView> each : response.found()) {
-            found.add(new SemanticLookupResult.Found(each.match(), each.peers()));
+            found.add(new PatternLookupResult.Found(each.match(), each.peers()));
         }
         return found;
     }
 
-    private List<SemanticLookupResult.Found> united(Collection<MatchResponse<InstanceView>> responses) {
+    private List<PatternLookupResult.Found> united(Collection<MatchResponse<InstanceView>> responses) {
         Map<String, MatchResponse.Found<InstanceView>> byTag = new HashMap<>();
         for (MatchResponse<InstanceView> response : responses) {
             for (MatchResponse.Found<InstanceView> found : response.found()) {
-                byTag.merge(found.match().tag(), found, SemanticLookup::better);
+                byTag.merge(found.match().tag(), found, MatchFanOut::better);
             }
         }
-        List<SemanticLookupResult.Found> all = new ArrayList<>(byTag.size());
-        byTag.values().forEach(found -> all.add(new SemanticLookupResult.Found(found.match(), found.peers())));
+        List<PatternLookupResult.Found> all = new ArrayList<>(byTag.size());
+        byTag.values().forEach(found -> all.add(new PatternLookupResult.Found(found.match(), found.peers())));
         all.sort(BEST_FIRST);
         return exhaustive || all.size() <= query.limit() ? all : new ArrayList<>(all.subList(0, query.limit()));
     }
