@@ -251,6 +251,9 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private void restoreAltered(Depth depth) {
+        if (depth == Depth.CONTENT) {
+            manifest.checkContent();
+        }
         writer.writeUnlessRetrying(DiskWriter.Content.MANIFEST, manifest.file(), () -> {
             prepareFor(Manifest.NAME);
             manifest.save();

@@ -153,6 +153,19 @@ final class Manifest {
         return !changed && savedState.equals(FileState.of(file));
     }
 
+    /** Reads the file back. Its attributes do not reveal a change that was made during a write, or just after one. */
+    synchronized void checkContent() {
+        try {
+            if (Files.size(file) == saved.length && Arrays.equals(Files.readAllBytes(file), saved)) {
+                return;
+            }
+        } catch (IOException e) {
+            log.debug("cannot read {}", file, e);
+        }
+        changed = true;
+        saved = new byte[0];
+    }
+
     synchronized void save() throws IOException {
         if (closed) {
             throw new IOException("the node has stopped");
