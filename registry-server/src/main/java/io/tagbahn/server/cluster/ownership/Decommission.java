@@ -85,7 +85,10 @@ public final class Decommission {
         membership.announce(NodeStage.LEAVING);
     }
 
-    /** Returns true once every responsive node is bootstrapped for the ring without this node. */
+    /**
+     * Returns true once every responsive node is bootstrapped for the ring without this node, and reads from the same members. A
+     * joining member takes over a share too, so it must have begun to serve reads.
+     */
     public CompletionStage<Boolean> othersHaveTakenOver(long endNanos) {
         ClusterView view = context.view();
         if (view.reachable().values().stream().allMatch(member -> member.stage() == NodeStage.LEAVING)) {
@@ -106,7 +109,10 @@ public final class Decommission {
             }
             asked.add(
                     peer.get().hello(Math.min(endNanos, context.callDeadline())).whenComplete((there, error) -> {
-                        if (error != null || !there.bootstrapped() || there.ring() != view.hash()) {
+                        if (error != null
+                                || !there.bootstrapped()
+                                || view.isJoining(node)
+                                || !view.hasSameRings(there)) {
                             all.set(false);
                         }
                     }));

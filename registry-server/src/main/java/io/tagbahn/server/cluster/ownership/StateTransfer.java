@@ -224,17 +224,12 @@ public final class StateTransfer {
             return cancelled ? Optional.empty() : peers.get(node, latestView.get());
         }
 
-        /** A node with other rings would omit the entries that it thinks this node does not own. */
-        private boolean hasSameRings(ReplicaStatus node) {
-            return node.ring() == view.hash() && node.layout().orElse(view.layout()) == view.layout();
-        }
-
         /** @param respondedNanos time of the node's last response, or of the first request */
         private void awaitSameRings(String other, int retries, long respondedNanos, Runnable agreed) {
             peer(other)
                     .ifPresent(peer -> peer.hello(deadlineNanos()).whenComplete((node, error) -> {
                         long nowNanos = ticker.getAsLong();
-                        if (error == null && hasSameRings(node)) {
+                        if (error == null && view.hasSameRings(node)) {
                             responsive.add(other);
                             recoveries.accept(other, node.recovery());
                             // Gossip may lag behind the other node's stage, so trust its own report too.
@@ -300,7 +295,8 @@ public final class StateTransfer {
         }
 
         /**
-         * Requests a page and merges it into the store.
+         * Requests a page and merges it into the store. The source must have the same rings, or it would omit the entries that it
+         * thinks this node does not own.
          *
          * @param select returns the changes to merge
          */
@@ -311,7 +307,7 @@ public final class StateTransfer {
             return retried(() -> peer(source)
                     .map(request)
                     .orElseGet(CompletableFuture::new)
-                    .thenCompose(page -> !cancelled && hasSameRings(page.node())
+                    .thenCompose(page -> !cancelled && view.hasSameRings(page.node())
                             ? select.apply(page.changes())
                                     .thenCompose(changes -> merge(source, page.node(), changes))
                                     .thenApply(done -> page)

@@ -5,6 +5,7 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.Member;
 import io.tagbahn.model.MemberState;
+import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.replication.Digests;
 import io.tagbahn.server.replication.ExpectedCopies;
 import io.tagbahn.server.replication.Owners;
@@ -287,6 +288,11 @@ public final class ClusterView {
     /** Returns a hash of both the pending and the current ring. */
     public long layout() {
         return layout;
+    }
+
+    /** Returns true if another node has the same pending and current rings. */
+    public boolean hasSameRings(ReplicaStatus node) {
+        return node.ring() == hash && node.layout().orElse(layout) == layout;
     }
 
     /** Returns the number of owners that reads can ask, or {@link Placement#ALL}. */
