@@ -47,12 +47,7 @@ def rolling_restart(shop: Shop) -> None:
     for probe in shop.probes:
         for kind, lookups in probe.lookups.items():
             if marked := [lookup for lookup in since(shop.rows[-1].began, lookups) if lookup.answer == "marked"]:
-                finding = f"{probe.node.name} marked {len(marked)} lookups by {kind}, from {clock(marked[0].began)}"
-                # A concept lookup is marked if the machine is too slow to compare the ontologies within its deadline.
-                if kind == "concept":
-                    shop.rows[-1].notes.append(finding)
-                else:
-                    shop.fail(finding)
+                shop.fail(f"{probe.node.name} marked {len(marked)} lookups by {kind}, from {clock(marked[0].began)}")
 
 
 def _restart_each(shop: Shop, step: str) -> None:

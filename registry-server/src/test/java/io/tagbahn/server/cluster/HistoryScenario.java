@@ -289,7 +289,7 @@ final class HistoryScenario {
         }
     }
 
-    private void leave() {
+    void leave() {
         SimulatedNode node = anyNode();
         if (expected > NODES_MIN
                 && cluster.running().size() > NODES_MIN

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -164,6 +165,39 @@ class HistorySimulationTest {
         Report report = scenario.finish();
         assertThat(report.violations()).isEmpty();
         assertThat(report.mustHold()).isGreaterThan(1_000);
+    }
+
+    /** A node that doubts its ontologies delays concept lookups, and marks them if the machine is busy. */
+    @Seeds(count = 3)
+    void plannedRestartLeavesTheOntologiesOfAllServingNodesCurrent(long seed) {
+        HistoryScenario scenario = new HistoryScenario(seed, 3);
+        scenario.start();
+        scenario.workload.stopWriting();
+        SimulatedCluster cluster = scenario.cluster;
+        cluster.run(Duration.ofSeconds(3));
+        BooleanSupplier anyInDoubt = () -> cluster.running().stream()
+                .anyMatch(node -> !node.cluster.view().isJoining(node.id) && !node.ontologies.isCurrent());
+
+        cluster.leave("n1");
+        assertThat(cluster.runUntil(anyInDoubt, Duration.ofSeconds(4))).isFalse();
+        cluster.start(1);
+        assertThat(cluster.runUntil(anyInDoubt, Duration.ofSeconds(5))).isFalse();
+        assertThat(cluster.node("n1").cluster.isReady()).isTrue();
+    }
+
+    /** The new node has its share of the data long before it has loaded its ontologies. */
+    @Seeds(count = 3)
+    void leaveDuringAJoinLeavesLookupsComplete(long seed) {
+        HistoryScenario scenario = new HistoryScenario(seed, 1);
+        scenario.start();
+        scenario.cluster.run(HistoryCauses.TAKEOVER.plusSeconds(1));
+        scenario.cluster.loadNanosMax = 3_000 * SimulatedCluster.MILLI;
+        scenario.join();
+        scenario.cluster.run(Duration.ofMillis(200));
+        scenario.leave();
+        scenario.awaitRecovery();
+
+        assertThat(scenario.finish().violations()).isEmpty();
     }
 
     /** A former home keeps a record for which it no longer gets heartbeats. */

@@ -12,6 +12,7 @@ import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.NodeStage;
 import io.tagbahn.server.cluster.view.Quorum;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -84,6 +85,12 @@ public final class TableSync {
     private final ClusterContext context;
     private final CatchUpTracker.Copy freshness;
     private final Map<String, Source> sources = new TreeMap<>();
+
+    /** By member, the highest incarnation that its announcements of new stages do not explain. */
+    private final Map<String, Long> baseIncarnations = new HashMap<>();
+
+    /** The sources with which this node may have lost contact since it last tried to pull from them. */
+    private final Set<String> interrupted = new HashSet<>();
 
     /** The view of which {@link #sources} is up to date. */
     private @Nullable ClusterView seen;
@@ -171,6 +178,25 @@ public final class TableSync {
                 || sources.values().stream().anyMatch(source -> source.progress == Progress.UNTRIED);
     }
 
+    /** Like {@link #isCatchingUp}, but false if members have only joined or begun to leave, because that loses no change. */
+    public synchronized boolean mayHaveMissedChanges() {
+        return isCatchingUp() && (!freshness.isCurrent() || !interrupted.isEmpty());
+    }
+
+    /** A member raises its incarnation by one for each stage. Any further rise follows a suspicion or a restart. */
+    private void noteInterruptions(ClusterView view) {
+        Set<String> members = view.reachable().keySet();
+        baseIncarnations.keySet().retainAll(members);
+        interrupted.retainAll(members);
+        for (ClusterMember member : view.reachable().values()) {
+            long base = member.incarnation() - member.stage().announcements();
+            if (base > baseIncarnations.getOrDefault(member.id(), Long.MIN_VALUE)) {
+                baseIncarnations.put(member.id(), base);
+                interrupted.addAll(member.id().equals(view.self()) ? members : Set.of(member.id()));
+            }
+        }
+    }
+
     /** A joining node waits for the end of its state transfer, because only then do all nodes send it their writes. */
     private void pullMissing() {
         ClusterView view = ownership.view();
@@ -181,9 +207,11 @@ public final class TableSync {
         boolean joining = self == null || self.stage() == NodeStage.JOINING;
         if (self == null || (joining && !ownership.isBootstrapped())) {
             sources.clear();
+            baseIncarnations.clear();
             return;
         }
         seen = view;
+        noteInterruptions(view);
         if (epoch != before
                 || self.incarnation() != incarnation
                 || ownership.voters().mergers() != mergers) {
@@ -196,6 +224,7 @@ public final class TableSync {
         for (ClusterMember member : view.reachable().values()) {
             if (member.id().equals(view.self()) || (!joining && member.stage() == NodeStage.JOINING)) {
                 sources.remove(member.id());
+                interrupted.remove(member.id());
                 continue;
             }
             Source source = sources.compute(
@@ -240,6 +269,9 @@ public final class TableSync {
                             source.progress = caughtUp ? Progress.PULLED_FROM_CAUGHT_UP : Progress.PULLED;
                         } else if (!source.isPulled()) {
                             source.progress = Progress.UNTRIED;
+                        }
+                        if (source.progress != Progress.UNTRIED && sources.get(node) == source) {
+                            interrupted.remove(node);
                         }
                         source.dueNanos = context.deadlineAfter(error == null ? TICK.dividedBy(2) : RETRY);
                         isReady();

@@ -9,5 +9,15 @@ public enum NodeStage {
     FILLED,
     READY,
     /** Decommissioning: still serves reads while the other nodes copy what it owns. */
-    LEAVING
+    LEAVING;
+
+    /** Returns how many changes of stage a node has announced when it reaches this one. */
+    public int announcements() {
+        return switch (this) {
+            case JOINING -> 0;
+            case FILLED -> 1;
+            case READY -> 2;
+            case LEAVING -> 3;
+        };
+    }
 }

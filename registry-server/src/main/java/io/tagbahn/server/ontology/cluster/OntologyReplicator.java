@@ -214,7 +214,7 @@ public final class OntologyReplicator implements OntologyPeer {
      * healed. It then starts to catch up.
      */
     public boolean isCurrent() {
-        return !sync.isCatchingUp() && !isLate();
+        return !sync.mayHaveMissedChanges() && !isLate();
     }
 
     /** Returns this node's repository. It may lack active documents until {@link #isReady}. */
