@@ -197,15 +197,15 @@ public final class RegistryClient implements AutoCloseable {
      * @throws RegistryException {@code NotReady} without a majority, or while a node runs an earlier release
      */
     public LeaseGrant registerPersistent(Instance instance, List<Tag> tags) {
-        return runtime.awaitWrite(persisted(instance, tags));
+        return runtime.awaitWrite(sendPersistent(instance, tags));
     }
 
     /** Asynchronous version of {@link #registerPersistent}. */
     public CompletionStage<LeaseGrant> registerPersistentAsync(Instance instance, List<Tag> tags) {
-        return runtime.callbacks().on(persisted(instance, tags));
+        return runtime.callbacks().on(sendPersistent(instance, tags));
     }
 
-    private CompletableFuture<LeaseGrant> persisted(Instance instance, List<Tag> tags) {
+    private CompletableFuture<LeaseGrant> sendPersistent(Instance instance, List<Tag> tags) {
         RegisterRequest request = RegisterRequest.persistent(instance, tags);
         return runtime.calls()
                 .call(
@@ -223,15 +223,15 @@ public final class RegistryClient implements AutoCloseable {
      *     service has no live instance
      */
     public ServicePeers discover(String serviceName) {
-        return runtime.awaitRead(discovered(serviceName));
+        return runtime.awaitRead(lookUpService(serviceName));
     }
 
     /** Asynchronous version of {@link #discover(String)}. */
     public CompletionStage<ServicePeers> discoverAsync(String serviceName) {
-        return runtime.callbacks().on(discovered(serviceName));
+        return runtime.callbacks().on(lookUpService(serviceName));
     }
 
-    private CompletableFuture<ServicePeers> discovered(String serviceName) {
+    private CompletableFuture<ServicePeers> lookUpService(String serviceName) {
         ServiceName name = new ServiceName(serviceName);
         return runtime.lookup(new LookupQuery.Named(name));
     }
@@ -244,7 +244,7 @@ public final class RegistryClient implements AutoCloseable {
      *     if no tag has a live instance
      */
     public TagPeers tagDiscover(List<String> tags) {
-        return runtime.awaitRead(tagDiscovered(tags));
+        return runtime.awaitRead(lookUpTags(tags));
     }
 
     /** Returns the live instances registered under each tag; see {@link #tagDiscover(List)}. */
@@ -254,10 +254,10 @@ public final class RegistryClient implements AutoCloseable {
 
     /** Asynchronous version of {@link #tagDiscover(List)}. */
     public CompletionStage<TagPeers> tagDiscoverAsync(List<String> tags) {
-        return runtime.callbacks().on(tagDiscovered(tags));
+        return runtime.callbacks().on(lookUpTags(tags));
     }
 
-    private CompletableFuture<TagPeers> tagDiscovered(List<String> tags) {
+    private CompletableFuture<TagPeers> lookUpTags(List<String> tags) {
         List<String> requested = List.copyOf(tags);
         Tag.parseAll("serviceTags", requested); // rejects invalid tags without a round trip
         return runtime.lookup(new LookupQuery.Tagged(requested));
@@ -300,15 +300,15 @@ public final class RegistryClient implements AutoCloseable {
      * @param near if present, the instances nearest to this locality come first
      */
     public SemanticAnswer semanticDiscover(MatchQuery query, Optional<Locality> near) {
-        return runtime.awaitRead(semanticDiscovered(query, near));
+        return runtime.awaitRead(lookUpMatches(query, near));
     }
 
     /** Asynchronous version of {@link #semanticDiscover(MatchQuery, Optional)}. */
     public CompletionStage<SemanticAnswer> semanticDiscoverAsync(MatchQuery query, Optional<Locality> near) {
-        return runtime.callbacks().on(semanticDiscovered(query, near));
+        return runtime.callbacks().on(lookUpMatches(query, near));
     }
 
-    private CompletableFuture<SemanticAnswer> semanticDiscovered(MatchQuery query, Optional<Locality> near) {
+    private CompletableFuture<SemanticAnswer> lookUpMatches(MatchQuery query, Optional<Locality> near) {
         return runtime.lookup(new LookupQuery.Semantic(query, near));
     }
 
@@ -394,7 +394,7 @@ public final class RegistryClient implements AutoCloseable {
      * @param cursor {@link NamesPage#nextCursor} of the previous page
      */
     public NamesPage serviceNames(Optional<String> prefix, OptionalInt limit, Optional<String> cursor) {
-        return runtime.awaitRead(namesPage(prefix, limit, cursor));
+        return runtime.awaitRead(fetchNames(prefix, limit, cursor));
     }
 
     /** Returns the first page of the entries that start with a prefix. */
@@ -405,10 +405,10 @@ public final class RegistryClient implements AutoCloseable {
     /** Asynchronous version of {@link #serviceNames(Optional, OptionalInt, Optional)}. */
     public CompletionStage<NamesPage> serviceNamesAsync(
             Optional<String> prefix, OptionalInt limit, Optional<String> cursor) {
-        return runtime.callbacks().on(namesPage(prefix, limit, cursor));
+        return runtime.callbacks().on(fetchNames(prefix, limit, cursor));
     }
 
-    private CompletableFuture<NamesPage> namesPage(
+    private CompletableFuture<NamesPage> fetchNames(
             Optional<String> prefix, OptionalInt limit, Optional<String> cursor) {
         return runtime.calls().read((node, context) -> node.serviceNames(prefix, limit, cursor, context));
     }
@@ -420,15 +420,15 @@ public final class RegistryClient implements AutoCloseable {
      * @throws RegistryException {@code RegistryFault} if there are more than {@code inference.entriesMax} entries
      */
     public NamesPage allNames() {
-        return runtime.awaitQuery(everyName());
+        return runtime.awaitQuery(fetchAllNames());
     }
 
     /** Asynchronous version of {@link #allNames}. */
     public CompletionStage<NamesPage> allNamesAsync() {
-        return runtime.callbacks().on(everyName());
+        return runtime.callbacks().on(fetchAllNames());
     }
 
-    private CompletableFuture<NamesPage> everyName() {
+    private CompletableFuture<NamesPage> fetchAllNames() {
         InferenceConfig limits = runtime.config().inference();
         return EntryPages.fetch(
                 runtime.calls(), Optional.empty(), limits.entriesMax(), new QueryDeadline(runtime.nanos(), limits));
@@ -444,29 +444,29 @@ public final class RegistryClient implements AutoCloseable {
      *     assigns a new generation to each attempt
      */
     public LeaseGrant advertise(RegisterRequest request) {
-        return runtime.awaitWrite(advertised(request));
+        return runtime.awaitWrite(sendRegistration(request));
     }
 
     /** Asynchronous version of {@link #advertise}. */
     public CompletionStage<LeaseGrant> advertiseAsync(RegisterRequest request) {
-        return runtime.callbacks().on(advertised(request));
+        return runtime.callbacks().on(sendRegistration(request));
     }
 
-    private CompletableFuture<LeaseGrant> advertised(RegisterRequest request) {
+    private CompletableFuture<LeaseGrant> sendRegistration(RegisterRequest request) {
         return runtime.calls().write((node, context) -> node.advertise(request, context));
     }
 
     /** Renews leases once. A {@link Registration} is renewed automatically and does not need this. */
     public HeartbeatResult heartbeat(List<LeaseRef> leases) {
-        return runtime.awaitWrite(beaten(leases));
+        return runtime.awaitWrite(renew(leases));
     }
 
     /** Asynchronous version of {@link #heartbeat}. */
     public CompletionStage<HeartbeatResult> heartbeatAsync(List<LeaseRef> leases) {
-        return runtime.callbacks().on(beaten(leases));
+        return runtime.callbacks().on(renew(leases));
     }
 
-    private CompletableFuture<HeartbeatResult> beaten(List<LeaseRef> leases) {
+    private CompletableFuture<HeartbeatResult> renew(List<LeaseRef> leases) {
         List<LeaseRef> sent = List.copyOf(leases);
         return runtime.calls().write((node, context) -> node.heartbeat(sent, context));
     }
@@ -478,7 +478,7 @@ public final class RegistryClient implements AutoCloseable {
      * @throws RegistryException {@code StaleGeneration} if a newer generation is registered
      */
     public void deregister(LeaseRef lease) {
-        runtime.awaitWrite(deregistered(lease));
+        runtime.awaitWrite(sendDeregistration(lease));
     }
 
     /** Deregisters the current generation of an instance; see {@link #deregister(LeaseRef)}. */
@@ -488,10 +488,10 @@ public final class RegistryClient implements AutoCloseable {
 
     /** Asynchronous version of {@link #deregister(LeaseRef)}. */
     public CompletionStage<Void> deregisterAsync(LeaseRef lease) {
-        return runtime.callbacks().on(deregistered(lease));
+        return runtime.callbacks().on(sendDeregistration(lease));
     }
 
-    private CompletableFuture<Void> deregistered(LeaseRef lease) {
+    private CompletableFuture<Void> sendDeregistration(LeaseRef lease) {
         return runtime.calls().write((node, context) -> node.deregister(lease, context));
     }
 
@@ -502,7 +502,7 @@ public final class RegistryClient implements AutoCloseable {
      * @throws RegistryException {@code NotFound} if the instance is not registered
      */
     public void setStatus(InstanceId instance, InstanceStatus status, Optional<String> reason) {
-        runtime.awaitWrite(statusSet(instance, status, reason));
+        runtime.awaitWrite(sendStatus(instance, status, reason));
     }
 
     /** Overrides an instance's status; see {@link #setStatus(InstanceId, InstanceStatus, Optional)}. */
@@ -517,10 +517,10 @@ public final class RegistryClient implements AutoCloseable {
 
     /** Asynchronous version of {@link #setStatus(InstanceId, InstanceStatus, Optional)}. */
     public CompletionStage<Void> setStatusAsync(InstanceId instance, InstanceStatus status, Optional<String> reason) {
-        return runtime.callbacks().on(statusSet(instance, status, reason));
+        return runtime.callbacks().on(sendStatus(instance, status, reason));
     }
 
-    private CompletableFuture<Void> statusSet(InstanceId instance, InstanceStatus status, Optional<String> reason) {
+    private CompletableFuture<Void> sendStatus(InstanceId instance, InstanceStatus status, Optional<String> reason) {
         return runtime.calls().write((node, context) -> node.setStatus(instance, status, reason, context));
     }
 
@@ -531,15 +531,15 @@ public final class RegistryClient implements AutoCloseable {
      * @throws RegistryException {@code NotFound} if the instance is not registered; {@code NotReady} until all nodes support weights
      */
     public void setWeight(InstanceId instance, OptionalInt weight, Optional<String> reason) {
-        runtime.awaitWrite(weightSet(instance, weight, reason));
+        runtime.awaitWrite(sendWeight(instance, weight, reason));
     }
 
     /** Asynchronous version of {@link #setWeight}. */
     public CompletionStage<Void> setWeightAsync(InstanceId instance, OptionalInt weight, Optional<String> reason) {
-        return runtime.callbacks().on(weightSet(instance, weight, reason));
+        return runtime.callbacks().on(sendWeight(instance, weight, reason));
     }
 
-    private CompletableFuture<Void> weightSet(InstanceId instance, OptionalInt weight, Optional<String> reason) {
+    private CompletableFuture<Void> sendWeight(InstanceId instance, OptionalInt weight, Optional<String> reason) {
         return runtime.calls().write((node, context) -> node.setWeight(instance, weight, reason, context));
     }
 

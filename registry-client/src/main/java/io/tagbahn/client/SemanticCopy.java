@@ -191,7 +191,7 @@ public final class SemanticCopy implements AutoCloseable {
         if (closed) {
             return CompletableFuture.failedFuture(closedFailure());
         }
-        return reports.asked(query, onceLoaded(liveQuery(query)));
+        return reports.reportIfDue(query, onceLoaded(liveQuery(query)));
     }
 
     private CompletableFuture<SemanticAnswer> onceLoaded(LiveQuery live) {

@@ -161,7 +161,7 @@ public final class SemanticIndex {
     }
 
     private CompletableFuture<SemanticAnswer> answer(MatchQuery query) {
-        return reports.asked(query, client.whileOpen(() -> lookups.answer(query)))
+        return reports.reportIfDue(query, client.whileOpen(() -> lookups.answer(query)))
                 .thenApply(answer -> {
                     reports.selected(query, answer);
                     return answer;

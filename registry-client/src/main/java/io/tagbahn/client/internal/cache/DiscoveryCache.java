@@ -158,7 +158,7 @@ public final class DiscoveryCache {
     public <A> CompletableFuture<A> lookup(LookupQuery<A> query) {
         return config.entriesMax() == 0 || config.refreshEvery().isZero()
                 ? lookup(query, query::send, () -> fetch(query))
-                : fromMemory(query);
+                : lookUpInMemory(query);
     }
 
     /**
@@ -200,7 +200,7 @@ public final class DiscoveryCache {
 
     // ------------------------------------------------------------ background refresh
 
-    private <A> CompletableFuture<A> fromMemory(LookupQuery<A> query) {
+    private <A> CompletableFuture<A> lookUpInMemory(LookupQuery<A> query) {
         CompletableFuture<A> first;
         synchronized (this) {
             long now = polling.nanos().getAsLong();
@@ -246,13 +246,13 @@ public final class DiscoveryCache {
         }
         A shown = entry.good.orElseThrow();
         if (entry.failures > 0 || entry.unconfirmed) {
-            return markedStale(entry, shown, now);
+            return markStale(entry, shown, now);
         }
         return Outcome.of(
                 entry.query.aged(shown, entry.query.degradedReason(shown), new Freshness(age(entry, now), false)));
     }
 
-    private static <A> Outcome<A> markedStale(Entry<A> entry, A result, long now) {
+    private static <A> Outcome<A> markStale(Entry<A> entry, A result, long now) {
         Duration age = age(entry, now);
         return Outcome.stale(entry.query.aged(result, DegradedReason.INCOMPLETE, new Freshness(age, true)), age);
     }
@@ -279,8 +279,8 @@ public final class DiscoveryCache {
         stage.whenComplete((result, error) -> {
             Duration delay = jitteredInterval(0.8);
             try {
-                refreshed(entry, result, error);
-                delay = next(entry, error);
+                applyRefresh(entry, result, error);
+                delay = nextRefreshDelay(entry, error);
             } catch (RuntimeException e) {
                 log.warn("cannot cache a discovery result", e); // the refresh is still rescheduled
             } finally {
@@ -289,13 +289,13 @@ public final class DiscoveryCache {
         });
     }
 
-    private synchronized <A> void refreshed(Entry<A> entry, @Nullable A result, @Nullable Throwable error) {
+    private synchronized <A> void applyRefresh(Entry<A> entry, @Nullable A result, @Nullable Throwable error) {
         if (!entry.evicted) {
             applyResponse(entry.query, result, error);
         }
     }
 
-    private Duration next(Entry<?> entry, @Nullable Throwable error) {
+    private Duration nextRefreshDelay(Entry<?> entry, @Nullable Throwable error) {
         int failures;
         boolean hasJustReturned;
         synchronized (this) {
@@ -415,7 +415,7 @@ public final class DiscoveryCache {
     private <A> Outcome<A> serveStale(Entry<A> entry, long now) {
         A good = entry.good.orElseThrow();
         entry.unconfirmed = true;
-        return markedStale(entry, good, now);
+        return markStale(entry, good, now);
     }
 
     @GuardedBy("this")

@@ -80,7 +80,7 @@ public final class Fallbacks {
     }
 
     /** Returns the result of a lookup that {@linkplain #continues continued} in the next namespace. */
-    public static SemanticAnswer after(SemanticAnswer before, SemanticAnswer next) {
+    public static SemanticAnswer combine(SemanticAnswer before, SemanticAnswer next) {
         SemanticAnswer result = Availability.firstBest(List.of(before, next), Fallbacks::availability);
         return before.mayBeIncomplete() || next.mayBeIncomplete()
                 ? SemanticAnswers.marked(result, DegradedReason.INCOMPLETE, Freshness.NOW)
@@ -92,7 +92,7 @@ public final class Fallbacks {
      *
      * @throws io.tagbahn.model.InvalidArgument if nothing matched an ambiguous prefix, not even a tag of that spelling
      */
-    public static SemanticAnswer last(SemanticAnswer answer, MatchQuery query, Closure closure) {
+    public static SemanticAnswer checkUnambiguous(SemanticAnswer answer, MatchQuery query, Closure closure) {
         if (answer.matches().isEmpty()) {
             closure.concepts().find(query.pattern().spelling());
         }
@@ -105,13 +105,13 @@ public final class Fallbacks {
     }
 
     /** Matches the tags that the registry found again with the client's own ontologies, and says that it did so. */
-    public static SemanticAnswer rematched(
+    public static SemanticAnswer rematch(
             SemanticAnswer empty, SemanticAnswer found, MatchQuery query, Closure closure) {
         Map<String, List<Instance>> hosts = new HashMap<>();
         found.matches().forEach(match -> hosts.put(match.tag(), match.instances()));
         SemanticAnswer own = Matches.among(hosts, query, closure, found.degradedReason());
         return SemanticAnswers.withDiagnostic(
-                after(empty, own),
+                combine(empty, own),
                 "in fallback namespaces, only the tags that the registry's own inference finds were"
                         + " examined; to examine all, name the client's namespace and let its token read the fallbacks");
     }

@@ -71,21 +71,21 @@ final class HostWatches {
 
         private final LatestResponse<TagPeers> response;
 
-        Batch(List<WatchedTag> some, boolean isMergeable) {
-            this.requested = some.size();
+        Batch(List<WatchedTag> batchTags, boolean isMergeable) {
+            this.requested = batchTags.size();
             this.isMergeable = isMergeable;
-            members.addAll(some);
-            some.forEach(tag -> tag.batch = this);
+            members.addAll(batchTags);
+            batchTags.forEach(tag -> tag.batch = this);
             WatchedTarget target = new WatchedTarget.Tags(
-                    some.stream().map(tag -> tag.spelling).toList());
-            this.response = new LatestResponse<>(runtime, target, WatchUpdate::tags, thread, () -> responded(this));
+                    batchTags.stream().map(tag -> tag.spelling).toList());
+            this.response = new LatestResponse<>(runtime, target, WatchUpdate::tags, thread, () -> onResponse(this));
         }
     }
 
     private final ClientContext runtime;
     private final Executor thread;
 
-    private final CoalescingTask opening;
+    private final CoalescingTask openTask;
     private final Map<String, WatchedTag> tags = new HashMap<>();
     private final Set<WatchedTag> unwatched = new LinkedHashSet<>();
     private final Set<Batch> batches = new LinkedHashSet<>();
@@ -94,7 +94,7 @@ final class HostWatches {
         this.runtime = runtime;
         this.thread = thread;
 
-        this.opening = new CoalescingTask(thread, runtime.timer(), this::open);
+        this.openTask = new CoalescingTask(thread, runtime.timer(), this::open);
     }
 
     /** Watches a tag, and returns its hosts if they are known already. */
@@ -102,7 +102,7 @@ final class HostWatches {
         WatchedTag tag = tags.computeIfAbsent(spelling, WatchedTag::new);
         tag.subscribers.add(subscriber);
         if (tag.batch == null && unwatched.add(tag)) {
-            opening.request();
+            openTask.request();
         }
         return Optional.ofNullable(tag.hosts);
     }
@@ -128,7 +128,7 @@ final class HostWatches {
 
     private void reopen(Batch batch) {
         unwatched.addAll(dissolve(batch));
-        opening.request();
+        openTask.request();
     }
 
     /** Ends a batch's watch. Its tags keep their instances until another watch reports them. */
@@ -165,7 +165,7 @@ final class HostWatches {
         }
     }
 
-    private void responded(Batch batch) {
+    private void onResponse(Batch batch) {
         RegistryException failure = batch.response.failure().orElse(null);
         if (failure != null && Failures.isInvalidRequest(failure) && batch.members.size() > 1) {
             // The tags came from the registry and are valid, so the batch or its response is too large.
@@ -194,7 +194,7 @@ final class HostWatches {
     }
 
     void close() {
-        opening.end();
+        openTask.end();
         batches.forEach(batch -> batch.response.close());
     }
 }

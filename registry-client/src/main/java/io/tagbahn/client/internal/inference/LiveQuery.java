@@ -44,7 +44,7 @@ public final class LiveQuery {
     private final RegistryCopy data;
     private final QueryReports reports;
     private final FollowedResult<SemanticAnswer> followed;
-    private final CoalescingTask refreshing;
+    private final CoalescingTask refreshTask;
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
     private volatile State state = State.LOADING;
     private volatile long usedNanos;
@@ -68,8 +68,8 @@ public final class LiveQuery {
         this.lookup = new LookupQuery.Semantic(query, Optional.empty());
         this.data = data;
         this.reports = reports;
-        this.refreshing = new CoalescingTask(thread, runtime.timer(), this::refresh);
-        this.followed = new FollowedResult<>(runtime, lookup, outages, refreshing::request);
+        this.refreshTask = new CoalescingTask(thread, runtime.timer(), this::refresh);
+        this.followed = new FollowedResult<>(runtime, lookup, outages, refreshTask::request);
         this.usedNanos = runtime.nanos().getAsLong();
     }
 
@@ -114,7 +114,7 @@ public final class LiveQuery {
 
     /** Schedules a refresh. */
     public void refreshSoon() {
-        refreshing.request();
+        refreshTask.request();
     }
 
     /** Keeps the previous state while data is on its way. A failure affects only this query. */
@@ -122,7 +122,7 @@ public final class LiveQuery {
         try {
             Lag next = new Lag();
             Optional<SemanticAnswer> answer = data.answer(query(), next);
-            answer.ifPresent(this::answered);
+            answer.ifPresent(this::publish);
             waitingSinceNanos = answer.isPresent() || state == State.LOADING
                     ? OptionalLong.empty()
                     : OptionalLong.of(waitingSinceNanos.orElseGet(runtime.nanos()));
@@ -142,7 +142,7 @@ public final class LiveQuery {
         }
     }
 
-    private void answered(SemanticAnswer answer) {
+    private void publish(SemanticAnswer answer) {
         boolean hasChanged = followed.answered(answer);
         state = State.SERVING;
         followers.replaceAll((follower, isCurrent) -> {
@@ -157,7 +157,7 @@ public final class LiveQuery {
     }
 
     public void close() {
-        refreshing.end();
+        refreshTask.end();
         loaded.complete(null);
     }
 }

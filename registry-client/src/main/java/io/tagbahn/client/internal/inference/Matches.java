@@ -68,7 +68,7 @@ record Matches(MatchQuery query, MatchResult result, String ontologyVersion, int
     }
 
     /** Joins the tags with their instances, up to the query's limit. */
-    SemanticAnswer answer(TagPeers hosts, DegradedReason ofEntries) {
+    SemanticAnswer answer(TagPeers hosts, DegradedReason catalogReason) {
         List<SemanticMatch> matches = new ArrayList<>();
         for (Match match : result.matches()) {
             List<Instance> instances = hosts.instances().getOrDefault(match.tag(), List.of()).stream()
@@ -79,7 +79,7 @@ record Matches(MatchQuery query, MatchResult result, String ontologyVersion, int
                         match.tag(), match.degree(), match.distance(), match.explanation(), instances));
             }
         }
-        return answer(SemanticAnswers.limit(matches, query.limit()), ofEntries.worst(hosts.degradedReason()));
+        return answer(SemanticAnswers.limit(matches, query.limit()), catalogReason.worst(hosts.degradedReason()));
     }
 
     /** Returns an answer with the given matches, and with the diagnostics of this result. */

@@ -34,7 +34,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     private final NamespaceTags tags;
     private final Consumer<MatchQuery> listener;
     private final HostWatches watches;
-    private final CoalescingTask checking;
+    private final CoalescingTask departureCheck;
     private final Map<MatchQuery, Selection> selections = new HashMap<>();
 
     /** Whether records are being read, or the pause after that is running. */
@@ -45,7 +45,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
         this.tags = tags;
         this.listener = listener;
         this.watches = new HostWatches(tags.client(), tags.thread());
-        this.checking = new CoalescingTask(tags.thread(), tags.client().timer(), this::checkDepartures);
+        this.departureCheck = new CoalescingTask(tags.thread(), tags.client().timer(), this::checkDepartures);
     }
 
     /** Thread-safe. */
@@ -78,7 +78,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
         Optional<SemanticAnswer> answer = tags.index()
                 .flatMap(index -> selection.answer(index, tags.entries().degradedReason(), lag));
         if (!selection.departed().isEmpty()) {
-            checking.request();
+            departureCheck.request();
         }
         return answer;
     }
@@ -126,7 +126,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
                 .whenComplete(
                         (records, error) -> tags.client().polling().after(error == null ? RECHECK : RETRY_DELAY, () -> {
                             isChecking = false;
-                            checking.request();
+                            departureCheck.request();
                         }));
     }
 
@@ -140,7 +140,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     }
 
     void close() {
-        checking.end();
+        departureCheck.end();
         tags.close();
         watches.close();
     }

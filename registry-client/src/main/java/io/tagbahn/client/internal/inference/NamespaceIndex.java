@@ -96,13 +96,13 @@ final class NamespaceIndex {
         /** Selects the matching tags, and fetches the hosts of those that are new to this lookup. Runs on the tags' thread. */
         CompletableFuture<SemanticAnswer> match() {
             TagIndex index = index();
-            DegradedReason ofEntries = tags.entries().degradedReason();
+            DegradedReason catalogReason = tags.entries().degradedReason();
             tags.runs().failure().ifPresent(lag::reasoningFailed);
             Matches matches = Matches.of(index, query, tagsMax);
             List<String> unknown = matches.tags().stream().filter(fetched::add).toList();
-            return new TagHosts(tags.client(), deadline).of(unknown).thenCompose(found -> {
+            return new TagHosts(tags.client(), deadline).fetch(unknown).thenCompose(found -> {
                 hosts = TagHosts.union(hosts, found);
-                SemanticAnswer answer = matches.answer(hosts, ofEntries);
+                SemanticAnswer answer = matches.answer(hosts, catalogReason);
                 if (matches.isTooNarrowFor(answer)) {
                     tagsMax = matches.widerTagsMax();
                     return matchAgain();

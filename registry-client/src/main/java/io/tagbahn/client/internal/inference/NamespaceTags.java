@@ -43,7 +43,7 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
     private final ReasonerPace pace;
     private final CatalogMirror entries;
     private final ReasonerRuns runs;
-    private final CoalescingTask notifying;
+    private final CoalescingTask notifyTask;
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
 
     private volatile Optional<Listener> listener = Optional.empty();
@@ -69,7 +69,7 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
         this.entries = new CatalogMirror(
                 this.client.unrecorded().polling(), client.config().inference(), this);
         this.runs = new ReasonerRuns(client, thread, pace, this);
-        this.notifying = new CoalescingTask(thread, client.timer(), () -> listener.ifPresent(Listener::statusChanged));
+        this.notifyTask = new CoalescingTask(thread, client.timer(), () -> listener.ifPresent(Listener::statusChanged));
         this.index = TagIndex.empty(Closure.empty()).withNames(entries::contains);
     }
 
@@ -226,7 +226,7 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
     @Override
     public void statusChanged() {
         if (listener.isPresent()) {
-            notifying.request();
+            notifyTask.request();
         }
     }
 
@@ -234,6 +234,6 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
     public void close() {
         entries.close();
         runs.close();
-        notifying.end();
+        notifyTask.end();
     }
 }

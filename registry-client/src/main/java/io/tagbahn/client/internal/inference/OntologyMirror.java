@@ -90,13 +90,13 @@ public final class OntologyMirror implements OntologySource {
 
     @Override
     public CompletableFuture<Compiled> current() {
-        return runtime.calls().read(RegistryNode::status).thenCompose(status -> compiled(status.ontologyVersion()));
+        return runtime.calls().read(RegistryNode::status).thenCompose(status -> updateTo(status.ontologyVersion()));
     }
 
     @Override
     public CompletableFuture<Compiled> recent(Lag lag) {
         return runtime.calls().read(RegistryNode::status).thenCompose(status -> {
-            CompletableFuture<Compiled> compiled = compiled(status.ontologyVersion());
+            CompletableFuture<Compiled> compiled = updateTo(status.ontologyVersion());
             return compiled.isDone()
                     ? compiled
                     : backlog.orElseThrow().await(compiled, lag).thenApply(done -> latest);
@@ -118,7 +118,7 @@ public final class OntologyMirror implements OntologySource {
         return reasoning.isEmpty();
     }
 
-    private CompletableFuture<Compiled> compiled(String reported) {
+    private CompletableFuture<Compiled> updateTo(String reported) {
         CompletableFuture<Void> start = new CompletableFuture<>();
         CompletableFuture<Compiled> next;
         synchronized (this) {
@@ -135,10 +135,10 @@ public final class OntologyMirror implements OntologySource {
             update = next;
             requestedVersion = reported;
         }
-        Runnable closing = this::close;
-        runtime.addCloseAction(closing); // only during the update, because nobody closes an index
+        Runnable closeAction = this::close;
+        runtime.addCloseAction(closeAction); // only during the update, because nobody closes an index
         CompletionStage<Compiled> ended = next;
-        ended.whenComplete((done, error) -> runtime.removeCloseAction(closing));
+        ended.whenComplete((done, error) -> runtime.removeCloseAction(closeAction));
         start.complete(null); // outside the lock, because a call runs the application's token source
         return next;
     }
@@ -159,7 +159,7 @@ public final class OntologyMirror implements OntologySource {
                         if (!(cause instanceof InvalidArgument invalid && Failures.isInvalidRequest(invalid))) {
                             throw cause;
                         }
-                        failed(invalid, reported);
+                        recordFailure(invalid, reported);
                         reportedVersion = reported;
                     }
                     return latest;
@@ -219,7 +219,7 @@ public final class OntologyMirror implements OntologySource {
                         : Compiled.of(Closure.of(ontologies, scope));
                 retryNanos = OptionalLong.empty();
             } catch (InvalidArgument e) {
-                failed(e, version);
+                recordFailure(e, version);
             }
         }
         reportedVersion = reported;
@@ -234,7 +234,7 @@ public final class OntologyMirror implements OntologySource {
                 .orElse(scope);
     }
 
-    private void failed(InvalidArgument failure, String version) {
+    private void recordFailure(InvalidArgument failure, String version) {
         boolean isTooLarge = OntologyBudget.isRefusal(failure);
         boolean delegates = isTooLarge && infersLikeTheRegistry();
         boolean wasTooLarge = latest.isDelegated()

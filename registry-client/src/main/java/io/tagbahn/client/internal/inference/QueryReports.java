@@ -80,7 +80,7 @@ public final class QueryReports {
     }
 
     /** Reports a query if that is due, and returns its answer unchanged. */
-    public CompletableFuture<SemanticAnswer> asked(MatchQuery query, CompletableFuture<SemanticAnswer> answer) {
+    public CompletableFuture<SemanticAnswer> reportIfDue(MatchQuery query, CompletableFuture<SemanticAnswer> answer) {
         if (!reportsQueries()) {
             return answer; // the query's names are not the registry's
         }
@@ -164,17 +164,17 @@ public final class QueryReports {
     /**
      * Prefers the tags of the last report, because each different list takes a row in the registry's record.
      *
-     * @param ofRegistry empty if the query itself is not reported
+     * @param registryTags empty if the query itself is not reported
      */
-    private static Selected select(List<String> matched, Optional<Set<String>> ofRegistry, Selected last) {
-        Set<String> known = ofRegistry.orElse(Set.of());
+    private static Selected select(List<String> matched, Optional<Set<String>> registryTags, Selected last) {
+        Set<String> known = registryTags.orElse(Set.of());
         List<String> derived = Stream.concat(last.derived().stream().filter(matched::contains), matched.stream())
                 .filter(tag -> !known.contains(tag))
                 .distinct()
                 .limit(DERIVED_MAX)
                 .sorted()
                 .toList();
-        return new Selected(derived, ofRegistry.isPresent(), matched.hashCode());
+        return new Selected(derived, registryTags.isPresent(), matched.hashCode());
     }
 
     /** If a rule makes {@code wallet} a {@code payment}, the report is "any of payment and wallet", so that either can replace the other. */

@@ -56,15 +56,15 @@ final class ReasonerRuns {
     private final Executor thread;
     private final ReasonerPace pace;
     private final Target target;
-    private final CoalescingTask starting;
-    private final Runnable closing = this::close;
+    private final CoalescingTask startTask;
+    private final Runnable closeAction = this::close;
 
     /** Its queue holds one task, because runs do not overlap. */
     private final ThreadPoolExecutor worker = new ThreadPoolExecutor(
             0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.daemon("tagbahn-client-facts"));
 
     private final Set<String> facts = new HashSet<>();
-    private Set<String> read = Set.of();
+    private Set<String> factsRead = Set.of();
     private List<String> illTyped = List.of();
     private @Nullable TagReasoner reasoner;
     private @Nullable Run running;
@@ -80,7 +80,7 @@ final class ReasonerRuns {
         this.thread = thread;
         this.pace = pace;
         this.target = target;
-        this.starting = new CoalescingTask(thread, client.timer(), this::start);
+        this.startTask = new CoalescingTask(thread, client.timer(), this::start);
     }
 
     /** Sets the reasoner for the current ontologies. No run starts before the first call. */
@@ -116,7 +116,7 @@ final class ReasonerRuns {
 
     /** Returns whether the last run has read a fact. */
     boolean hasRead(String fact) {
-        return read.contains(fact);
+        return factsRead.contains(fact);
     }
 
     /** Returns the changes that the conclusions lack, if there are any. */
@@ -139,7 +139,7 @@ final class ReasonerRuns {
     private void enqueue() {
         if (queued == null) {
             queued = new Run(new Backlog(client.polling()), new CompletableFuture<>());
-            starting.request();
+            startTask.request();
             target.statusChanged();
         }
     }
@@ -153,7 +153,7 @@ final class ReasonerRuns {
         long beganNanos = client.nanos().getAsLong();
         Duration delay = pace.delay(beganNanos);
         if (ended > 0 && !delay.isZero()) {
-            client.polling().after(delay, starting::request);
+            client.polling().after(delay, startTask::request);
             return;
         }
         running = run;
@@ -161,11 +161,11 @@ final class ReasonerRuns {
         Set<String> input = new HashSet<>(facts);
         TagIndex tags = target.runStarted();
         CompletionStage<Result> work = CompletableFuture.supplyAsync(() -> conclude(current, input, tags), worker);
-        client.addCloseAction(closing); // only during the run, because nobody closes an index
+        client.addCloseAction(closeAction); // only during the run, because nobody closes an index
         work.whenComplete((result, error) -> {
-            client.removeCloseAction(closing);
+            client.removeCloseAction(closeAction);
             new CoalescingTask(thread, client.timer(), () -> {
-                        read = input;
+                        factsRead = input;
                         finish(beganNanos, result, error);
                         run.done().complete(null);
                     })
@@ -193,7 +193,7 @@ final class ReasonerRuns {
             fail(Futures.cause(error));
         }
         target.runEnded(Optional.ofNullable(result).map(Result::index));
-        starting.request();
+        startTask.request();
     }
 
     private void warnAbout(List<String> leftOut) {
@@ -225,8 +225,8 @@ final class ReasonerRuns {
 
     /** Cancels a running reasoner. Thread-safe. */
     void close() {
-        starting.end();
+        startTask.end();
         worker.shutdownNow();
-        client.removeCloseAction(closing);
+        client.removeCloseAction(closeAction);
     }
 }

@@ -90,15 +90,15 @@ public final class RegistryCopy {
         return ontologies.value().flatMap(compiled -> {
             if (compiled.isDelegated()) {
                 own.release(query);
-                return fromRegistry(query, query);
+                return watchInRegistry(query, query);
             }
             Closure closure = compiled.require();
             closure.concepts().resolve(query.pattern());
-            return inNamespaces(query, closure, lag).map(answer -> Fallbacks.last(answer, query, closure));
+            return searchNamespaces(query, closure, lag).map(answer -> Fallbacks.checkUnambiguous(answer, query, closure));
         });
     }
 
-    private Optional<SemanticAnswer> inNamespaces(MatchQuery query, Closure closure, Lag lag) {
+    private Optional<SemanticAnswer> searchNamespaces(MatchQuery query, Closure closure, Lag lag) {
         Optional<SemanticAnswer> answer = own.answer(query, lag);
         if (answer.isEmpty()) {
             return answer;
@@ -111,11 +111,11 @@ public final class RegistryCopy {
         return fallbackList
                 .value()
                 .flatMap(list -> list.isPresent()
-                        ? inFallbacks(query, closure, answer.get(), list.get(), lag)
-                        : delegated(query, closure, answer.get()));
+                        ? searchFallbacks(query, closure, answer.get(), list.get(), lag)
+                        : delegate(query, closure, answer.get()));
     }
 
-    private Optional<SemanticAnswer> inFallbacks(
+    private Optional<SemanticAnswer> searchFallbacks(
             MatchQuery query, Closure closure, SemanticAnswer empty, List<Namespace> list, Lag lag) {
         SemanticAnswer answer = empty;
         int tried = 0;
@@ -123,26 +123,26 @@ public final class RegistryCopy {
             NamespaceCopy copy = fallbacks.computeIfAbsent(
                     list.get(tried++), name -> new NamespaceCopy(tags.inNamespace(name), listener).start());
             if (copy.isNotAllowed()) {
-                return delegated(query, closure, answer);
+                return delegate(query, closure, answer);
             }
             Optional<SemanticAnswer> next = copy.answer(query, lag);
             if (next.isEmpty()) {
                 return next;
             }
-            answer = Fallbacks.after(answer, next.get());
+            answer = Fallbacks.combine(answer, next.get());
         }
         releaseFallbacks(query, list.subList(0, tried));
         return Optional.of(answer);
     }
 
-    private Optional<SemanticAnswer> delegated(MatchQuery query, Closure closure, SemanticAnswer empty) {
+    private Optional<SemanticAnswer> delegate(MatchQuery query, Closure closure, SemanticAnswer empty) {
         return source.infersLikeTheRegistry()
-                ? fromRegistry(query, query)
-                : fromRegistry(query, Fallbacks.forRegistry(query, closure))
-                        .map(found -> Fallbacks.rematched(empty, found, query, closure));
+                ? watchInRegistry(query, query)
+                : watchInRegistry(query, Fallbacks.forRegistry(query, closure))
+                        .map(found -> Fallbacks.rematch(empty, found, query, closure));
     }
 
-    private Optional<SemanticAnswer> fromRegistry(MatchQuery query, MatchQuery sent) {
+    private Optional<SemanticAnswer> watchInRegistry(MatchQuery query, MatchQuery sent) {
         Delegation delegation = delegations.get(query);
         if (delegation == null || !delegation.sent().equals(sent)) {
             endDelegation(query);

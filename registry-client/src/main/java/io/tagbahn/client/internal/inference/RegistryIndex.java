@@ -67,13 +67,13 @@ public final class RegistryIndex {
                 last.isDelegated() ? Optional.empty() : Optional.of(entries.refresh());
         CompletableFuture<SemanticAnswer> answer = compiled.thenCompose(known -> {
             if (known.isDelegated()) {
-                return fromRegistry(query, deadline);
+                return askRegistry(query, deadline);
             }
             Closure closure = known.require();
             known.failure().ifPresent(lag::reasoningFailed);
             return own.answer(query, tagsRead.orElseGet(entries::refresh), deadline, lag)
                     .thenCompose(found -> orFallback(found, query, closure, deadline, lag))
-                    .thenApply(found -> Fallbacks.last(found, query, closure));
+                    .thenApply(found -> Fallbacks.checkUnambiguous(found, query, closure));
         });
         return deadline.limit(
                 answer.thenCompose(found -> runtime.calls().restarts().checked().thenApply(done -> found)),
@@ -86,40 +86,40 @@ public final class RegistryIndex {
             return CompletableFuture.completedFuture(found);
         }
         if (ontologies.infersLikeTheRegistry()) {
-            return fromRegistry(query, deadline); // one call, and it needs no permission in the fallbacks
+            return askRegistry(query, deadline); // one call, and it needs no permission in the fallbacks
         }
-        Supplier<CompletableFuture<SemanticAnswer>> delegated = () -> fromRegistry(
+        Supplier<CompletableFuture<SemanticAnswer>> delegated = () -> askRegistry(
                         Fallbacks.forRegistry(query, closure), deadline)
-                .thenApplyAsync(other -> Fallbacks.rematched(found, other, query, closure), runtime.inference());
+                .thenApplyAsync(other -> Fallbacks.rematch(found, other, query, closure), runtime.inference());
         return Fallbacks.fetch(runtime)
                 .thenCompose(list -> list.isEmpty()
                         ? delegated.get()
-                        : inFallbacks(found, list.get(), query, deadline, lag)
+                        : searchFallbacks(found, list.get(), query, deadline, lag)
                                 .exceptionallyCompose(error -> Failures.isNotAllowed(Failures.of(error))
                                         ? delegated.get()
                                         : CompletableFuture.failedFuture(error)));
     }
 
-    private CompletableFuture<SemanticAnswer> inFallbacks(
+    private CompletableFuture<SemanticAnswer> searchFallbacks(
             SemanticAnswer empty, List<Namespace> list, MatchQuery query, QueryDeadline deadline, Lag lag) {
         fallbacks.keySet().retainAll(list);
         CompletableFuture<SemanticAnswer> answer = CompletableFuture.completedFuture(empty);
         for (Namespace namespace : list) {
             answer = answer.thenCompose(before -> Fallbacks.continues(before)
-                    ? inFallback(namespace, query, deadline, lag).thenApply(next -> Fallbacks.after(before, next))
+                    ? searchFallback(namespace, query, deadline, lag).thenApply(next -> Fallbacks.combine(before, next))
                     : CompletableFuture.completedFuture(before));
         }
         return answer;
     }
 
-    private CompletableFuture<SemanticAnswer> inFallback(
+    private CompletableFuture<SemanticAnswer> searchFallback(
             Namespace namespace, MatchQuery query, QueryDeadline deadline, Lag lag) {
         NamespaceIndex index = fallbacks.computeIfAbsent(
                 namespace, name -> new NamespaceIndex(own.tags().inNamespace(name)));
         return index.answer(query, index.tags().entries().refresh(), deadline, lag);
     }
 
-    private CompletableFuture<SemanticAnswer> fromRegistry(MatchQuery query, QueryDeadline deadline) {
+    private CompletableFuture<SemanticAnswer> askRegistry(MatchQuery query, QueryDeadline deadline) {
         return runtime.calls()
                 .call(deadline.ofCall(), Criticality.NORMAL, new LookupQuery.Semantic(query, Optional.empty())::send);
     }

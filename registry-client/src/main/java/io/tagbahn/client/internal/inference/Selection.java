@@ -76,9 +76,9 @@ final class Selection implements HostWatches.Subscriber {
      *
      * @throws RegistryException if the hosts cannot be kept current
      */
-    Optional<SemanticAnswer> answer(TagIndex index, DegradedReason ofEntries, Lag lag) {
+    Optional<SemanticAnswer> answer(TagIndex index, DegradedReason catalogReason, Lag lag) {
         Matches matches = currentMatches(index);
-        DegradedReason reason = ofEntries.worst(reasonOfWatches());
+        DegradedReason reason = catalogReason.worst(reasonOfWatches());
         pendingSinceNanos.values().stream().findFirst().ifPresent(lag::lacksChange);
         if (!awaited.isEmpty() && (lastAnswer == null || (hosts.departed().isEmpty() && !hosts.canTakeCalls()))) {
             return Optional.empty();

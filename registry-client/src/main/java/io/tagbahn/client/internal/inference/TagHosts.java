@@ -35,18 +35,18 @@ final class TagHosts {
                 runtime.config().connection().frameBytesMax());
     }
 
-    CompletableFuture<TagPeers> of(List<String> tags) {
+    CompletableFuture<TagPeers> fetch(List<String> tags) {
         CompletableFuture<TagPeers> all = CompletableFuture.completedFuture(new TagPeers(Map.of(), false));
         if (tags.isEmpty()) {
             return all;
         }
         for (List<String> batch : parts(runtime, tags, tags.size())) {
-            all = all.thenCompose(before -> batch(batch).thenApply(hosts -> union(before, hosts)));
+            all = all.thenCompose(before -> fetchBatch(batch).thenApply(hosts -> union(before, hosts)));
         }
         return all;
     }
 
-    private CompletableFuture<TagPeers> batch(List<String> tags) {
+    private CompletableFuture<TagPeers> fetchBatch(List<String> tags) {
         return runtime.calls()
                 .call(deadline.ofCall(), Criticality.NORMAL, (node, context) -> node.tagDiscover(tags, context))
                 .exceptionallyCompose(error -> {
@@ -58,8 +58,8 @@ final class TagHosts {
                         // The tags came from the registry and are valid, so the batch or its response is too large.
                         List<String> first = tags.subList(0, tags.size() / 2);
                         List<String> second = tags.subList(tags.size() / 2, tags.size());
-                        return batch(first)
-                                .thenCompose(before -> batch(second).thenApply(hosts -> union(before, hosts)));
+                        return fetchBatch(first)
+                                .thenCompose(before -> fetchBatch(second).thenApply(hosts -> union(before, hosts)));
                     }
                     return CompletableFuture.failedFuture(cause);
                 });

@@ -48,7 +48,7 @@ public final class Heartbeat {
     private final RandomGenerator random;
     private final LeaseKeeper keeper;
 
-    private final Runnable restartListener = this::restarted;
+    private final Runnable restartListener = this::onRestart;
 
     private Optional<Scheduler.Scheduled> next = Optional.empty();
     private long nextAtNanos;
@@ -75,10 +75,10 @@ public final class Heartbeat {
     }
 
     /** Ensures a heartbeat within the interval of a newly granted lease, even if the next one was due later. */
-    void soon(LeaseGrant grant) {
+    void scheduleFor(LeaseGrant grant) {
         calls.restarts().addListener(restartListener);
         if (callsInFlight == 0) { // otherwise it is scheduled when the current heartbeat ends
-            schedule(part(interval(grant), 0.5, 1.0));
+            schedule(randomFraction(interval(grant), 0.5, 1.0));
         }
     }
 
@@ -90,7 +90,7 @@ public final class Heartbeat {
         }
     }
 
-    private void restarted() {
+    private void onRestart() {
         try {
             timer.execute(() -> {
                 afterRestart = true;
@@ -121,7 +121,7 @@ public final class Heartbeat {
                 lease.recordCall(now, afterRestart ? grant.heartbeat() : Duration.ZERO);
                 interval = min(interval, interval(grant));
                 if (now - lease.renewedAtNanos > grant.lease().toNanos()) {
-                    keeper.lost(lease);
+                    keeper.markLost(lease);
                 }
             } else if (lease.isProbing()) {
                 refs.add(new LeaseRef(lease.handle.id(), PROBE_GENERATION));
@@ -139,17 +139,17 @@ public final class Heartbeat {
 
     private void call(List<LeaseRef> refs, Duration interval, long sentAtNanos) {
         Duration timeout = min(config.call().writeTimeout(), interval.dividedBy(2));
-        CompletionStage<HeartbeatResult> beaten =
+        CompletionStage<HeartbeatResult> response =
                 calls.call(timeout, Criticality.CRITICAL, (node, context) -> node.heartbeat(refs, context));
-        beaten.whenComplete((result, error) -> {
+        response.whenComplete((result, error) -> {
             try {
                 timer.execute(() -> {
                     if (error == null) {
                         applyResponse(refs, result, sentAtNanos);
                     } else {
-                        failed(Causes.describe(error));
+                        recordFailure(Causes.describe(error));
                     }
-                    ended();
+                    finishCall();
                 });
             } catch (RejectedExecutionException e) {
                 log.debug("client closed while a heartbeat was in flight", e);
@@ -163,19 +163,19 @@ public final class Heartbeat {
         for (LeaseRef ref : refs) {
             if (ref.generation() == PROBE_GENERATION) {
                 if (unknown.contains(ref)) {
-                    keeper.free(ref.instanceId());
+                    keeper.onIdFree(ref.instanceId());
                 }
             } else if (superseded.contains(ref)) {
-                keeper.superseded(ref);
+                keeper.onSuperseded(ref);
             } else if (unknown.contains(ref)) {
-                keeper.unknown(ref);
+                keeper.onUnknown(ref);
             } else {
-                keeper.renewed(ref, sentAtNanos);
+                keeper.onRenewed(ref, sentAtNanos);
             }
         }
     }
 
-    private void failed(String reason) {
+    private void recordFailure(String reason) {
         failed = true;
         if (!failing) {
             failing = true;
@@ -184,7 +184,7 @@ public final class Heartbeat {
     }
 
     /** Schedules the next heartbeat once the last call of this one has completed. */
-    private void ended() {
+    private void finishCall() {
         callsInFlight--;
         if (callsInFlight > 0) {
             return;
@@ -203,7 +203,7 @@ public final class Heartbeat {
         if (dueNow) {
             schedule(INTERVAL_MIN);
         }
-        interval.ifPresent(length -> schedule(failed ? part(length, 0.0, 0.5) : part(length, 0.8, 1.0)));
+        interval.ifPresent(length -> schedule(failed ? randomFraction(length, 0.0, 0.5) : randomFraction(length, 0.8, 1.0)));
     }
 
     private void schedule(Duration delay) {
@@ -216,7 +216,7 @@ public final class Heartbeat {
         next = Optional.of(timer.after(delay, this::beat));
     }
 
-    private Duration part(Duration interval, double from, double to) {
+    private Duration randomFraction(Duration interval, double from, double to) {
         return Duration.ofNanos((long) (interval.toNanos() * (from + (to - from) * random.nextDouble())));
     }
 

@@ -148,22 +148,22 @@ public final class LeaseKeeper {
     }
 
     public CompletableFuture<LeaseGrant> update(LeaseState lease, Instance instance, List<Tag> tags) {
-        return update(lease, now -> new LeaseData(instance, tags, generations.next()));
+        return update(lease, current -> new LeaseData(instance, tags, generations.next()));
     }
 
     public CompletableFuture<LeaseGrant> update(LeaseState lease, Instance instance) {
-        return update(lease, now -> new LeaseData(instance, now.tags(), generations.next()));
+        return update(lease, current -> new LeaseData(instance, current.tags(), generations.next()));
     }
 
     public CompletableFuture<LeaseGrant> updateTags(LeaseState lease, List<Tag> tags) {
-        return update(lease, now -> new LeaseData(now.instance(), tags, generations.next()));
+        return update(lease, current -> new LeaseData(current.instance(), tags, generations.next()));
     }
 
     private CompletableFuture<LeaseGrant> update(LeaseState lease, Function<LeaseData, LeaseData> change) {
         CompletableFuture<LeaseGrant> result = new CompletableFuture<>();
         boolean posted = post(() -> {
             if (lease.state.isFinal()) {
-                result.completeExceptionally(ended(lease));
+                result.completeExceptionally(endedError(lease));
                 return;
             }
             LeaseData wanted = change.apply(lease.wanted);
@@ -239,7 +239,7 @@ public final class LeaseKeeper {
             rest.forEach(this::markClosed);
             long deadlineNanos = nanos.getAsLong() + timeout.toNanos();
             int[] running = {0};
-            endSome(rest, running, deadlineNanos, done);
+            deregisterNext(rest, running, deadlineNanos, done);
         });
         if (!posted) {
             done.complete(null);
@@ -247,7 +247,7 @@ public final class LeaseKeeper {
         return done;
     }
 
-    private void endSome(Queue<LeaseState> rest, int[] running, long deadlineNanos, CompletableFuture<Void> done) {
+    private void deregisterNext(Queue<LeaseState> rest, int[] running, long deadlineNanos, CompletableFuture<Void> done) {
         while (!rest.isEmpty() && running[0] < DEREGISTERING_MAX) {
             LeaseState lease = rest.remove();
             running[0]++;
@@ -261,7 +261,7 @@ public final class LeaseKeeper {
                                     Futures.cause(error).getMessage());
                         }
                         running[0]--;
-                        endSome(rest, running, deadlineNanos, done);
+                        deregisterNext(rest, running, deadlineNanos, done);
                     }));
         }
         if (rest.isEmpty() && running[0] == 0) {
@@ -319,14 +319,14 @@ public final class LeaseKeeper {
                         return;
                     }
                     if (error == null) {
-                        granted(lease, sent, sentAtNanos, grant);
+                        onGranted(lease, sent, sentAtNanos, grant);
                     } else {
-                        failed(lease, sent, Failures.of(error));
+                        onFailure(lease, sent, Failures.of(error));
                     }
                 }));
     }
 
-    private void granted(LeaseState lease, LeaseData sent, long sentAtNanos, LeaseGrant grant) {
+    private void onGranted(LeaseState lease, LeaseData sent, long sentAtNanos, LeaseGrant grant) {
         RegistrationState before = lease.state;
         lease.accepted = Optional.of(sent);
         lease.generationSent = Math.max(lease.generationSent, sent.generation());
@@ -359,7 +359,7 @@ public final class LeaseKeeper {
         if (lease.wanted.generation() > sent.generation()) {
             send(lease);
         }
-        heartbeat.soon(grant);
+        heartbeat.scheduleFor(grant);
         long requestedMillis = config.lease().duration().toMillis();
         if (grant.lease().toMillis() != requestedMillis && !clampReported) {
             clampReported = true;
@@ -370,15 +370,15 @@ public final class LeaseKeeper {
         }
     }
 
-    private void failed(LeaseState lease, LeaseData sent, RegistryException error) {
+    private void onFailure(LeaseState lease, LeaseData sent, RegistryException error) {
         if (error instanceof StaleGeneration stale) {
-            stale(lease, sent, stale);
+            onStaleGeneration(lease, sent, stale);
         } else if (error instanceof InvalidArgument invalid
                 && invalid.field().equals("generation")
                 && lease.lowerGeneration(sent.generation())) {
             send(lease);
         } else if (Failures.isInvalidRequest(error) || error instanceof InvalidServiceName) {
-            invalid(lease, sent, error);
+            onInvalidRequest(lease, sent, error);
         } else if (error instanceof Unauthorized denied && lease.accepted.isEmpty() && !awaitsToken(denied)) {
             refuse(lease, error);
         } else {
@@ -392,7 +392,7 @@ public final class LeaseKeeper {
         return denied.reason() != Unauthorized.Reason.NOT_ALLOWED && !hasFixedToken;
     }
 
-    private void stale(LeaseState lease, LeaseData sent, StaleGeneration stale) {
+    private void onStaleGeneration(LeaseState lease, LeaseData sent, StaleGeneration stale) {
         boolean newerWaits = lease.wanted.generation() > Math.max(sent.generation(), stale.current());
         // A starting process supersedes any existing registration, whatever the clocks say. An established registration
         // yields to a higher generation, but not to an equal one, which is its own retry or its own deregistration.
@@ -414,11 +414,11 @@ public final class LeaseKeeper {
             lease.wanted = lease.wanted.withGeneration(stale.current());
             heartbeat.beatNow();
         } else {
-            superseded(lease, stale);
+            markSuperseded(lease, stale);
         }
     }
 
-    private void invalid(LeaseState lease, LeaseData sent, RegistryException error) {
+    private void onInvalidRequest(LeaseState lease, LeaseData sent, RegistryException error) {
         lease.fail(sent.generation(), error);
         if (lease.wanted.generation() > sent.generation()) {
             send(lease);
@@ -446,10 +446,10 @@ public final class LeaseKeeper {
         if (lease.failures++ == 0) {
             log.warn("cannot register {}; retrying: {}", sent.instance().id().value(), error.getMessage());
         }
-        retryAfter(lease, delay);
+        scheduleRetry(lease, delay);
     }
 
-    private void retryAfter(LeaseState lease, Duration delay) {
+    private void scheduleRetry(LeaseState lease, Duration delay) {
         lease.cancelRetry();
         try {
             lease.retry = Optional.of(timer.after(delay, () -> send(lease)));
@@ -474,7 +474,7 @@ public final class LeaseKeeper {
         lease.events.execute(() -> lease.listener.onRefused(lease.handle, error));
     }
 
-    private void superseded(LeaseState lease, StaleGeneration stale) {
+    private void markSuperseded(LeaseState lease, StaleGeneration stale) {
         log.warn(
                 "{} was superseded by another process",
                 lease.wanted.instance().id().value());
@@ -512,7 +512,7 @@ public final class LeaseKeeper {
         leases.remove(lease.wanted.instance().id(), lease);
     }
 
-    private static RegistryException ended(LeaseState lease) {
+    private static RegistryException endedError(LeaseState lease) {
         return lease.state == RegistrationState.SUPERSEDED
                 ? supersession(lease.handle.id(), lease.generationSent)
                 : new Unreachable("the registration has ended: " + lease.state);
@@ -525,7 +525,7 @@ public final class LeaseKeeper {
     }
 
     /** Records that a call sent at the given time renewed a lease. */
-    void renewed(LeaseRef ref, long sentAtNanos) {
+    void onRenewed(LeaseRef ref, long sentAtNanos) {
         LeaseState lease = leaseFor(ref);
         if (lease == null || !lease.known) {
             return;
@@ -540,15 +540,15 @@ public final class LeaseKeeper {
     }
 
     /** Registers a lease that the registry does not know again, after a random delay. */
-    void unknown(LeaseRef ref) {
+    void onUnknown(LeaseRef ref) {
         LeaseState lease = leaseFor(ref);
         if (lease == null || !lease.known) {
             return;
         }
         lease.known = false;
-        lost(lease);
+        markLost(lease);
         if (!lease.inFlight && lease.retry.isEmpty()) {
-            retryAfter(lease, Duration.ofNanos((long) (spreadNanos(lease) * random.nextDouble())));
+            scheduleRetry(lease, Duration.ofNanos((long) (spreadNanos(lease) * random.nextDouble())));
         }
     }
 
@@ -564,7 +564,7 @@ public final class LeaseKeeper {
     }
 
     /** Yields to a newer generation that the registry has, unless this client sent that generation. */
-    void superseded(LeaseRef ref) {
+    void onSuperseded(LeaseRef ref) {
         LeaseState lease = leaseFor(ref);
         if (lease == null || ref.generation() != lease.generationSent) {
             return;
@@ -572,7 +572,7 @@ public final class LeaseKeeper {
         if (config.lease().standby()) {
             standBy(lease, supersession(ref.instanceId(), ref.generation()));
         } else {
-            superseded(lease, supersession(ref.instanceId(), ref.generation()));
+            markSuperseded(lease, supersession(ref.instanceId(), ref.generation()));
         }
     }
 
@@ -580,7 +580,7 @@ public final class LeaseKeeper {
      * Registers a standby whose id is free. Its generation only counts up, so that it cannot displace a process that has
      * taken the id since the probe.
      */
-    void free(InstanceId id) {
+    void onIdFree(InstanceId id) {
         LeaseState lease = leases.get(id);
         if (lease != null && lease.isProbing()) {
             long generation = lease.wanted.generation() + 1;
@@ -591,7 +591,7 @@ public final class LeaseKeeper {
     }
 
     /** Marks a lease as lost: it expired without renewal, or the registry does not know it. */
-    void lost(LeaseState lease) {
+    void markLost(LeaseState lease) {
         if (lease.state == RegistrationState.REGISTERED) {
             lease.state = RegistrationState.LOST;
             lease.publish();

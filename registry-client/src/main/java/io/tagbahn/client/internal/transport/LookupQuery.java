@@ -275,9 +275,9 @@ public sealed interface LookupQuery<A>
 
     /** Returns whether the fresh result contains every cached instance under the same name or tag. */
     default boolean covers(A fresh, A cached) {
-        Map<String, List<Instance>> there = instances(fresh);
+        Map<String, List<Instance>> freshByEntry = instances(fresh);
         return instances(cached).entrySet().stream().allMatch(entry -> {
-            Set<InstanceId> ids = there.getOrDefault(entry.getKey(), List.of()).stream()
+            Set<InstanceId> ids = freshByEntry.getOrDefault(entry.getKey(), List.of()).stream()
                     .map(Instance::id)
                     .collect(Collectors.toSet());
             return entry.getValue().stream().map(Instance::id).allMatch(ids::contains);

@@ -207,7 +207,7 @@ public final class NodePicker {
         long now = nanos.getAsLong();
         KnownNode best = preferred
                 .filter(known -> isUsable(known, tried, now))
-                .or(() -> toProbe(tried, now))
+                .or(() -> claimProbe(tried, now))
                 .or(() -> cheapest(tried, now))
                 .orElseGet(() -> fallback(tried, now));
         best.picked(turn.getAndIncrement());
@@ -249,7 +249,7 @@ public final class NodePicker {
         return !tried.contains(known) && known.health(now) == Health.FINE;
     }
 
-    private Optional<KnownNode> toProbe(Collection<KnownNode> tried, long now) {
+    private Optional<KnownNode> claimProbe(Collection<KnownNode> tried, long now) {
         for (KnownNode known : nodes) {
             if (!tried.contains(known) && known.tryProbe(now, PROBE_LAPSES_AFTER)) {
                 return Optional.of(known);
@@ -283,11 +283,11 @@ public final class NodePicker {
 
     private Optional<KnownNode> cheaperOfTwo(
             List<KnownNode> all, int from, int to, Collection<KnownNode> tried, long now) {
-        int first = drawn(all, from, to, -1, tried, now);
+        int first = drawHealthy(all, from, to, -1, tried, now);
         if (first < 0) {
             return Optional.empty();
         }
-        int second = drawn(all, from, to, first, tried, now);
+        int second = drawHealthy(all, from, to, first, tried, now);
         KnownNode one = all.get(first);
         if (second < 0) {
             return Optional.of(one);
@@ -296,19 +296,19 @@ public final class NodePicker {
         return Optional.of(other.cost(now) < one.cost(now) ? other : one);
     }
 
-    /** Returns the index of a random healthy, untried node other than {@code butNot}, or -1 if there is none. */
-    private int drawn(List<KnownNode> all, int from, int to, int butNot, Collection<KnownNode> tried, long now) {
+    /** Returns the index of a random healthy, untried node other than {@code excludedIndex}, or -1 if there is none. */
+    private int drawHealthy(List<KnownNode> all, int from, int to, int excludedIndex, Collection<KnownNode> tried, long now) {
         int size = to - from;
         for (int draw = 0; draw < DRAWS_MAX; draw++) {
             int index = from + random.nextInt(size);
-            if (index != butNot && isHealthy(all.get(index), tried, now)) {
+            if (index != excludedIndex && isHealthy(all.get(index), tried, now)) {
                 return index;
             }
         }
         int begin = random.nextInt(size); // few nodes are healthy: scan from a random start
         for (int i = 0; i < size; i++) {
             int index = from + (begin + i) % size;
-            if (index != butNot && isHealthy(all.get(index), tried, now)) {
+            if (index != excludedIndex && isHealthy(all.get(index), tried, now)) {
                 return index;
             }
         }

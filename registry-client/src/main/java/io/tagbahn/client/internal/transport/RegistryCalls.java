@@ -198,14 +198,14 @@ public final class RegistryCalls {
     public <T> CompletableFuture<T> lookup(LookupQuery<T> query) {
         Duration timeout = config.readTimeout();
         return context.next(timeout)
-                .thenCompose(usual -> sharedLookups.lookup(query, usual.token(), () -> {
+                .thenCompose(baseContext -> sharedLookups.lookup(query, baseContext.token(), () -> {
                     Attempts<T> attempts = new Attempts<>(
                             query::send,
                             CallMode.LOOKUP,
                             RetryScope.WITHIN_BUDGET,
                             new NodeAffinity(),
                             Criticality.NORMAL);
-                    attempts.start(usual, timeout);
+                    attempts.start(baseContext, timeout);
                     return attempts.result;
                 }));
     }
@@ -246,9 +246,9 @@ public final class RegistryCalls {
             NodeCall<T> call) {
         Attempts<T> attempts = new Attempts<>(call, mode, retryScope, affinity, criticality);
         CompletionStage<CallContext> next = context.next(timeout);
-        next.whenComplete((usual, error) -> {
+        next.whenComplete((baseContext, error) -> {
             if (error == null) {
-                attempts.start(usual, timeout);
+                attempts.start(baseContext, timeout);
             } else {
                 attempts.result.completeExceptionally(Failures.of(error)); // no token, or the client is closed
             }
@@ -275,7 +275,7 @@ public final class RegistryCalls {
         private CallContext context = CallContext.NONE;
         private Duration timeout = Duration.ZERO;
         private long deadlineNanos;
-        private int made;
+        private int attemptsMade;
         /** Attempts that a limit of this client kept from being sent. */
         private int unsent;
 
@@ -299,21 +299,21 @@ public final class RegistryCalls {
             this.criticality = criticality;
         }
 
-        void start(CallContext usual, Duration timeout) {
+        void start(CallContext baseContext, Duration timeout) {
             context = new CallContext(
                     Optional.empty(),
                     criticality,
-                    usual.caller(),
-                    usual.traceParent(),
-                    usual.token(),
+                    baseContext.caller(),
+                    baseContext.traceParent(),
+                    baseContext.token(),
                     0,
                     Optional.empty(),
-                    usual.namespace(),
-                    usual.fallback(),
-                    usual.stale(),
-                    usual.callerKind(),
+                    baseContext.namespace(),
+                    baseContext.fallback(),
+                    baseContext.stale(),
+                    baseContext.callerKind(),
                     Optional.empty(),
-                    usual.background());
+                    baseContext.background());
             this.timeout = timeout;
             deadlineNanos = nanos.getAsLong() + timeout.toNanos();
             counters.calls.increment();
@@ -330,7 +330,7 @@ public final class RegistryCalls {
                 fail(new Unreachable("the client is closed"));
             } else if (leftNanos <= 0) {
                 fail(lastError.orElseGet(() -> new Unreachable("deadline exceeded before the request was sent")));
-            } else if (!isHeldBack(leftNanos)) {
+            } else if (!holdIfPaused(leftNanos)) {
                 if (isThrottled()) {
                     counters.throttled.increment();
                     fail(lastError.orElseGet(() -> new Overloaded(
@@ -344,13 +344,13 @@ public final class RegistryCalls {
         }
 
         /** Returns whether a retry-after window is active. If so, the call has been delayed or failed. */
-        private boolean isHeldBack(long leftNanos) {
+        private boolean holdIfPaused(long leftNanos) {
             Optional<Duration> retryAfter = retryAfterWindows.left(criticality);
             if (retryAfter.isEmpty()) {
                 return false;
             }
             Duration delay = retryAfter.get().plus(backoff.pause(waits++, random));
-            if (delay.toNanos() >= leftNanos || !takeHeld()) {
+            if (delay.toNanos() >= leftNanos || !tryHold()) {
                 counters.heldBack.increment();
                 fail(lastError.orElseGet(() -> new Overloaded(
                         "not sent: the registry asked this client to retry later", Signal.RETRY_AFTER, retryAfter)));
@@ -361,7 +361,7 @@ public final class RegistryCalls {
             return true;
         }
 
-        private boolean takeHeld() {
+        private boolean tryHold() {
             if (held.incrementAndGet() > HELD_MAX) {
                 held.decrementAndGet();
                 return false;
@@ -377,10 +377,10 @@ public final class RegistryCalls {
 
         private void send(long leftNanos) {
             NodePicker.Pick pick = mode == CallMode.ON_CHANGE
-                    ? nodes.pickForPoll(tried, mayMove && made == 0 ? Optional.empty() : affinity.node)
+                    ? nodes.pickForPoll(tried, mayMove && attemptsMade == 0 ? Optional.empty() : affinity.node)
                     : nodes.pick(tried, affinity.node);
             tried.add(pick.known());
-            int attempt = made++;
+            int attempt = attemptsMade++;
             counters.attempts.increment();
             if (attempt > 0) {
                 counters.retries.increment();
@@ -401,14 +401,14 @@ public final class RegistryCalls {
                     pick.released();
                 } else if (error == null) {
                     affinity.node = Optional.of(pick.known());
-                    responded(pick, () -> result.complete(value));
+                    onResponse(pick, () -> result.complete(value));
                 } else if (Futures.cause(error) instanceof LocalLimit) {
                     pick.released();
                     unsent++;
                     lastError = Optional.of(Failures.of(error));
                     retry(lastError.get(), Optional.empty());
                 } else {
-                    failed(pick, Failures.of(error));
+                    onFailure(pick, Failures.of(error));
                 }
             });
         }
@@ -418,12 +418,12 @@ public final class RegistryCalls {
          * cannot use up the deadline.
          */
         private Duration attemptTimeout(long remainingNanos) {
-            boolean last = made >= config.attemptsMax() || nodes.size() == 1;
+            boolean last = attemptsMade >= config.attemptsMax() || nodes.size() == 1;
             long share = last ? remainingNanos : remainingNanos / 2;
             return Duration.ofNanos(Math.max(share, NANOS_PER_MILLI));
         }
 
-        private void responded(NodePicker.Pick pick, Runnable complete) {
+        private void onResponse(NodePicker.Pick pick, Runnable complete) {
             AdaptiveThrottle throttle = throttles.get(criticality);
             if (throttle != null) {
                 throttle.accepted();
@@ -442,10 +442,10 @@ public final class RegistryCalls {
             }
         }
 
-        private void failed(NodePicker.Pick pick, RegistryException error) {
+        private void onFailure(NodePicker.Pick pick, RegistryException error) {
             lastError = Optional.of(error);
             if (error instanceof Overloaded overloaded) {
-                rejected(pick, overloaded);
+                onOverloaded(pick, overloaded);
             } else if (error instanceof OutcomeUnknown) {
                 outcomeUnknown = true;
                 if (error.getCause() instanceof LocalLimit) {
@@ -466,27 +466,27 @@ public final class RegistryCalls {
                 outcomeUnknown = true;
                 pick.busy(BUSY_FOR);
                 retry(error, Optional.empty());
-            } else if (error instanceof Unauthorized && mode == CallMode.ON_CHANGE && made < config.attemptsMax()) {
-                responded(pick, () -> repeatIfTokenChanged(error));
+            } else if (error instanceof Unauthorized && mode == CallMode.ON_CHANGE && attemptsMade < config.attemptsMax()) {
+                onResponse(pick, () -> repeatIfTokenChanged(error));
             } else {
-                responded(pick, () -> result.completeExceptionally(error));
+                onResponse(pick, () -> result.completeExceptionally(error));
             }
         }
 
         /** A long poll can outlast a token rotation. The revocation of the old token is then not a failure. */
         private void repeatIfTokenChanged(RegistryException denial) {
             CompletionStage<CallContext> current = RegistryCalls.this.context.next(config.readTimeout());
-            current.whenComplete((usual, error) -> {
-                if (error == null && !usual.token().equals(context.token())) {
+            current.whenComplete((baseContext, error) -> {
+                if (error == null && !baseContext.token().equals(context.token())) {
                     tried.clear();
-                    start(usual, timeout);
+                    start(baseContext, timeout);
                 } else {
                     result.completeExceptionally(denial);
                 }
             });
         }
 
-        private void rejected(NodePicker.Pick pick, Overloaded error) {
+        private void onOverloaded(NodePicker.Pick pick, Overloaded error) {
             counters.rejected.increment();
             AdaptiveThrottle throttle = throttles.get(criticality);
             if (throttle != null && !(canReturn() && error.signal() == Signal.TRY_ELSEWHERE)) {
@@ -524,7 +524,7 @@ public final class RegistryCalls {
 
         private void scheduleRetry(RegistryException error, Duration delay) {
             long leftNanos = deadlineNanos - nanos.getAsLong() - delay.toNanos();
-            if (made >= config.attemptsMax() || leftNanos < NANOS_PER_MILLI) {
+            if (attemptsMade >= config.attemptsMax() || leftNanos < NANOS_PER_MILLI) {
                 fail(error);
             } else if (!takeRetry(error)) {
                 counters.retriesRefused.increment();
@@ -545,7 +545,7 @@ public final class RegistryCalls {
         private boolean takeRetry(RegistryException error) {
             // Neither adds load: no node has seen the call, or a poll merely moves. All polls of a node move at once.
             boolean moves = mode == CallMode.ON_CHANGE && (canReturn() || !(error instanceof Overloaded));
-            if (unsent == made || (moves && nodes.hasHealthy(tried))) {
+            if (unsent == attemptsMade || (moves && nodes.hasHealthy(tried))) {
                 return true;
             }
             if (retryScope == RetryScope.WITHIN_SHARE && !nodes.hasHealthy(tried)) {

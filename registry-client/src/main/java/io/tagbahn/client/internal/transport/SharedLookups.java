@@ -43,7 +43,7 @@ final class SharedLookups {
     @SuppressWarnings("unchecked") // a call has the result type of its query
     <A> CompletableFuture<A> lookup(LookupQuery<A> query, Optional<String> token, Supplier<CompletableFuture<A>> call) {
         if (inFlight.get() < UNSHARED_MAX) {
-            return counted(call);
+            return callAndCount(call);
         }
         Key key = new Key(query, token);
         CompletionStage<?> previous = sent.get(key);
@@ -70,13 +70,13 @@ final class SharedLookups {
     }
 
     private <A> CompletionStage<A> send(Key key, Supplier<CompletableFuture<A>> call) {
-        CompletionStage<A> stage = counted(call);
+        CompletionStage<A> stage = callAndCount(call);
         sent.put(key, stage);
         stage.whenComplete((result, error) -> sent.remove(key, stage));
         return stage;
     }
 
-    private <A> CompletableFuture<A> counted(Supplier<CompletableFuture<A>> call) {
+    private <A> CompletableFuture<A> callAndCount(Supplier<CompletableFuture<A>> call) {
         inFlight.incrementAndGet();
         return call.get().whenComplete((result, error) -> inFlight.decrementAndGet());
     }

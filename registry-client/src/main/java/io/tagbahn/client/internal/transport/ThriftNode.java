@@ -84,11 +84,11 @@ public final class ThriftNode implements RegistryNode {
                 new Discovery.advertise_args(WireLease.toWire(request, context)),
                 Discovery.advertise_result::new,
                 context,
-                result -> checked(request, WireLease.fromWire(present(result.getSuccess()))));
+                result -> checkPersistence(request, WireLease.fromWire(present(result.getSuccess()))));
     }
 
     /** A node of an earlier release ignores the request for persistence. */
-    private LeaseGrant checked(RegisterRequest request, LeaseGrant grant) {
+    private LeaseGrant checkPersistence(RegisterRequest request, LeaseGrant grant) {
         if (request.persistent() && !grant.persistent()) {
             throw new NotReady(
                     "persistent registrations need all nodes to be upgraded; " + address()
@@ -112,7 +112,7 @@ public final class ThriftNode implements RegistryNode {
     @Override
     public CompletionStage<Void> deregister(LeaseRef lease, CallContext context) {
         DeregisterQuery query = new DeregisterQuery(WireLease.toWire(lease)).setContext(WireContext.toWire(context));
-        return done("deregister", new Discovery.deregister_args(query), Discovery.deregister_result::new, context);
+        return callVoid("deregister", new Discovery.deregister_args(query), Discovery.deregister_result::new, context);
     }
 
     @Override
@@ -121,7 +121,7 @@ public final class ThriftNode implements RegistryNode {
         StatusQuery query =
                 new StatusQuery(instance.value(), WireInstance.toWire(status)).setContext(WireContext.toWire(context));
         reason.ifPresent(query::setReason);
-        return done("setStatus", new Discovery.setStatus_args(query), Discovery.setStatus_result::new, context);
+        return callVoid("setStatus", new Discovery.setStatus_args(query), Discovery.setStatus_result::new, context);
     }
 
     @Override
@@ -130,7 +130,7 @@ public final class ThriftNode implements RegistryNode {
         WeightQuery query = new WeightQuery(instance.value()).setContext(WireContext.toWire(context));
         weight.ifPresent(query::setWeight);
         reason.ifPresent(query::setReason);
-        return done("setWeight", new Discovery.setWeight_args(query), Discovery.setWeight_result::new, context);
+        return callVoid("setWeight", new Discovery.setWeight_args(query), Discovery.setWeight_result::new, context);
     }
 
     @Override
@@ -235,7 +235,7 @@ public final class ThriftNode implements RegistryNode {
         rpc.close();
     }
 
-    <F extends TFieldIdEnum, R extends TBase<R, F>, A extends TBase<?, ?>> CompletionStage<Void> done(
+    <F extends TFieldIdEnum, R extends TBase<R, F>, A extends TBase<?, ?>> CompletionStage<Void> callVoid(
             String method, A arguments, Supplier<R> newResult, CallContext context) {
         return rpc.call(method, arguments, newResult, context).thenAccept(ThriftNode::throwError);
     }

@@ -269,7 +269,7 @@ public final class ThriftSemantics implements SemanticNode {
 
     @Override
     public CompletionStage<Void> removeOntology(Iri iri, CallContext context) {
-        return node.done(
+        return node.callVoid(
                 "removeOntology",
                 new Discovery.removeOntology_args(query(iri, context)),
                 Discovery.removeOntology_result::new,
