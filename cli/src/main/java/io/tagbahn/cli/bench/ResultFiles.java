@@ -86,7 +86,7 @@ final class ResultFiles {
         report.summaries().forEach((title, table) -> {
             environment.out().line("");
             environment.out().line(title);
-            Table.print(environment.out(), table);
+            Table.printFigures(environment.out(), table);
         });
         environment.out().line("");
         report.legend().forEach(environment.out()::line);
@@ -96,15 +96,15 @@ final class ResultFiles {
         if (!report.overview().isEmpty()) {
             report.conclusion().forEach(environment.out()::line);
             environment.out().line("");
-            Table.print(environment.out(), report.overview());
+            Table.printFigures(environment.out(), report.overview());
             environment.out().line("");
             report.legend().forEach(environment.out()::line);
             environment.out().line("");
         }
-        Table.print(environment.out(), report.table());
+        Table.printFigures(environment.out(), report.table());
         report.moreTables().values().forEach(table -> {
             environment.out().line("");
-            Table.print(environment.out(), table);
+            Table.printFigures(environment.out(), table);
         });
     }
 }

@@ -4,6 +4,8 @@ package io.tagbahn.cli.console;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Prints aligned columns, separated by two spaces, within {@link #WIDTH_MAX} characters.
@@ -35,6 +37,43 @@ public final class Table {
         for (List<String> row : rows) {
             bands.forEach(band -> print(out, row, band));
         }
+    }
+
+    /**
+     * Prints a table of figures, which mean nothing apart from their headings. If it is too wide, it is transposed: each
+     * line starts with a heading, and the rows become columns, in as many blocks as they need.
+     *
+     * @param cells rows of equal length, of which the first has the headings
+     */
+    public static void printFigures(Output out, List<List<String>> cells) {
+        if (cells.size() < 2 || fits(cells)) {
+            print(out, cells);
+            return;
+        }
+        int first = 1;
+        while (first < cells.size()) {
+            int end = first + 1;
+            while (end < cells.size() && fits(transpose(cells.get(0), cells.subList(first, end + 1)))) {
+                end++;
+            }
+            if (first > 1) {
+                out.line("");
+            }
+            print(out, transpose(cells.get(0), cells.subList(first, end)));
+            first = end;
+        }
+    }
+
+    private static boolean fits(List<List<String>> rows) {
+        return bands(rows).size() <= 1;
+    }
+
+    private static List<List<String>> transpose(List<String> headings, List<List<String>> rows) {
+        return IntStream.range(0, headings.size())
+                .mapToObj(i -> Stream.concat(Stream.of(headings), rows.stream())
+                        .map(row -> row.get(i))
+                        .toList())
+                .toList();
     }
 
     private static List<Band> bands(List<List<String>> rows) {
