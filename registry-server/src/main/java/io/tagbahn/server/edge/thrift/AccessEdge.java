@@ -21,7 +21,7 @@ final class AccessEdge {
                 Discovery.createToken_result::setSuccess,
                 (arguments, call) -> access.create(
                                 WireAccess.fromWire(arguments.getQuery()),
-                                admission.admittedWithAddress(
+                                admission.admitWithAddress(
                                         arguments.getQuery().getContext(), call))
                         .thenApply(WireAccess::toWire));
         service.method(
@@ -29,7 +29,7 @@ final class AccessEdge {
                 Discovery.listTokens_args::new,
                 Discovery.listTokens_result::new,
                 Discovery.listTokens_result::setSuccess,
-                (arguments, call) -> access.list(admission.admitted(arguments.getContext(), call))
+                (arguments, call) -> access.list(admission.admit(arguments.getContext(), call))
                         .thenApply(all -> all.stream().map(WireAccess::toWire).toList()));
         service.method(
                 "revokeToken",
@@ -38,7 +38,7 @@ final class AccessEdge {
                 Discovery.revokeToken_result::setSuccess,
                 (arguments, call) -> access.revoke(
                         arguments.getQuery().getId(),
-                        admission.admittedWithAddress(arguments.getQuery().getContext(), call)));
+                        admission.admitWithAddress(arguments.getQuery().getContext(), call)));
         return service.build();
     }
 }

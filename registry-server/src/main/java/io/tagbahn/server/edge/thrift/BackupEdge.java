@@ -22,7 +22,7 @@ final class BackupEdge {
                         Discovery.listPersistent_result::setSuccess,
                         (arguments, call) -> backup.persistentRegistrations(
                                         Optional.ofNullable(arguments.getQuery().getCursor()),
-                                        admission.admitted(arguments.getQuery().getContext(), call))
+                                        admission.admit(arguments.getQuery().getContext(), call))
                                 .thenApply(page -> WireBackup.listing(page, arguments.getQuery())))
                 .method(
                         "exportAdminState",
@@ -31,7 +31,7 @@ final class BackupEdge {
                         Discovery.exportAdminState_result::setSuccess,
                         (arguments, call) -> backup.export(
                                         Optional.ofNullable(arguments.getQuery().getCursor()),
-                                        admission.admittedWithAddress(
+                                        admission.admitWithAddress(
                                                 arguments.getQuery().getContext(), call))
                                 .thenApply(WireBackup::toWire))
                 .method(
@@ -40,21 +40,21 @@ final class BackupEdge {
                         Discovery.importAdminState_result::new,
                         (arguments, call) -> backup.restore(
                                 WireBackup.fromWire(arguments.getState()).content(),
-                                admission.admittedWithAddress(arguments.getContext(), call)))
+                                admission.admitWithAddress(arguments.getContext(), call)))
                 .method(
                         "exportConceptHistory",
                         Discovery.exportConceptHistory_args::new,
                         Discovery.exportConceptHistory_result::new,
                         (Discovery.exportConceptHistory_result result, byte[] bytes) -> result.setSuccess(bytes),
                         (arguments, call) ->
-                                backup.exportHistory(admission.admittedWithAddress(arguments.getContext(), call)))
+                                backup.exportHistory(admission.admitWithAddress(arguments.getContext(), call)))
                 .method(
                         "importConceptHistory",
                         Discovery.importConceptHistory_args::new,
                         Discovery.importConceptHistory_result::new,
                         Discovery.importConceptHistory_result::setSuccess,
                         (arguments, call) -> backup.restoreHistory(
-                                arguments.getHistory(), admission.admittedWithAddress(arguments.getContext(), call)))
+                                arguments.getHistory(), admission.admitWithAddress(arguments.getContext(), call)))
                 .build();
     }
 }

@@ -37,7 +37,7 @@ final class InventoryEdge {
                 (arguments, call) -> registrations
                         .services(
                                 WireInventory.fromWire(arguments.getQuery()),
-                                admission.admitted(arguments.getQuery().getContext(), call))
+                                admission.admit(arguments.getQuery().getContext(), call))
                         .thenApply(WireInventory::toWire));
         service.method(
                 "listInstances",
@@ -47,7 +47,7 @@ final class InventoryEdge {
                 (arguments, call) -> instances(
                                 registrations,
                                 arguments.getQuery(),
-                                admission.admitted(arguments.getQuery().getContext(), call))
+                                admission.admit(arguments.getQuery().getContext(), call))
                         .thenApply(WireInventory::toWire));
         service.method(
                 "listOverrides",
@@ -58,7 +58,7 @@ final class InventoryEdge {
                         .overrides(
                                 Optional.ofNullable(arguments.getQuery().getServiceName()),
                                 Optional.ofNullable(arguments.getQuery().getCursor()),
-                                admission.admitted(arguments.getQuery().getContext(), call))
+                                admission.admit(arguments.getQuery().getContext(), call))
                         .thenApply(WireOverrides::toWire));
         service.method(
                 "findWithdrawn",
@@ -68,7 +68,7 @@ final class InventoryEdge {
                 (arguments, call) -> registrations
                         .withdrawn(
                                 arguments.getQuery().getInstanceIds(),
-                                admission.admitted(arguments.getQuery().getContext(), call))
+                                admission.admit(arguments.getQuery().getContext(), call))
                         .thenApply(ids -> ids.stream().map(InstanceId::value).toList()));
         service.method(
                 "listCallers",
@@ -77,7 +77,7 @@ final class InventoryEdge {
                 Discovery.listCallers_result::setSuccess,
                 (arguments, call) -> callers.list(
                                 WireCallers.fromWire(arguments.getQuery()),
-                                admission.admitted(arguments.getQuery().getContext(), call))
+                                admission.admit(arguments.getQuery().getContext(), call))
                         .thenApply(WireCallers::toWire));
         return service.build();
     }

@@ -22,7 +22,7 @@ final class NamespaceEdge {
                         (arguments, call) -> namespaces
                                 .list(
                                         arguments.getQuery().isCounts(),
-                                        admission.admitted(arguments.getQuery().getContext(), call))
+                                        admission.admit(arguments.getQuery().getContext(), call))
                                 .thenApply(all ->
                                         all.stream().map(WireNamespace::toWire).toList()))
                 .method(
@@ -31,7 +31,7 @@ final class NamespaceEdge {
                         Discovery.putNamespace_result::new,
                         (arguments, call) -> namespaces.put(
                                 WireNamespace.fromWire(arguments.getDefinition()),
-                                admission.admittedWithAddress(arguments.getContext(), call)))
+                                admission.admitWithAddress(arguments.getContext(), call)))
                 .method(
                         "putNamespaces",
                         Discovery.putNamespaces_args::new,
@@ -40,7 +40,7 @@ final class NamespaceEdge {
                                 arguments.getDefinitions().stream()
                                         .map(WireNamespace::fromWire)
                                         .toList(),
-                                admission.admittedWithAddress(arguments.getContext(), call)))
+                                admission.admitWithAddress(arguments.getContext(), call)))
                 .method(
                         "deleteNamespace",
                         Discovery.deleteNamespace_args::new,
@@ -49,7 +49,7 @@ final class NamespaceEdge {
                                 WireNamespace.fromWire(
                                         "name", arguments.getQuery().getName()),
                                 arguments.getQuery().isForce(),
-                                admission.admittedWithAddress(
+                                admission.admitWithAddress(
                                         arguments.getQuery().getContext(), call)))
                 .build();
     }

@@ -75,7 +75,7 @@ final class SemanticEdge {
                 (arguments, call) -> ontologies
                         .concepts(
                                 WireConcepts.fromWire(arguments.getQuery()),
-                                context(arguments.getQuery().getContext(), call))
+                                admit(arguments.getQuery().getContext(), call))
                         .thenApply(WireConcepts::toWire));
         service.method(
                 "putOntology",
@@ -101,7 +101,7 @@ final class SemanticEdge {
                 Discovery.listOntologies_result::new,
                 Discovery.listOntologies_result::setSuccess,
                 (arguments, call) -> ontologies
-                        .list(context(arguments.getContext(), call))
+                        .list(admit(arguments.getContext(), call))
                         .thenApply(all -> all.stream().map(WireOntology::toWire).toList()));
         service.method(
                 "removeOntology",
@@ -109,12 +109,12 @@ final class SemanticEdge {
                 Discovery.removeOntology_result::new,
                 (arguments, call) -> ontologies.remove(
                         WireOntology.iri(arguments.getQuery().getIri()),
-                        admission.admittedWithAddress(arguments.getQuery().getContext(), call)));
+                        admission.admitWithAddress(arguments.getQuery().getContext(), call)));
     }
 
     private CompletionStage<SemanticResult> semanticDiscover(SemanticQuery wire, RpcCall call) {
         MatchQuery query = WireSemantics.fromWire(wire);
-        return queries.matches(query, Selector.NONE, WireSemantics.near(wire), context(wire.getContext(), call))
+        return queries.matches(query, Selector.NONE, WireSemantics.near(wire), admit(wire.getContext(), call))
                 .thenApply(found -> toWire(found, query.explain()));
     }
 
@@ -140,7 +140,7 @@ final class SemanticEdge {
                 query.getMediaType(),
                 Optional.ofNullable(query.getContentEncoding()),
                 query.isDryRun() ? ChangeOptions.DRY_RUN : ChangeOptions.APPLY);
-        return ontologies.put(put, admission.admittedWithAddress(query.getContext(), call));
+        return ontologies.put(put, admission.admitWithAddress(query.getContext(), call));
     }
 
     private CompletionStage<OntologyReceipt> change(ChangeOntologyQuery query, RpcCall call) {
@@ -153,7 +153,7 @@ final class SemanticEdge {
                         : Optional.empty(),
                 query.isSetIgnoreCallers() ? Set.copyOf(query.getIgnoreCallers()) : Set.of(),
                 query.isAllowIncomplete());
-        CallContext context = admission.admittedWithAddress(query.getContext(), call);
+        CallContext context = admission.admitWithAddress(query.getContext(), call);
         if (query.isRemove()) {
             if (query.isSetDocument() || query.isSetMediaType() || query.isSetContentEncoding()) {
                 throw new InvalidArgument("remove", "cannot be combined with document, mediaType or contentEncoding");
@@ -176,7 +176,7 @@ final class SemanticEdge {
             throw new InvalidArgument("acceptEncoding", "must be gzip, got '" + encoding.get() + "'");
         }
         return ontologies
-                .get(WireOntology.iri(query.getIri()), encoding.isPresent(), context(query.getContext(), call))
+                .get(WireOntology.iri(query.getIri()), encoding.isPresent(), admit(query.getContext(), call))
                 .thenApply(encoded -> {
                     OntologyDocument document = encoded.document();
                     io.tagbahn.thrift.OntologyDocument wire = new io.tagbahn.thrift.OntologyDocument(
@@ -188,7 +188,7 @@ final class SemanticEdge {
                 });
     }
 
-    private CallContext context(io.tagbahn.thrift.@Nullable CallContext wire, RpcCall call) {
-        return admission.admitted(wire, call);
+    private CallContext admit(io.tagbahn.thrift.@Nullable CallContext wire, RpcCall call) {
+        return admission.admit(wire, call);
     }
 }

@@ -32,14 +32,14 @@ public final class ThriftAdmission implements AdmissionHook {
      *
      * @throws Overloaded see {@link AdmissionController#admitted}
      */
-    CallContext admitted(io.tagbahn.thrift.@Nullable CallContext wire, RpcCall call) {
+    CallContext admit(io.tagbahn.thrift.@Nullable CallContext wire, RpcCall call) {
         CallContext context = controller.admitted(WireContext.fromWire(wire), call.arrivedNanos(), call.peer());
         return context.background() ? context : context.withOrigin(Origin.of(Origin.Api.THRIFT, call.peer()));
     }
 
-    /** Like {@link #admitted}, and adds the caller's address for the audit log. */
-    CallContext admittedWithAddress(io.tagbahn.thrift.@Nullable CallContext wire, RpcCall call) {
-        return admitted(wire, call).withFrom(AdmissionController.formatAddress(call.peer()));
+    /** Like {@link #admit}, and adds the caller's address for the audit log. */
+    CallContext admitWithAddress(io.tagbahn.thrift.@Nullable CallContext wire, RpcCall call) {
+        return admit(wire, call).withFrom(AdmissionController.formatAddress(call.peer()));
     }
 
     private record LoopHook(AdmissionController.LoopGate loop) implements PerLoop {
@@ -50,23 +50,23 @@ public final class ThriftAdmission implements AdmissionHook {
             if (responses.isEmpty()) {
                 return Optional.empty();
             }
-            OverloadResponses of = responses.get();
-            return loop.reject(of.operation(), waitedNanos, nowNanos)
-                    .flatMap(rejection -> rejection.elsewhere() ? of.elsewhere() : of.later(rejection.waitMillis()));
+            OverloadResponses methodResponses = responses.get();
+            return loop.reject(methodResponses.operation(), waitedNanos, nowNanos)
+                    .flatMap(rejection -> rejection.elsewhere() ? methodResponses.elsewhere() : methodResponses.later(rejection.waitMillis()));
         }
 
         @Override
         public void onWait(String method) {
             OverloadResponses.of(method)
                     .filter(OverloadResponses::feedsConcurrencyLimit)
-                    .ifPresent(of -> loop.waitStarted(of.criticality()));
+                    .ifPresent(methodResponses -> loop.waitStarted(methodResponses.criticality()));
         }
 
         @Override
         public void onComplete(String method, long tookNanos) {
             OverloadResponses.of(method)
                     .filter(OverloadResponses::feedsConcurrencyLimit)
-                    .ifPresent(of -> loop.waitEnded(of.criticality(), tookNanos));
+                    .ifPresent(methodResponses -> loop.waitEnded(methodResponses.criticality(), tookNanos));
         }
     }
 }

@@ -90,7 +90,7 @@ public final class ThriftEdge {
                 Discovery.changeInstances_result::setSuccess,
                 (arguments, call) -> changes.change(
                                 WireInstanceChange.fromWire(arguments.getQuery()),
-                                admission.admittedWithAddress(
+                                admission.admitWithAddress(
                                         arguments.getQuery().getContext(), call))
                         .thenApply(WireInstanceChange::toWire));
     }
@@ -115,7 +115,7 @@ public final class ThriftEdge {
                 Discovery.heartbeat_result::setSuccess,
                 (arguments, call) -> registry.heartbeat(
                                 WireLease.fromWire(arguments.getQuery()),
-                                context(arguments.getQuery().getContext(), call))
+                                admit(arguments.getQuery().getContext(), call))
                         .thenApply(WireLease::toWire));
         service.method(
                 "deregister", Discovery.deregister_args::new, Discovery.deregister_result::new, (arguments, call) -> {
@@ -123,7 +123,7 @@ public final class ThriftEdge {
                             WireLease.fromWire("lease", arguments.getQuery().getLease());
                     return registry.deregister(
                             lease,
-                            admission.admittedWithAddress(arguments.getQuery().getContext(), call));
+                            admission.admitWithAddress(arguments.getQuery().getContext(), call));
                 });
         service.method(
                 "setStatus",
@@ -146,7 +146,7 @@ public final class ThriftEdge {
                 (arguments, call) -> discovery
                         .discover(
                                 arguments.getQuery().getServiceName(),
-                                context(arguments.getQuery().getContext(), call))
+                                admit(arguments.getQuery().getContext(), call))
                         .thenApply(ThriftEdge::toWire));
         service.method(
                 "tagDiscover",
@@ -156,7 +156,7 @@ public final class ThriftEdge {
                 (arguments, call) -> discovery
                         .tagDiscover(
                                 arguments.getQuery().getServiceTags(),
-                                context(arguments.getQuery().getContext(), call))
+                                admit(arguments.getQuery().getContext(), call))
                         .thenApply(ThriftEdge::toWire));
         service.method(
                 "query",
@@ -167,7 +167,7 @@ public final class ThriftEdge {
                         .query(
                                 WireQuery.fromWire(arguments.getQuery()),
                                 Optional.empty(),
-                                context(arguments.getQuery().getContext(), call))
+                                admit(arguments.getQuery().getContext(), call))
                         .thenApply(WireQuery::toWire));
         service.method(
                 "explain",
@@ -177,7 +177,7 @@ public final class ThriftEdge {
                 (arguments, call) -> explanations.explain(
                         WireLookup.lookup(arguments.getQuery()),
                         WireLookup.service(arguments.getQuery()),
-                        context(arguments.getQuery().getContext(), call)));
+                        admit(arguments.getQuery().getContext(), call)));
         service.method(
                 "serviceNames",
                 Discovery.serviceNames_args::new,
@@ -186,7 +186,7 @@ public final class ThriftEdge {
                 (arguments, call) -> discovery
                         .serviceNames(
                                 fromWire(arguments.getQuery()),
-                                context(arguments.getQuery().getContext(), call))
+                                admit(arguments.getQuery().getContext(), call))
                         .thenApply(WireDiscovery::toWire));
     }
 
@@ -196,7 +196,7 @@ public final class ThriftEdge {
                 Discovery.members_args::new,
                 Discovery.members_result::new,
                 Discovery.members_result::setSuccess,
-                (arguments, call) -> registry.members(context(arguments.getContext(), call))
+                (arguments, call) -> registry.members(admit(arguments.getContext(), call))
                         .thenApply(members ->
                                 members.stream().map(WireCluster::toWire).toList()));
         service.method(
@@ -204,7 +204,7 @@ public final class ThriftEdge {
                 Discovery.owners_args::new,
                 Discovery.owners_result::new,
                 Discovery.owners_result::setSuccess,
-                (arguments, call) -> registry.owners(arguments.getTag(), context(arguments.getContext(), call)));
+                (arguments, call) -> registry.owners(arguments.getTag(), admit(arguments.getContext(), call)));
         service.method(
                 "status",
                 Discovery.status_args::new,
@@ -228,7 +228,7 @@ public final class ThriftEdge {
     }
 
     private CompletionStage<LeaseGrant> register(RegisterQuery query, RpcCall call) {
-        CallContext context = context(query.getContext(), call);
+        CallContext context = admit(query.getContext(), call);
         return registry.register(WireLease.fromWire(query), context).thenApply(WireLease::toWire);
     }
 
@@ -245,7 +245,7 @@ public final class ThriftEdge {
                 instanceId(query.getInstanceId()),
                 query.isSetWeight() ? OptionalInt.of(query.getWeight()) : OptionalInt.empty(),
                 Optional.ofNullable(query.getReason()),
-                admission.admittedWithAddress(query.getContext(), call));
+                admission.admitWithAddress(query.getContext(), call));
     }
 
     private CompletionStage<Void> setStatus(StatusQuery query, RpcCall call) {
@@ -253,11 +253,11 @@ public final class ThriftEdge {
                 instanceId(query.getInstanceId()),
                 WireInstance.fromWire(query.getStatus()),
                 Optional.ofNullable(query.getReason()),
-                admission.admittedWithAddress(query.getContext(), call));
+                admission.admitWithAddress(query.getContext(), call));
     }
 
-    private CallContext context(io.tagbahn.thrift.@Nullable CallContext wire, RpcCall call) {
-        return admission.admitted(wire, call);
+    private CallContext admit(io.tagbahn.thrift.@Nullable CallContext wire, RpcCall call) {
+        return admission.admit(wire, call);
     }
 
     private static NamesQuery fromWire(ServiceNamesQuery query) {

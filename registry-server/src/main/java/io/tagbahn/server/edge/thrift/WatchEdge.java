@@ -74,7 +74,7 @@ final class WatchEdge {
         Optional<String> token = Optional.ofNullable(query.getToken()).filter(text -> !text.isEmpty());
         WatchService.Position position = new WatchService.Position(token, query.isDelta());
         Optional<Duration> wait = wait(query.isSetWaitMillis(), query.getWaitMillis());
-        CallContext context = admission.admittedWithAddress(query.getContext(), call);
+        CallContext context = admission.admitWithAddress(query.getContext(), call);
         if (query.getTarget().isSetServiceTags()) {
             return watches.watchTags(query.getTarget().getServiceTags(), position, wait, context)
                     .thenApply(update -> toWire(update, false));
@@ -118,6 +118,6 @@ final class WatchEdge {
     }
 
     private CallContext context(io.tagbahn.thrift.@Nullable CallContext wire, RpcCall call) {
-        return admission.admitted(wire, call);
+        return admission.admit(wire, call);
     }
 }

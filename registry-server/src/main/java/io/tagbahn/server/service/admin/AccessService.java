@@ -254,7 +254,7 @@ public final class AccessService {
 
     private <T> CompletionStage<T> manageTokens(
             CallContext context, BiFunction<Long, Principal, CompletionStage<T>> call) {
-        return guard.admitted(context, Permissions.MANAGE_TOKENS, WRITE_DEADLINE, (deadlineNanos, gateway) -> {
+        return guard.admit(context, Permissions.MANAGE_TOKENS, WRITE_DEADLINE, (deadlineNanos, gateway) -> {
             replicator.get().checkSynchronized();
             return call.apply(deadlineNanos, gateway.caller());
         });

@@ -50,7 +50,7 @@ public final class BackupService {
     /** Returns a page of the namespace's persistent registrations, as the requests that created them. */
     public CompletionStage<Page<List<RegisterRequest>>> persistentRegistrations(
             Optional<String> cursor, CallContext context) {
-        return guard.admitted(
+        return guard.admit(
                 context,
                 Permissions.EXPORT,
                 DEADLINE,
@@ -161,7 +161,7 @@ public final class BackupService {
     }
 
     private <T> CompletionStage<T> administer(CallContext context, RequestGuard.GatewayCall<T> call) {
-        return guard.admitted(context, Permissions.ADMINISTER, DEADLINE, (deadlineNanos, gateway) -> {
+        return guard.admit(context, Permissions.ADMINISTER, DEADLINE, (deadlineNanos, gateway) -> {
             if (!guard.data().isReady()) {
                 throw new NotReady(
                         "node is still loading the cluster's tokens and status overrides",

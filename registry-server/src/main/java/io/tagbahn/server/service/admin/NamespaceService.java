@@ -118,7 +118,7 @@ public final class NamespaceService {
     }
 
     private CompletionStage<Void> manage(CallContext context, RequestGuard.GatewayCall<Void> change) {
-        return guard.admitted(
+        return guard.admit(
                 context.withNamespace(Namespace.DEFAULT),
                 Permissions.MANAGE_NAMESPACES,
                 RequestGuard.WRITE_DEADLINE_DEFAULT,

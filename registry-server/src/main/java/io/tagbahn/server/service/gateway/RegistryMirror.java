@@ -159,7 +159,7 @@ public final class RegistryMirror implements AutoCloseable {
      * @return fails with {@link io.tagbahn.model.Unauthorized} or {@link io.tagbahn.model.NotReady}
      */
     public CompletionStage<Viewer> read(CallContext context) {
-        return guard.admitted(
+        return guard.admit(
                 context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     Viewer viewer = new Viewer(gateway.caller(), context);
                     viewer.checkFallback();

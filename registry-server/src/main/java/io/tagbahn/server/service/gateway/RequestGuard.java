@@ -155,7 +155,7 @@ public final class RequestGuard {
      */
     public List<Namespace> readableNamespaces(CallContext context) {
         checkPhase();
-        Principal caller = counted(() -> caller(context));
+        Principal caller = countDenial(() -> caller(context));
         namespaces.checkCaughtUp();
         return namespaces.all().stream()
                 .map(NamespaceInfo::name)
@@ -224,20 +224,20 @@ public final class RequestGuard {
     // ------------------------------------------------------------ starting requests
 
     public <T> CompletionStage<T> read(CallContext context, Permission permission, Call<T> call) {
-        return admitted(context, permission, READ_DEADLINE_DEFAULT, call);
+        return admit(context, permission, READ_DEADLINE_DEFAULT, call);
     }
 
     public <T> CompletionStage<T> read(CallContext context, Permission permission, GatewayCall<T> call) {
-        return admitted(context, permission, READ_DEADLINE_DEFAULT, call);
+        return admit(context, permission, READ_DEADLINE_DEFAULT, call);
     }
 
     public <T> CompletionStage<T> write(CallContext context, Permission permission, GatewayCall<T> call) {
-        return admitted(context, permission, WRITE_DEADLINE_DEFAULT, call);
+        return admit(context, permission, WRITE_DEADLINE_DEFAULT, call);
     }
 
-    public <T> CompletionStage<T> admitted(
+    public <T> CompletionStage<T> admit(
             CallContext context, Permission permission, Duration defaultTimeout, Call<T> call) {
-        return admitted(context, permission, defaultTimeout, (deadlineNanos, gateway) -> call.start(deadlineNanos));
+        return admit(context, permission, defaultTimeout, (deadlineNanos, gateway) -> call.start(deadlineNanos));
     }
 
     /**
@@ -245,17 +245,17 @@ public final class RequestGuard {
      *
      * @param defaultTimeout the timeout to use if the request has no deadline
      */
-    public <T> CompletionStage<T> admitted(
+    public <T> CompletionStage<T> admit(
             CallContext context, Permission permission, Duration defaultTimeout, GatewayCall<T> call) {
         if (!isHolding()) {
             return startOrWait(context, permission, defaultTimeout, call);
         }
         long arrivalNanos = ticker.getAsLong();
-        return afterHold(context, () -> startOrWait(since(arrivalNanos, context), permission, defaultTimeout, call));
+        return afterHold(context, () -> startOrWait(deductWait(arrivalNanos, context), permission, defaultTimeout, call));
     }
 
     /** Returns the context of a request that has waited, with what is left of its deadline. */
-    private CallContext since(long arrivalNanos, CallContext context) {
+    private CallContext deductWait(long arrivalNanos, CallContext context) {
         return context.deadline()
                 .map(deadline -> deadline.minusNanos(ticker.getAsLong() - arrivalNanos))
                 .map(left -> context.withDeadline(left.isNegative() ? Duration.ZERO : left))
@@ -294,7 +294,7 @@ public final class RequestGuard {
         long arrivalNanos = ticker.getAsLong();
         return Span.carried(
                         closure.await(context.deadline().orElse(defaultTimeout).dividedBy(2)))
-                .thenCompose(released -> run(since(arrivalNanos, context), permission, defaultTimeout, call));
+                .thenCompose(released -> run(deductWait(arrivalNanos, context), permission, defaultTimeout, call));
     }
 
     private <T> CompletionStage<T> run(
@@ -361,7 +361,7 @@ public final class RequestGuard {
      * @throws Unauthorized if there are none
      */
     Principal caller(CallContext context, Permission permission) {
-        return counted(() -> {
+        return countDenial(() -> {
             Principal authenticated = caller(context);
             Principal caller = permission.check(authenticated, closureFor(authenticated));
             // A caller learns nothing about the namespaces that it may not use, not even from a request about the
@@ -390,7 +390,7 @@ public final class RequestGuard {
      * @throws Unauthorized if it may not
      */
     public boolean checkReadMetrics(CallContext context) {
-        return counted(() -> Permissions.READ_METRICS.check(caller(context), closure))
+        return countDenial(() -> Permissions.READ_METRICS.check(caller(context), closure))
                 .readsAllNamespaces();
     }
 
@@ -491,7 +491,7 @@ public final class RequestGuard {
     }
 
     private void checkStillValid(Principal caller) {
-        counted(() -> {
+        countDenial(() -> {
             access.recheck(caller);
             namespaces.checkExists(caller.namespace(), namespace -> false);
             return caller;
@@ -500,7 +500,7 @@ public final class RequestGuard {
 
     /** Checks a further permission that depends on data read during the request. */
     void check(Principal caller, Permission permission) {
-        counted(() -> permission.check(caller, closureFor(caller)));
+        countDenial(() -> permission.check(caller, closureFor(caller)));
     }
 
     /** Returns what the caller may see. */
@@ -536,7 +536,7 @@ public final class RequestGuard {
     }
 
     /** Runs a check and counts it if it denies the caller. */
-    private Principal counted(Supplier<Principal> check) {
+    private Principal countDenial(Supplier<Principal> check) {
         try {
             return check.get();
         } catch (Unauthorized e) {

@@ -90,7 +90,7 @@ public final class Writes {
         return withinLimits(id, deadlineNanos, known -> {
             // One rule must allow both. The content is checked last, because its denial names a tag, which may come
             // from the stored registration.
-            guard.check(caller, modifying(id, known).and(writing(request, keys, known)));
+            guard.check(caller, permissionToModify(id, known).and(permissionToWrite(request, keys, known)));
             Optional<OperatorOverride> override = guard.data().store().findOverride(key(id));
             return override.isPresent() && request.mode() == RegisterMode.REPLACE
                     ? registerOverridden(
@@ -176,10 +176,10 @@ public final class Writes {
      * Removes an instance. An unknown one gets a tombstone too, so that a delayed registration cannot bring it back. If
      * an operator names a lost instance, its service is retired.
      *
-     * @param findOut whether the result is worth a read
+     * @param readFirst whether the result is worth a read
      * @return false if the instance is known not to have been registered
      */
-    public CompletionStage<Boolean> deregister(LeaseRef lease, boolean findOut, long deadlineNanos) {
+    public CompletionStage<Boolean> deregister(LeaseRef lease, boolean readFirst, long deadlineNanos) {
         guard.check(caller, Permissions.DEREGISTER);
         LeaseRef key = key(lease);
         if (!caller.isUnlimited()) {
@@ -191,11 +191,11 @@ public final class Writes {
                             ? CompletableFuture.completedFuture(false)
                             : removeAndRetire(key, known, deadlineNanos));
         }
-        if (!findOut) {
+        if (!readFirst) {
             return remove(key, deadlineNanos).thenApply(done -> true);
         }
         // If the read fails, the instance may have been registered, but it may also be lost.
-        return stored(lease.instanceId(), deadlineNanos)
+        return readRecord(lease.instanceId(), deadlineNanos)
                 .handle((known, error) -> error == null
                         ? removeAndRetire(key, known, deadlineNanos)
                         : removeAndRetire(key, Optional.empty(), deadlineNanos).thenApply(existed -> true))
@@ -288,16 +288,16 @@ public final class Writes {
         return AuditEntry.author(caller, context);
     }
 
-    /** @param sets false if the write clears an override */
+    /** @param setsOverride false if the write clears an override */
     private CompletionStage<Void> override(
-            InstanceId id, String reason, boolean sets, long deadlineNanos, Supplier<CompletionStage<Void>> write) {
+            InstanceId id, String reason, boolean setsOverride, long deadlineNanos, Supplier<CompletionStage<Void>> write) {
         guard.check(caller, Permissions.OPERATE);
         OverrideReasons.check(reason);
         return withinLimits(id, deadlineNanos, known -> {
                     if (known.isPresent() || caller.isUnlimited()) {
                         return CompletableFuture.completedFuture(true);
                     }
-                    return sets
+                    return setsOverride
                             ? CompletableFuture.completedFuture(false)
                             : new Overrides(guard, caller).mayClearDeparted(id, deadlineNanos);
                 })
@@ -323,7 +323,7 @@ public final class Writes {
     }
 
     private CompletionStage<Optional<InstanceId>> evictFor(InstanceId id, long deadlineNanos) {
-        return stored(id, deadlineNanos)
+        return readRecord(id, deadlineNanos)
                 .thenCompose(known -> {
                     if (known.isEmpty()) {
                         throw new NotFound("instance " + id + " is not registered");
@@ -403,7 +403,7 @@ public final class Writes {
         if (override.status() == InstanceStatus.UP || !(isForAnotherService || endsWithLease.test(override.reason()))) {
             return CompletableFuture.completedFuture(null);
         }
-        return stored(id, deadlineNanos)
+        return readRecord(id, deadlineNanos)
                 .thenApply(Optional::isEmpty)
                 .thenCompose(hasEnded -> hasEnded
                         ? guard.audited(
@@ -422,7 +422,7 @@ public final class Writes {
             long deadlineNanos) {
         boolean endsWeight = override.weight().isSet() && !override.weight().appliesTo(instance);
         OperatorOverride inherited = endsWeight ? override.withWeight(WeightOverride.NONE) : override;
-        return stored(instance.id(), deadlineNanos)
+        return readRecord(instance.id(), deadlineNanos)
                 .handle((known, error) -> error == null
                         && known.filter(record -> isSameProcess(record.instance(), instance))
                                 .isPresent())
@@ -462,7 +462,7 @@ public final class Writes {
         CheckKey key = new CheckKey(key(check.instance()), check.checkId());
         CompletionStage<Void> allowed = caller.isUnlimited()
                 ? CompletableFuture.completedFuture(null)
-                : stored(check.instance(), deadlineNanos)
+                : readRecord(check.instance(), deadlineNanos)
                         .thenApply(known -> known.orElseThrow(() -> unknown(key)))
                         .thenAccept(record -> guard.check(
                                 caller, Permissions.modify(record.instance(), record.entries(), record.generation())));
@@ -490,26 +490,26 @@ public final class Writes {
         if (caller.isUnlimited()) {
             return change.apply(Optional.empty());
         }
-        return stored(id, deadlineNanos).thenCompose(known -> {
-            guard.check(caller, modifying(id, known));
+        return readRecord(id, deadlineNanos).thenCompose(known -> {
+            guard.check(caller, permissionToModify(id, known));
             return change.apply(known);
         });
     }
 
     /** Reads a registration before a write, and returns it without store keys. */
-    private CompletionStage<Optional<Change.RecordCopy>> stored(InstanceId id, long deadlineNanos) {
+    private CompletionStage<Optional<Change.RecordCopy>> readRecord(InstanceId id, long deadlineNanos) {
         return guard.data()
                 .cluster()
                 .record(key(id), guard.preliminaryDeadline(deadlineNanos))
                 .thenApply(stored -> stored.map(Change.RecordCopy::plain));
     }
 
-    private static Permission modifying(InstanceId id, Optional<Change.RecordCopy> known) {
+    private static Permission permissionToModify(InstanceId id, Optional<Change.RecordCopy> known) {
         return known.map(record -> Permissions.modify(record.instance(), record.entries(), record.generation()))
                 .orElseGet(() -> Permissions.modifyUnregistered(id));
     }
 
-    private static Permission writing(RegisterRequest request, ReservedKeys keys, Optional<Change.RecordCopy> known) {
+    private static Permission permissionToWrite(RegisterRequest request, ReservedKeys keys, Optional<Change.RecordCopy> known) {
         // A client that registers again, as after a restart of the registry, repeats its generation. Eureka's clients
         // have none, so each of their registrations may be a repeated one.
         long generation = Math.min(

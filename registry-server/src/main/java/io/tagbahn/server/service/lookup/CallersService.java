@@ -25,7 +25,7 @@ public final class CallersService {
 
     /** @return fails with {@link io.tagbahn.model.InvalidArgument} if the concept is unknown or ambiguous */
     public CompletionStage<CallerList> list(CallersQuery query, CallContext context) {
-        return guard.admitted(
+        return guard.admit(
                 context,
                 Permissions.READ,
                 RequestGuard.SCAN_DEADLINE_DEFAULT,
@@ -38,7 +38,7 @@ public final class CallersService {
      * @param executor does the work
      */
     public CompletionStage<List<CallerRow>> unmet(Executor executor, CallContext context) {
-        return guard.admitted(
+        return guard.admit(
                 context,
                 Permissions.READ,
                 RequestGuard.SCAN_DEADLINE_DEFAULT,

@@ -74,10 +74,10 @@ public final class DiscoveryService {
     private CompletionStage<DiscoverResult> discover(String name, Lookups lookups, long deadlineNanos) {
         if (lookups.isLocal()) {
             List<InstanceView> peers = lookups.findLocally(name);
-            return completed(peers(name, peers, lookups.localReason(List.of(peers)), Optional.empty()));
+            return completed(toDiscoverResult(name, peers, lookups.localReason(List.of(peers)), Optional.empty()));
         }
         return lookups.find(List.of(name), LookupResult::isEmpty, deadlineNanos)
-                .thenApply(found -> peers(name, found.peers().get(0), found.degradedReason(), found.gap()));
+                .thenApply(found -> toDiscoverResult(name, found.peers().get(0), found.degradedReason(), found.gap()));
     }
 
     private static Stream<Instance> instances(DiscoverResult found) {
@@ -130,22 +130,22 @@ public final class DiscoveryService {
     private CompletionStage<DiscoverResult> instancesOf(
             List<String> names, Where wanted, Lookups lookups, long deadlineNanos) {
         if (lookups.isLocal()) {
-            List<InstanceView> peers = named(names, i -> lookups.findLocally(names.get(i)));
-            return completed(peers(names.get(0), peers, lookups.localReason(List.of(peers)), Optional.empty()));
+            List<InstanceView> peers = selectByService(names, i -> lookups.findLocally(names.get(i)));
+            return completed(toDiscoverResult(names.get(0), peers, lookups.localReason(List.of(peers)), Optional.empty()));
         }
         return lookups.find(
                         names,
-                        found -> named(names, found.where(wanted).peers()::get).isEmpty(),
+                        found -> selectByService(names, found.where(wanted).peers()::get).isEmpty(),
                         deadlineNanos)
                 .thenApply(found ->
-                        peers(names.get(0), named(names, found.peers()::get), found.degradedReason(), found.gap()));
+                        toDiscoverResult(names.get(0), selectByService(names, found.peers()::get), found.degradedReason(), found.gap()));
     }
 
-    /** @param under returns the instances under the entry at an index of the names */
-    private static List<InstanceView> named(List<String> names, IntFunction<List<InstanceView>> under) {
+    /** @param instancesAt returns the instances under the entry at an index of the names */
+    private static List<InstanceView> selectByService(List<String> names, IntFunction<List<InstanceView>> instancesAt) {
         List<InstanceView> named = new ArrayList<>();
         for (int i = 0; i < names.size(); i++) {
-            for (InstanceView peer : under.apply(i)) {
+            for (InstanceView peer : instancesAt.apply(i)) {
                 if (peer.instance().serviceName().value().equals(names.get(i))) {
                     named.add(peer);
                 }
@@ -154,7 +154,7 @@ public final class DiscoveryService {
         return named;
     }
 
-    private DiscoverResult peers(String name, List<InstanceView> peers, DegradedReason reason, Optional<ReadGap> gap) {
+    private DiscoverResult toDiscoverResult(String name, List<InstanceView> peers, DegradedReason reason, Optional<ReadGap> gap) {
         ResponseSize size = new ResponseSize(limits.answerBytesMax());
         for (InstanceView peer : peers) {
             size.add(peer.encodedBytesMax());
@@ -246,7 +246,7 @@ public final class DiscoveryService {
                 put(found, tag, lookups.findLocally(entries.get(i)), size);
             }
         }
-        return checked(found, tags, size, lookups.localReason(found.values()), Optional.empty());
+        return toPeersByTag(found, tags, size, lookups.localReason(found.values()), Optional.empty());
     }
 
     private static List<String> entries(List<String> tags, Gateway gateway) {
@@ -272,7 +272,7 @@ public final class DiscoveryService {
                     put(found, tag, lookup.peers().get(i), size);
                 }
             }
-            return checked(found, tags, size, lookup.degradedReason(), lookup.gap());
+            return toPeersByTag(found, tags, size, lookup.degradedReason(), lookup.gap());
         });
     }
 
@@ -288,7 +288,7 @@ public final class DiscoveryService {
     }
 
     /** @param gap if present, an empty result proves nothing */
-    private static PeersByTag checked(
+    private static PeersByTag toPeersByTag(
             Map<String, List<InstanceView>> found,
             List<String> tags,
             ResponseSize size,
@@ -321,7 +321,7 @@ public final class DiscoveryService {
      * that it may read, so a page may be short without being the last.
      */
     public CompletionStage<NamesPage> serviceNames(NamesQuery query, CallContext context) {
-        return guard.admitted(
+        return guard.admit(
                 context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     int limit = query.limit().orElse(limits.namesPerPageMax());
                     if (limit < 1 || limit > limits.namesPerPageMax()) {

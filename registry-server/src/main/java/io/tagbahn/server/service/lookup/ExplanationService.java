@@ -133,7 +133,7 @@ public final class ExplanationService {
         CallContext shortened = context.deadline()
                 .map(deadline -> context.withDeadline(deadline.dividedBy(2)))
                 .orElse(context);
-        return guard.admitted(
+        return guard.admit(
                 shortened,
                 Permissions.READ,
                 RequestGuard.SCAN_DEADLINE_DEFAULT,

@@ -57,7 +57,7 @@ public final class QueryService {
     public CompletionStage<SemanticDiscoverResult> matches(
             MatchQuery query, Selector selector, Optional<Locality> near, CallContext context) {
         return matches(new RecordedQuery.Semantic(query, selector), query, near, context)
-                .thenApply(QueryService::conclusive);
+                .thenApply(QueryService::requireConclusive);
     }
 
     /** Like {@link #matches}, for a part of a larger result that takes over the mark. It may be both empty and incomplete. */
@@ -65,7 +65,7 @@ public final class QueryService {
         return matches(new RecordedQuery.Semantic(query, Selector.NONE), query, Optional.empty(), context);
     }
 
-    private static SemanticDiscoverResult conclusive(SemanticDiscoverResult result) {
+    private static SemanticDiscoverResult requireConclusive(SemanticDiscoverResult result) {
         return ReadGap.refuseIfEmpty(result, result.found().isEmpty(), result.diagnostics());
     }
 
@@ -81,7 +81,7 @@ public final class QueryService {
                         Permissions.READ_ONTOLOGIES,
                         deadlineNanos -> CompletableFuture.completedFuture(resolve(recorded)))
                 .thenCompose(resolved -> resolved.map(query -> matches(recorded, query, Optional.empty(), context)
-                                .thenApply(QueryService::conclusive))
+                                .thenApply(QueryService::requireConclusive))
                         // The caller may have got instances until the ontologies changed, so it is still recorded.
                         .orElseGet(() -> guard.read(
                                 context,
@@ -119,7 +119,7 @@ public final class QueryService {
                 guard.resolveNames(
                         closure -> closure.concepts().find(query.pattern().spelling()));
             }
-            return ordered(found, near);
+            return sortByDistance(found, near);
         });
     }
 
@@ -146,7 +146,7 @@ public final class QueryService {
     }
 
     /** Sorts each match's instances by distance. */
-    static SemanticDiscoverResult ordered(PatternLookupResult found, Optional<Locality> near) {
+    static SemanticDiscoverResult sortByDistance(PatternLookupResult found, Optional<Locality> near) {
         List<SemanticDiscoverResult.Found> matches =
                 new ArrayList<>(found.found().size());
         for (PatternLookupResult.Found each : found.found()) {

@@ -67,7 +67,7 @@ public final class RegistrationsService {
     /** Like {@link #registrations}, for the selected registrations. */
     public CompletionStage<RegistrationsPage> search(
             InstanceSelector selector, Optional<String> cursor, OptionalInt limit, CallContext context) {
-        return guard.admitted(
+        return guard.admit(
                 context, Permissions.READ, RequestGuard.SCAN_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     int pageSize = limit.orElse(REGISTRATIONS_PER_PAGE_MAX);
                     if (pageSize < 1 || pageSize > REGISTRATIONS_PER_PAGE_MAX) {
@@ -84,7 +84,7 @@ public final class RegistrationsService {
      * @return fails with {@link InvalidArgument}
      */
     public CompletionStage<RegistrationsPage> find(List<String> ids, CallContext context) {
-        return guard.admitted(
+        return guard.admit(
                 context, Permissions.READ, RequestGuard.SCAN_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     checkCount(ids, FOUND_IDS_MAX);
                     List<CompletableFuture<Optional<RegistrationView>>> reads = ids.stream()
@@ -106,7 +106,7 @@ public final class RegistrationsService {
     /** Returns a page of the status and weight overrides, also of instances that have gone. It needs a majority. */
     public CompletionStage<Page<List<ListedOverride>>> overrides(
             Optional<String> service, Optional<String> cursor, CallContext context) {
-        return guard.admitted(
+        return guard.admit(
                 context,
                 Permissions.LIST_OVERRIDES,
                 RequestGuard.SCAN_DEADLINE_DEFAULT,
@@ -129,7 +129,7 @@ public final class RegistrationsService {
      */
     public CompletionStage<DegradedReason> forEach(
             InstanceSelector selector, Consumer<RegistrationView> visitor, CallContext context) {
-        return guard.admitted(
+        return guard.admit(
                 context,
                 Permissions.READ,
                 Records.ALL_PAGES_TIMEOUT,
@@ -142,7 +142,7 @@ public final class RegistrationsService {
      * @return fails with {@link InvalidArgument}
      */
     public CompletionStage<ServicesPage> services(ServicesQuery query, CallContext context) {
-        return guard.admitted(
+        return guard.admit(
                 context, Permissions.READ, RequestGuard.SCAN_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     ServiceRanking ranking = new ServiceRanking(query);
                     return gateway.records()
@@ -161,7 +161,7 @@ public final class RegistrationsService {
      */
     public CompletionStage<ServicesWithConcepts> servicesWithConcepts(
             ServicesQuery query, Optional<String> concept, CallContext context) {
-        return guard.admitted(
+        return guard.admit(
                 context, Permissions.READ, RequestGuard.SCAN_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     ServiceRanking ranking = new ServiceRanking(query);
                     Optional<Iri> wanted = concept.map(this::currentConcept);
@@ -221,7 +221,7 @@ public final class RegistrationsService {
     }
 
     private CompletionStage<Void> visit(Consumer<ServiceInventory> visitor, Executor executor, CallContext context) {
-        CompletionStage<ServiceInventory> inventory = guard.admitted(
+        CompletionStage<ServiceInventory> inventory = guard.admit(
                 context,
                 Permissions.READ,
                 RequestGuard.SCAN_DEADLINE_DEFAULT,
@@ -235,7 +235,7 @@ public final class RegistrationsService {
      * @return fails with {@link InvalidArgument}
      */
     public CompletionStage<List<InstanceId>> withdrawn(List<String> ids, CallContext context) {
-        return guard.admitted(
+        return guard.admit(
                 context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     checkCount(ids, REGISTRATIONS_PER_PAGE_MAX);
                     return gateway.records()
@@ -249,7 +249,7 @@ public final class RegistrationsService {
      * @return fails with {@link NotFound}
      */
     public CompletionStage<RegistrationView> registration(InstanceId id, CallContext context) {
-        return guard.admitted(
+        return guard.admit(
                 context,
                 Permissions.READ,
                 RequestGuard.READ_DEADLINE_DEFAULT,

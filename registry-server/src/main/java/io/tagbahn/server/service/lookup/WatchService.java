@@ -101,7 +101,7 @@ public final class WatchService {
             List<String> tags, Where where, Position position, Optional<Duration> wait, CallContext context) {
         Duration time = wait(wait, WATCH_WAIT_DEFAULT);
         Permission permission = Permissions.readTags(tags);
-        return guard.admitted(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, gateway) -> {
+        return guard.admit(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, gateway) -> {
             if (tags.isEmpty() || tags.size() > limits.tagsPerQueryMax()) {
                 throw new InvalidArgument(
                         "target.serviceTags",
@@ -185,7 +185,7 @@ public final class WatchService {
         Duration time = wait(wait, WATCH_WAIT_DEFAULT);
         Permission permission =
                 Permissions.readPattern(query.pattern()).and(Permissions.selectByTags(selector.entries()));
-        return guard.admitted(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, gateway) -> {
+        return guard.admit(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, gateway) -> {
             if (position.token().isEmpty()) {
                 guard.checkResolves(query.pattern()); // a running watch outlives its concept
             }
@@ -205,7 +205,7 @@ public final class WatchService {
             InstanceQuery query, Position position, Optional<Duration> wait, CallContext context) {
         Duration time = wait(wait, WATCH_WAIT_DEFAULT);
         Permission permission = Permissions.readQuery(query);
-        return guard.admitted(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, gateway) -> {
+        return guard.admit(context, permission, time.plus(DEADLINE_MARGIN), (deadlineNanos, gateway) -> {
             if (position.token().isEmpty()) {
                 gateway.checkResolves(query); // only a running watch outlives an ambiguity
             }
@@ -225,7 +225,7 @@ public final class WatchService {
 
     private static SemanticDiscoverResult semanticResult(WatchAnswer answer, Optional<Locality> near) {
         if (answer instanceof WatchAnswer.Semantic matched) {
-            return QueryService.ordered(matched.found(), near);
+            return QueryService.sortByDistance(matched.found(), near);
         }
         throw new IllegalArgumentException("unexpected result for a semantic watch: " + answer);
     }
@@ -264,7 +264,7 @@ public final class WatchService {
             throw new InvalidArgument(
                     "limit", "must be between 1 and " + limits.namesPerPageMax() + ", got " + pageSize);
         }
-        return guard.admitted(
+        return guard.admit(
                 context,
                 allowsPartial ? Permissions.READ : Permissions.READ_CATALOG,
                 time.plus(DEADLINE_MARGIN),
@@ -274,7 +274,7 @@ public final class WatchService {
 
     /** See {@link Watches#catalogOfKeys}. */
     public CompletionStage<CatalogPage> catalogOfKeys(Optional<String> token, Duration wait, CallContext context) {
-        return guard.admitted(
+        return guard.admit(
                 context,
                 Permissions.READ_CATALOG,
                 wait.plus(DEADLINE_MARGIN),

@@ -125,7 +125,7 @@ public final class OntologyService {
                 String.valueOf(put.document().remaining())));
         ChangeOptions options = put.options();
         CompletionStage<OntologyReceipt> done =
-                guard.admitted(context, permission(options), PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
+                guard.admit(context, permission(options), PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     Compression.check(put.contentEncoding());
                     SourceFormat.ofMediaType(put.mediaType()); // rejects an unknown type before it takes a permit
                     Ontologies ontologies = gateway.ontologiesToChange();
@@ -402,7 +402,7 @@ public final class OntologyService {
     /** Like {@link #remove(Iri, CallContext)}, but fails with {@link StaleGeneration} if the condition is false. */
     public CompletionStage<Void> remove(Iri iri, Condition condition, CallContext context) {
         Map<String, String> details = new ConcurrentHashMap<>(Map.of("ontology", iri.value()));
-        CompletionStage<Void> done = guard.admitted(
+        CompletionStage<Void> done = guard.admit(
                 context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     Ontologies ontologies = gateway.ontologiesToChange();
                     checkRemovable(ontologies.repository(), iri);
@@ -429,7 +429,7 @@ public final class OntologyService {
             Iri iri, ChangeOptions options, Condition condition, CallContext context) {
         Map<String, String> details = new ConcurrentHashMap<>(Map.of("ontology", iri.value()));
         CompletionStage<OntologyReceipt> done =
-                guard.admitted(context, permission(options), PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
+                guard.admit(context, permission(options), PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     Ontologies ontologies = gateway.ontologiesToChange();
                     checkRemovable(ontologies.repository(), iri);
                     check(ontologies.repository(), iri, condition);
@@ -503,7 +503,7 @@ public final class OntologyService {
 
     private CompletionStage<EncodedDocument> get(
             Iri iri, UnaryOperator<OntologyDocument> form, boolean gzip, CallContext context) {
-        return guard.admitted(context, Permissions.READ_ONTOLOGIES, PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
+        return guard.admit(context, Permissions.READ_ONTOLOGIES, PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
             OntologyRepository repository = gateway.ontologies().repository();
             OntologyHead head = head(repository, repository.active().named(iri));
             OntologyInfo info = info(repository.active(), head);
@@ -531,7 +531,7 @@ public final class OntologyService {
      * @return fails with {@link NotFound}, or with {@link Overloaded} if the heap has no room for them
      */
     public CompletionStage<Ontology> withTriples(Iri iri, CallContext context) {
-        return guard.admitted(context, Permissions.READ_ONTOLOGIES, PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
+        return guard.admit(context, Permissions.READ_ONTOLOGIES, PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
             OntologyRepository repository = gateway.ontologies().repository();
             return repository.withTriples(head(repository, iri));
         });
@@ -547,7 +547,7 @@ public final class OntologyService {
     public CompletionStage<ConceptPage> concepts(ConceptQuery query, CallContext context) {
         boolean onlyResolves = query.concept().map(ConceptQuery::named).equals(Optional.of(query.limitedTo(1)));
         Permission permission = onlyResolves ? Permissions.RESOLVE_CONCEPTS : Permissions.READ;
-        return guard.admitted(context, permission, PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
+        return guard.admit(context, permission, PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
             OntologyRepository repository = gateway.ontologies().repository();
             if (onlyResolves && !gateway.caller().has(Scope.READ)) {
                 String name = query.concept().orElseThrow();

@@ -121,7 +121,7 @@ public final class RegistryService {
                             written.lease().dividedBy(3),
                             written.copiesMade(),
                             written.copiesWanted(),
-                            first(RegistrationWarnings.ofInstance(request, written), warnings),
+                            joinWarnings(RegistrationWarnings.ofInstance(request, written), warnings),
                             request.persistent()));
                 });
         return DenialLog.observe(granted, denial -> logDenied(request.instance(), context, denial));
@@ -134,7 +134,7 @@ public final class RegistryService {
         guard.denialLog().record("register", details, context, denial);
     }
 
-    private static List<TagWarning> first(List<TagWarning> ofInstance, List<TagWarning> ofTags) {
+    private static List<TagWarning> joinWarnings(List<TagWarning> ofInstance, List<TagWarning> ofTags) {
         return ofInstance.isEmpty()
                 ? ofTags
                 : Stream.concat(ofInstance.stream(), ofTags.stream())
@@ -147,19 +147,19 @@ public final class RegistryService {
         int bytes = 0;
         Closure closure = guard.closureIfCurrent().orElseGet(Closure::empty);
         int checked = 0;
-        Tag harmless = null;
-        RegistrationWarnings likely = new RegistrationWarnings(request, closure);
+        Tag lastCleanTag = null;
+        RegistrationWarnings likelyMistakes = new RegistrationWarnings(request, closure);
         for (Tag tag : request.tags()) {
-            List<TagWarning> of = TagWarning.allOf(tag, harmless);
-            harmless = of.isEmpty() ? tag : harmless;
+            List<TagWarning> tagWarnings = TagWarning.allOf(tag, lastCleanTag);
+            lastCleanTag = tagWarnings.isEmpty() ? tag : lastCleanTag;
             Optional<TagWarning> unexpanded = RegistrationWarnings.ofTag(tag);
             if (unexpanded.isPresent()) {
-                of = List.of(unexpanded.get());
+                tagWarnings = List.of(unexpanded.get());
             } else if (closure.hasAnythingToSay() && checked++ < TAGS_CHECKED_MAX) {
-                of = new ArrayList<>(of);
-                of.addAll(likely.ofConceptLike(tag).map(List::of).orElseGet(() -> closure.warnings(tag)));
+                tagWarnings = new ArrayList<>(tagWarnings);
+                tagWarnings.addAll(likelyMistakes.ofConceptLike(tag).map(List::of).orElseGet(() -> closure.warnings(tag)));
             }
-            for (TagWarning warning : of) {
+            for (TagWarning warning : tagWarnings) {
                 bytes += Utf8.length(warning.tag()) + Utf8.length(warning.message()) + 2 * ServiceLimits.HEADER_BYTES;
                 if (warnings.size() == WARNINGS_MAX || bytes > limits.answerBytesMax() / 2) {
                     return warnings;

@@ -48,7 +48,7 @@ public final class SafeChangeService {
                 change.action() instanceof InstanceChange.Deregister ? Permissions.DEREGISTER : Permissions.OPERATE;
         boolean isDryRun = change.options().dryRun();
         CompletionStage<ChangeVerdict> done =
-                guard.admitted(context, permission, DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
+                guard.admit(context, permission, DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     if (!change.action().mayWithdraw()) {
                         return isDryRun
                                 ? CompletableFuture.completedFuture(ChangeVerdict.SAFE)

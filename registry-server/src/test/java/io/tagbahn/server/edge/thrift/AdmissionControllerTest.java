@@ -245,21 +245,21 @@ final class AdmissionControllerTest {
     void sheddableCallIsShedFirst() {
         CallContext sheddable = new CallContext().setCriticality(io.tagbahn.thrift.Criticality.SHEDDABLE);
         assertThat(door.reject("tagDiscover", 0, nowNanos)).isEmpty();
-        assertThat(new ThriftAdmission(front).admitted(sheddable, call()).criticality())
+        assertThat(new ThriftAdmission(front).admit(sheddable, call()).criticality())
                 .isEqualTo(Criticality.SHEDDABLE);
         overload(door, "watch");
         int refused = 0;
         for (int i = 0; i < 100; i++) {
             assertThat(door.reject("tagDiscover", 0, nowNanos)).isEmpty();
             try {
-                new ThriftAdmission(front).admitted(sheddable, call());
+                new ThriftAdmission(front).admit(sheddable, call());
             } catch (Overloaded e) {
                 refused++;
             }
         }
         assertThat(refused).isGreaterThan(50);
         assertThat(door.reject("tagDiscover", 0, nowNanos)).isEmpty();
-        assertThat(new ThriftAdmission(front).admitted(null, call()).criticality())
+        assertThat(new ThriftAdmission(front).admit(null, call()).criticality())
                 .isEqualTo(Criticality.NORMAL);
     }
 
@@ -267,11 +267,11 @@ final class AdmissionControllerTest {
     void exhaustedQuotaDelaysAllButLeaseCalls() {
         CallContext named = new CallContext().setCaller("greedy");
         assertThat(door.reject("tagDiscover", 0, nowNanos)).isEmpty();
-        assertThat(new ThriftAdmission(front).admitted(named, call()).caller()).contains("greedy");
-        assertThat(new ThriftAdmission(front).admitted(null, call()).caller()).isEmpty();
+        assertThat(new ThriftAdmission(front).admit(named, call()).caller()).contains("greedy");
+        assertThat(new ThriftAdmission(front).admit(null, call()).caller()).isEmpty();
         assertThat(asked).containsExactly("greedy", "0.0.0.0");
         hasQuota = false;
-        assertThatThrownBy(() -> new ThriftAdmission(front).admitted(named, call()))
+        assertThatThrownBy(() -> new ThriftAdmission(front).admit(named, call()))
                 .isInstanceOfSatisfying(Overloaded.class, refusal -> {
                     assertThat(refusal.signal()).isEqualTo(Signal.RETRY_AFTER);
                     assertThat(refusal.retryAfter()).isPresent();
@@ -279,7 +279,7 @@ final class AdmissionControllerTest {
         assertThat(front.counts().counted(AdmissionDecision.OVER_QUOTA, Criticality.NORMAL))
                 .isEqualTo(1);
         assertThat(door.reject("heartbeat", 0, nowNanos)).isEmpty();
-        assertThat(new ThriftAdmission(front).admitted(named, call()).caller()).contains("greedy");
+        assertThat(new ThriftAdmission(front).admit(named, call()).caller()).contains("greedy");
     }
 
     @Test
@@ -287,7 +287,7 @@ final class AdmissionControllerTest {
         assertThat(door.reject("tagDiscover", 0, nowNanos)).isEmpty();
         for (CallerKind kind : CallerKind.values()) {
             new ThriftAdmission(front)
-                    .admitted(new CallContext().setCaller("checkout").setCallerKind(kind), call());
+                    .admit(new CallContext().setCaller("checkout").setCallerKind(kind), call());
         }
         assertThat(asked).containsExactly("checkout", "0.0.0.0", "0.0.0.0");
     }
@@ -297,12 +297,12 @@ final class AdmissionControllerTest {
         RpcCall call = call();
         nowNanos += 30 * MILLI;
         assertThat(new ThriftAdmission(front)
-                        .admitted(new CallContext().setDeadlineMillis(100), call)
+                        .admit(new CallContext().setDeadlineMillis(100), call)
                         .deadline())
                 .contains(Duration.ofMillis(70));
         nowNanos += 100 * MILLI;
         assertThat(new ThriftAdmission(front)
-                        .admitted(new CallContext().setDeadlineMillis(100), call)
+                        .admit(new CallContext().setDeadlineMillis(100), call)
                         .deadline())
                 .contains(Duration.ZERO);
         assertThat(front.counts().counted(AdmissionDecision.EXPIRED, Criticality.NORMAL))
@@ -318,9 +318,9 @@ final class AdmissionControllerTest {
         RpcCall call = call();
         assertThat(door.reject("watch", 0, nowNanos)).isEmpty();
         nowNanos += 2 * MILLI;
-        assertThat(gate.admitted(claim, call).deadline()).contains(Duration.ZERO);
+        assertThat(gate.admit(claim, call).deadline()).contains(Duration.ZERO);
         hasQuota = false;
-        assertThatThrownBy(() -> gate.admitted(claim, call)).isInstanceOf(Overloaded.class);
+        assertThatThrownBy(() -> gate.admit(claim, call)).isInstanceOf(Overloaded.class);
         assertThat(front.counts().all())
                 .containsEntry("expired.sheddable", 1L)
                 .containsEntry("over-quota.sheddable", 1L);
