@@ -40,7 +40,7 @@ record EntryRead(Namespace namespace, List<String> keys) implements CacheableRea
 
     @Override
     public Set<String> nodes(LookupResult result) {
-        return result.by();
+        return result.nodes();
     }
 
     @Override

@@ -201,17 +201,17 @@ public final class ClusterInference {
         List<ResolvedTerm> terms = entries.stream().map(ResolvedTerm::exactly).toList();
         return reads.find(entries).thenCompose(stored -> {
             List<List<Hit>> hits = Hit.ofEach(entries, visibility.visible(entries, stored));
-            return records.checkIntersection(terms, hits).thenApply(done -> corrected(stored, hits, records));
+            return records.checkIntersection(terms, hits).thenApply(done -> applyCorrections(stored, hits, records));
         });
     }
 
-    private static LookupResult corrected(LookupResult stored, List<List<Hit>> hits, RecordCheck records) {
+    private static LookupResult applyCorrections(LookupResult stored, List<List<Hit>> hits, RecordCheck records) {
         return new LookupResult(
                 hits.stream().map(ofEntry -> Hit.peers(ofEntry).toList()).toList(),
                 records.isIncomplete() ? Optional.of(ReadGap.NO_RESPONSE) : stored.gap(),
                 stored.expiryPaused(),
                 stored.answered(),
-                stored.by());
+                stored.nodes());
     }
 
     /** Returns reads of terms from the cluster. */
@@ -271,7 +271,7 @@ public final class ClusterInference {
                 try {
                     pattern = closure.concepts().resolveBriefly(pattern).get(0);
                 } catch (InvalidArgument e) {
-                    return unresolved(pattern, e, closure, isBehind);
+                    return answerUnresolved(pattern, e, closure, isBehind);
                 }
             }
             MatchRead read = new MatchRead(visibility.namespace(), query.withPattern(pattern), exhaustive);
@@ -285,7 +285,7 @@ public final class ClusterInference {
     }
 
     /** An ambiguous short name is an error, and an unknown one matches nothing. */
-    private CompletionStage<PatternLookupResult> unresolved(
+    private CompletionStage<PatternLookupResult> answerUnresolved(
             TagPattern name, InvalidArgument error, Closure closure, boolean isBehind) {
         if (closure.concepts().candidates(name.spelling()).size() > 1) {
             return CompletableFuture.failedFuture(error);

@@ -69,9 +69,9 @@ public final class Fallback {
             Visibility visibility,
             Predicate<LookupResult> isMiss,
             Function<Visibility, CompletionStage<LookupResult>> lookup) {
-        return first(visibility, lookup, found -> availability(found, isMiss), Fallback::including)
+        return tryInOrder(visibility, lookup, found -> availability(found, isMiss), Fallback::combine)
                 .thenApply(found -> hasUnconfirmed(found)
-                        ? new LookupResult(found.peers(), found.gap(), true, found.answered(), found.by())
+                        ? new LookupResult(found.peers(), found.gap(), true, found.answered(), found.nodes())
                         : found);
     }
 
@@ -103,13 +103,13 @@ public final class Fallback {
     /** Runs a semantic query. */
     public static CompletionStage<PatternLookupResult> matches(
             Visibility visibility, Function<Visibility, CompletionStage<PatternLookupResult>> lookup) {
-        return first(
+        return tryInOrder(
                         visibility,
                         lookup,
                         result -> Availability.ofBest(peers(result).map(InstanceView::instance)),
-                        Fallback::including)
+                        Fallback::combine)
                 .thenApply(result -> peers(result).anyMatch(InstanceView::isUnconfirmed)
-                        ? with(result, result.degradedReason().worst(DegradedReason.EXPIRY_PAUSED), result.by())
+                        ? with(result, result.degradedReason().worst(DegradedReason.EXPIRY_PAUSED), result.nodes())
                         : result);
     }
 
@@ -120,7 +120,7 @@ public final class Fallback {
     /** Runs a query over several terms. It fails with {@link NotReady} if the result is empty and incomplete. */
     public static CompletionStage<MultiTermLookupResult> query(
             Visibility visibility, Function<Visibility, CompletionStage<MultiTermLookupResult>> lookup) {
-        return first(visibility, lookup, found -> Availability.ofBest(instances(found)), Fallback::including)
+        return tryInOrder(visibility, lookup, found -> Availability.ofBest(instances(found)), Fallback::combine)
                 .thenApply(found -> {
                     QueryResult result = found.result();
                     ReadGap.refuseIfEmpty(result, result.instances().isEmpty(), result.diagnostics());
@@ -131,7 +131,7 @@ public final class Fallback {
                                 found,
                                 found.result().diagnostics(),
                                 found.result().degradedReason().worst(DegradedReason.EXPIRY_PAUSED),
-                                found.by())
+                                found.nodes())
                         : found);
     }
 
@@ -139,12 +139,12 @@ public final class Fallback {
         return found.result().instances().stream().map(RankedInstance::instance);
     }
 
-    /** @param including returns its first argument, extended by what the result of a namespace that was passed over implies */
-    private static <T> CompletionStage<T> first(
+    /** @param combine returns its first argument, extended by what the result of a namespace that was passed over implies */
+    private static <T> CompletionStage<T> tryInOrder(
             Visibility visibility,
             Function<Visibility, CompletionStage<T>> lookup,
             Function<T, Availability> availabilityOf,
-            BinaryOperator<T> including) {
+            BinaryOperator<T> combine) {
         CompletionStage<T> result = lookup.apply(visibility);
         if (visibility instanceof Chain chain && !chain.confirmed()) {
             return result.thenApply(own -> {
@@ -161,52 +161,52 @@ public final class Fallback {
             result = result.thenCompose(earlier -> availabilityOf.apply(earlier) != Availability.CONFIRMED
                     ? lookup.apply(next)
                             .thenApply(later -> availabilityOf.apply(later).isBetterThan(availabilityOf.apply(earlier))
-                                    ? including.apply(later, earlier)
-                                    : including.apply(earlier, later))
+                                    ? combine.apply(later, earlier)
+                                    : combine.apply(earlier, later))
                     : CompletableFuture.completedFuture(earlier));
         }
         return result;
     }
 
-    private static LookupResult including(LookupResult result, LookupResult empty) {
+    private static LookupResult combine(LookupResult result, LookupResult skipped) {
         return new LookupResult(
                 result.peers(),
-                result.gap().or(empty::gap),
+                result.gap().or(skipped::gap),
                 result.expiryPaused(),
-                !result.isEmpty() || (result.answered() && empty.answered()),
-                union(result.by(), empty.by()));
+                !result.isEmpty() || (result.answered() && skipped.answered()),
+                union(result.nodes(), skipped.nodes()));
     }
 
-    private static PatternLookupResult including(PatternLookupResult result, PatternLookupResult empty) {
+    private static PatternLookupResult combine(PatternLookupResult result, PatternLookupResult skipped) {
         return new PatternLookupResult(
                 result.found(),
                 result.ontologyVersion(),
-                worst(result.degradedReason(), empty.degradedReason()),
-                confirmed(result.diagnostics(), empty.diagnostics()),
-                union(result.by(), empty.by()));
+                worst(result.degradedReason(), skipped.degradedReason()),
+                keepSharedWarnings(result.diagnostics(), skipped.diagnostics()),
+                union(result.nodes(), skipped.nodes()));
     }
 
-    private static PatternLookupResult with(PatternLookupResult result, DegradedReason reason, Set<String> by) {
-        return new PatternLookupResult(result.found(), result.ontologyVersion(), reason, result.diagnostics(), by);
+    private static PatternLookupResult with(PatternLookupResult result, DegradedReason reason, Set<String> nodes) {
+        return new PatternLookupResult(result.found(), result.ontologyVersion(), reason, result.diagnostics(), nodes);
     }
 
-    private static MultiTermLookupResult including(MultiTermLookupResult found, MultiTermLookupResult empty) {
+    private static MultiTermLookupResult combine(MultiTermLookupResult found, MultiTermLookupResult skipped) {
         return with(
                 found,
-                confirmed(found.result().diagnostics(), empty.result().diagnostics()),
-                worst(found.result().degradedReason(), empty.result().degradedReason()),
-                union(found.by(), empty.by()));
+                keepSharedWarnings(found.result().diagnostics(), skipped.result().diagnostics()),
+                worst(found.result().degradedReason(), skipped.result().degradedReason()),
+                union(found.nodes(), skipped.nodes()));
     }
 
     /** A warning that no instance has a term is true only if every namespace that was tried gives it. */
-    private static List<String> confirmed(List<String> diagnostics, List<String> ofOther) {
+    private static List<String> keepSharedWarnings(List<String> diagnostics, List<String> ofOther) {
         return diagnostics.stream()
                 .filter(text -> !TermWarnings.isMeaningless(text) || ofOther.contains(text))
                 .toList();
     }
 
     private static MultiTermLookupResult with(
-            MultiTermLookupResult found, List<String> diagnostics, DegradedReason reason, Set<String> by) {
+            MultiTermLookupResult found, List<String> diagnostics, DegradedReason reason, Set<String> nodes) {
         QueryResult result = found.result();
         return new MultiTermLookupResult(
                 new QueryResult(
@@ -216,13 +216,13 @@ public final class Fallback {
                         diagnostics,
                         reason,
                         result.freshness()),
-                by,
+                nodes,
                 found.bytes());
     }
 
     /** An empty result is certain even while expiry is paused. */
-    private static DegradedReason worst(DegradedReason ofResult, DegradedReason ofEmpty) {
-        return ofEmpty == DegradedReason.INCOMPLETE ? ofEmpty : ofResult;
+    private static DegradedReason worst(DegradedReason ofResult, DegradedReason ofSkipped) {
+        return ofSkipped == DegradedReason.INCOMPLETE ? ofSkipped : ofResult;
     }
 
     private static Set<String> union(Set<String> some, Set<String> others) {

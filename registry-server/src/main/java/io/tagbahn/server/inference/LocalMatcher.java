@@ -75,7 +75,7 @@ public final class LocalMatcher implements InferencePeer {
         }
         Optional<MatchResponse<InstanceView>> brief;
         try {
-            brief = matched(request, true);
+            brief = tryMatch(request, true);
         } catch (RuntimeException e) {
             brief = Optional.empty(); // the matching thread reports failures
         }
@@ -83,7 +83,7 @@ public final class LocalMatcher implements InferencePeer {
             engine.countBriefQuery();
             return CompletableFuture.completedFuture(brief.get());
         }
-        return engine.submit(deadlineNanos, () -> matched(request, false).orElseThrow());
+        return engine.submit(deadlineNanos, () -> tryMatch(request, false).orElseThrow());
     }
 
     /** Returns the set of ontologies that a response would report now. */
@@ -93,7 +93,7 @@ public final class LocalMatcher implements InferencePeer {
     }
 
     /** @param briefly whether to give up, and return empty, if the query proves expensive */
-    private Optional<MatchResponse<InstanceView>> matched(MatchRequest request, boolean briefly) {
+    private Optional<MatchResponse<InstanceView>> tryMatch(MatchRequest request, boolean briefly) {
         // Read the coverage before the data. Otherwise data that state transfer adds in between would be missing.
         ScanScope scope = ownership.scanScope(request.namespace());
         boolean isCurrent = ontologiesCurrent.getAsBoolean();

@@ -106,7 +106,7 @@ final class MatchFanOut {
                             || (isBehind(each.getValue())
                                     && !responses.counted().containsKey(each.getKey())));
             if (agreed) {
-                return CompletableFuture.completedFuture(merged(responses, version, false));
+                return CompletableFuture.completedFuture(merge(responses, version, false));
             }
             if (ticker.getAsLong() - retryUntilNanos < 0) {
                 CompletableFuture<Gathered> later = new CompletableFuture<>();
@@ -128,7 +128,7 @@ final class MatchFanOut {
     /** Lets each node match with the ontologies that it has. The result is incomplete. */
     CompletionStage<Gathered> findWithAnyVersion() {
         String version = engine.closure().version();
-        return ask("", Map.of()).thenApply(mixed -> merged(mixed, version, true));
+        return ask("", Map.of()).thenApply(mixed -> merge(mixed, version, true));
     }
 
     /** A node that lacks a change and has this node's version proves that this node lacks the change too. */
@@ -167,12 +167,12 @@ final class MatchFanOut {
                 || TagIndex.empty(closure).withNames(name -> true).hasMatch(query);
     }
 
-    private Gathered merged(
+    private Gathered merge(
             ScatterGather.Responses<MatchResponse<InstanceView>> responses, String version, boolean mixed) {
         Map<String, MatchResponse<InstanceView>> counted = responses.counted();
         Collection<MatchResponse<InstanceView>> all = counted.values();
         List<PatternLookupResult.Found> found =
-                all.size() == 1 ? only(all.iterator().next()) : united(all);
+                all.size() == 1 ? matchesOf(all.iterator().next()) : mergeMatches(all);
         if (!exhaustive) {
             engine.checkSize(found);
         } else if (counted.entrySet().stream().anyMatch(this::isCutOff)) {
@@ -215,7 +215,7 @@ final class MatchFanOut {
                 && !response.getKey().equals(ownership.view().self());
     }
 
-    private static List<PatternLookupResult.Found> only(MatchResponse<InstanceView> response) {
+    private static List<PatternLookupResult.Found> matchesOf(MatchResponse<InstanceView> response) {
         List<PatternLookupResult.Found> found = new ArrayList<>(response.found().size());
         for (MatchResponse.Found<InstanceView> each : response.found()) {
             found.add(new PatternLookupResult.Found(each.match(), each.peers()));
@@ -223,7 +223,7 @@ final class MatchFanOut {
         return found;
     }
 
-    private List<PatternLookupResult.Found> united(Collection<MatchResponse<InstanceView>> responses) {
+    private List<PatternLookupResult.Found> mergeMatches(Collection<MatchResponse<InstanceView>> responses) {
         Map<String, MatchResponse.Found<InstanceView>> byTag = new HashMap<>();
         for (MatchResponse<InstanceView> response : responses) {
             for (MatchResponse.Found<InstanceView> found : response.found()) {

@@ -43,7 +43,7 @@ record MatchRead(Namespace namespace, MatchQuery query, boolean exhaustive) impl
         PatternLookupResult result = gathered.merged();
         return !result.degraded()
                 && result.ontologyVersion().equals(closure.version())
-                && result.by().equals(cover(view));
+                && result.nodes().equals(cover(view));
     }
 
     private static Set<String> cover(ClusterView view) {
@@ -52,7 +52,7 @@ record MatchRead(Namespace namespace, MatchQuery query, boolean exhaustive) impl
 
     @Override
     public Set<String> nodes(Gathered result) {
-        return result.merged().by();
+        return result.merged().nodes();
     }
 
     /** The diagnostics of an empty result name the tags that would match in other modes. */

@@ -134,14 +134,14 @@ final class MultiTermLookup {
 
     /** Returns the rows if no instance is in doubt. Otherwise it corrects the hits, and joins them again. */
     private CompletionStage<List<QueryJoin.Row>> verify(List<QueryJoin.Row> rows) {
-        List<InstanceId> doubtful = doubtful(rows);
+        List<InstanceId> doubtful = findDoubtful(rows);
         if (!doubtful.isEmpty()) {
             return correct(doubtful);
         }
         // An instance that meets none of the terms may still be a substitute.
         List<ResolvedTerm> wanted = plan.query().substitutes() ? List.of() : plan.terms();
         return records.findMissed(
-                        reads.retagged(), reads.by(), wanted, rows.stream().map(QueryJoin.Row::view))
+                        reads.retagged(), reads.nodes(), wanted, rows.stream().map(QueryJoin.Row::view))
                 .thenCompose(missed -> {
                     if (records.isIncomplete()) {
                         reads.markIncomplete();
@@ -151,11 +151,11 @@ final class MultiTermLookup {
     }
 
     /** Returns the instances whose records are needed next. One record usually decides all rows that have its fingerprint. */
-    private List<InstanceId> doubtful(List<QueryJoin.Row> rows) {
+    private List<InstanceId> findDoubtful(List<QueryJoin.Row> rows) {
         if (passed == null && plan.terms().size() == 1) {
             return List.of();
         }
-        Predicate<InstanceView> isUnchanged = records.unchanged(by());
+        Predicate<InstanceView> isUnchanged = records.unchanged(nodes());
         List<InstanceId> doubtful = new ArrayList<>();
         Set<Long> samples = new HashSet<>();
         for (QueryJoin.Row row : rows) {
@@ -197,17 +197,17 @@ final class MultiTermLookup {
     private CompletionStage<List<List<Hit>>> readAgain(TermReads again) {
         List<CompletionStage<List<Hit>>> found = new ArrayList<>();
         for (ResolvedTerm term : plan.terms()) {
-            found.add(TermReads.concatenated(
+            found.add(TermReads.concatenate(
                     List.of(again.read(List.of(term)), again.readUnder(term, substitutes.widenedTo(found.size())))));
         }
         found.add(again.read(plan.excluded()));
-        return TermReads.inOrder(found);
+        return TermReads.collectInOrder(found);
     }
 
-    private Set<String> by() {
-        Set<String> by = new HashSet<>(reads.by());
-        by.addAll(exclusionReads.by());
-        return by;
+    private Set<String> nodes() {
+        Set<String> nodes = new HashSet<>(reads.nodes());
+        nodes.addAll(exclusionReads.nodes());
+        return nodes;
     }
 
     private List<QueryJoin.Row> rows(List<QueryPlan.Clause> clauses) {
@@ -283,7 +283,7 @@ final class MultiTermLookup {
         DegradedReason degraded = reads.degradedReason().worst(exclusionReads.degradedReason());
         return new MultiTermLookupResult(
                 new QueryResult(instances, total, plan.closure().version(), hints, degraded, Freshness.NOW),
-                by(),
+                nodes(),
                 bytes);
     }
 

@@ -7,7 +7,7 @@ import java.util.Set;
 /**
  * The result of a query over several terms.
  *
- * @param by the nodes that supplied the result
+ * @param nodes the nodes that supplied the result
  * @param bytes an upper bound on its encoded size
  */
-public record MultiTermLookupResult(QueryResult result, Set<String> by, long bytes) {}
+public record MultiTermLookupResult(QueryResult result, Set<String> nodes, long bytes) {}

@@ -132,7 +132,7 @@ final class PatternLookup {
                     .map(hit -> new Found(hit.match(), hit.peers()))
                     .toList();
             return new PatternLookupResult(
-                    best, closure.version(), reads.degradedReason(), List.of(), reads.by(), reads.retagged());
+                    best, closure.version(), reads.degradedReason(), List.of(), reads.nodes(), reads.retagged());
         });
     }
 
@@ -147,20 +147,20 @@ final class PatternLookup {
 
     private PatternLookupResult addRequiredTags(PatternLookupResult matched, LookupResult tagged) {
         hits.addAll(Hit.ofEach(selector.entries(), tagged));
-        Set<String> by = new HashSet<>(matched.by());
-        by.addAll(tagged.by());
+        Set<String> nodes = new HashSet<>(matched.nodes());
+        nodes.addAll(tagged.nodes());
         return new PatternLookupResult(
                 matched.found(),
                 matched.ontologyVersion(),
                 matched.degradedReason().worst(tagged.degradedReason()),
                 matched.diagnostics(),
-                by,
+                nodes,
                 matched.retagged());
     }
 
     /** Replaces the hits of each instance in doubt with those of its record. */
     private CompletionStage<PatternLookupResult> verify(PatternLookupResult matched) {
-        return records.findMissed(matched.retagged(), matched.by(), List.of(terms.get(0)), Hit.peers(hits.get(0)))
+        return records.findMissed(matched.retagged(), matched.nodes(), List.of(terms.get(0)), Hit.peers(hits.get(0)))
                 .thenCompose(missed -> missed.isEmpty() ? checkRequiredTags(matched) : addMissed(missed, matched));
     }
 
@@ -189,7 +189,7 @@ final class PatternLookup {
                 matched.ontologyVersion(),
                 matched.degradedReason().worst(records.degradedReason()),
                 diagnostics,
-                matched.by());
+                matched.nodes());
         return query.limitDiagnostic(found.size()).map(result::withDiagnostic).orElse(result);
     }
 
@@ -211,12 +211,12 @@ final class PatternLookup {
         }
         List<Found> found = Availability.limit(byTag.values(), query.limit(), PatternLookup::availability);
         // No axiom explains the matches of a removed concept any longer.
-        List<Found> explained = query.explain() && !isRemoved() ? explained(found) : found;
+        List<Found> explained = query.explain() && !isRemoved() ? explain(found) : found;
         engine.checkSize(explained);
         return explained;
     }
 
-    private List<Found> explained(List<Found> found) {
+    private List<Found> explain(List<Found> found) {
         Explainer explainer = new Explainer(
                 engine.closure(), found.stream().map(each -> each.match().tag()).collect(Collectors.toSet()));
         List<Found> explained = new ArrayList<>(found.size());

@@ -16,14 +16,14 @@ import java.util.Set;
  * @param found best first, up to the query's limit
  * @param ontologyVersion the set of ontologies that was used
  * @param diagnostics human-readable hints
- * @param by the nodes that supplied the result
+ * @param nodes the nodes that supplied the result
  */
 public record PatternLookupResult(
         List<Found> found,
         String ontologyVersion,
         DegradedReason degradedReason,
         List<String> diagnostics,
-        Set<String> by,
+        Set<String> nodes,
         RetaggedInstances retagged)
         implements Degradable {
 
@@ -32,8 +32,8 @@ public record PatternLookupResult(
             String ontologyVersion,
             DegradedReason degradedReason,
             List<String> diagnostics,
-            Set<String> by) {
-        this(found, ontologyVersion, degradedReason, diagnostics, by, RetaggedInstances.NONE);
+            Set<String> nodes) {
+        this(found, ontologyVersion, degradedReason, diagnostics, nodes, RetaggedInstances.NONE);
     }
 
     /** A matching tag and its instances, of which there is at least one. */
@@ -42,6 +42,6 @@ public record PatternLookupResult(
     PatternLookupResult withDiagnostic(String diagnostic) {
         List<String> all = new ArrayList<>(diagnostics);
         all.add(diagnostic);
-        return new PatternLookupResult(found, ontologyVersion, degradedReason, all, by, retagged);
+        return new PatternLookupResult(found, ontologyVersion, degradedReason, all, nodes, retagged);
     }
 }

@@ -42,12 +42,12 @@ public final class QueryForecast {
                 .map(last -> ResolvedTerm.kept("pattern", text, last, unexplained::withPattern)
                         .withoutEntry())
                 .orElseGet(() -> ResolvedTerm.matching(unexplained));
-        return Hit.peers(now(reads.read(List.of(term))));
+        return Hit.peers(resultOf(reads.read(List.of(term))));
     }
 
     /** Returns the instances that the {@code not} terms of a query exclude. */
     public Stream<InstanceView> excluded(InstanceQuery query, MeaningSince since) {
-        return Hit.peers(now(reads.read(QueryPlan.of(query, closure, since).excluded())));
+        return Hit.peers(resultOf(reads.read(QueryPlan.of(query, closure, since).excluded())));
     }
 
     /**
@@ -59,19 +59,19 @@ public final class QueryForecast {
     public Stream<InstanceView> query(InstanceQuery query, MeaningSince since) {
         QueryPlan plan = QueryPlan.of(query, closure, since);
         List<List<Hit>> hits = new ArrayList<>();
-        now(reads.readEach(plan.terms())).forEach(ofTerm -> hits.add(new ArrayList<>(ofTerm)));
-        QueryJoin join = new QueryJoin(plan, hits, now(reads.read(plan.excluded())), null);
+        resultOf(reads.readEach(plan.terms())).forEach(ofTerm -> hits.add(new ArrayList<>(ofTerm)));
+        QueryJoin join = new QueryJoin(plan, hits, resultOf(reads.read(plan.excluded())), null);
         List<QueryJoin.Row> rows = join.rows(plan.clauses());
         if (query.substitutes() && QueryJoin.isMiss(plan, rows)) {
             Substitutes substitutes = new Substitutes(
                     plan, reads, hits, () -> CompletableFuture.completedFuture(join.rows(plan.clauses())));
-            rows = now(substitutes.find(substitutes.ancestors(join.missingClauses()), rows));
+            rows = resultOf(substitutes.find(substitutes.ancestors(join.missingClauses()), rows));
         }
         return rows.stream().map(QueryJoin.Row::view);
     }
 
     /** The reads of a {@link RecordSource} are complete when they return. */
-    private static <T> T now(CompletionStage<T> read) {
+    private static <T> T resultOf(CompletionStage<T> read) {
         return read.toCompletableFuture().join();
     }
 }

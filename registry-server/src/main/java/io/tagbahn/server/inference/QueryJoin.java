@@ -34,7 +34,7 @@ final class QueryJoin {
         private int stepsUp;
         private Degree degree = Degree.EXACT;
         private int distance;
-        private int farness;
+        private int localityDistance;
         private boolean mixed;
 
         private Row(InstanceView view, int terms) {
@@ -106,8 +106,8 @@ final class QueryJoin {
             if (distance != other.distance) {
                 return distance - other.distance;
             }
-            return farness != other.farness
-                    ? farness - other.farness
+            return localityDistance != other.localityDistance
+                    ? localityDistance - other.localityDistance
                     : view.instance().id().compareTo(other.view.instance().id());
         }
     }
@@ -235,7 +235,7 @@ final class QueryJoin {
             }
         }
         Optional<Locality> near = plan.query().near();
-        row.farness =
+        row.localityDistance =
                 near.isPresent() ? near.get().distanceTo(row.view.instance().locality()) : 0;
         if (relevance != null) {
             row.score = score(row, relevance);

@@ -78,28 +78,28 @@ final class RecordCheck {
      * Returns a test for the instances of which every read saw the same version, so that their records are not needed. It
      * accepts those that have not changed during the request, provided that all reads were local.
      *
-     * @param by the nodes that supplied the reads
+     * @param nodes the nodes that supplied the reads
      */
-    Predicate<InstanceView> unchanged(Set<String> by) {
+    Predicate<InstanceView> unchanged(Set<String> nodes) {
         boolean hasWholeRecords = !recovering || context.view().isAlone();
-        return isLocal(by) && hasWholeRecords ? view -> view.isUnchangedSince(writesAtStart) : view -> false;
+        return isLocal(nodes) && hasWholeRecords ? view -> view.isUnchangedSince(writesAtStart) : view -> false;
     }
 
-    private boolean isLocal(Set<String> by) {
-        return by.equals(Set.of(context.view().self()));
+    private boolean isLocal(Set<String> nodes) {
+        return nodes.equals(Set.of(context.view().self()));
     }
 
     /**
      * Finds the instances that the reads may have missed because their tags changed. For example, an instance replaces {@code card}
      * with {@code wallet}. The owner of {@code card} has applied that write when it is read, and the owner of {@code wallet} has not.
      *
-     * @param by the nodes that supplied the reads
+     * @param nodes the nodes that supplied the reads
      * @param terms an instance that meets none of these is not missed; empty if any instance may be wanted
      * @return the plain ids to pass to {@link #correct}
      */
     CompletionStage<List<InstanceId>> findMissed(
-            RetaggedInstances retagged, Set<String> by, List<ResolvedTerm> terms, Stream<InstanceView> found) {
-        Map<InstanceId, Drop> missed = overlapping(retagged, by);
+            RetaggedInstances retagged, Set<String> nodes, List<ResolvedTerm> terms, Stream<InstanceView> found) {
+        Map<InstanceId, Drop> missed = findOverlappingDrops(retagged, nodes);
         if (!missed.isEmpty() && !terms.isEmpty()) {
             MismatchCache.Mismatches known = mismatchesOf(terms);
             missed.entrySet().removeIf(each -> known.contains(each.getKey(), each.getValue()));
@@ -120,7 +120,7 @@ final class RecordCheck {
     }
 
     /** Returns the drops that may have overlapped the request and are not judged yet, by plain id. */
-    private Map<InstanceId, Drop> overlapping(RetaggedInstances retagged, Set<String> by) {
+    private Map<InstanceId, Drop> findOverlappingDrops(RetaggedInstances retagged, Set<String> nodes) {
         if (retagged.isEmpty()) {
             return Map.of();
         }
@@ -128,7 +128,7 @@ final class RecordCheck {
         long sinceNanos =
                 startNanos - context.config().peerTimeout().toNanos() - ClusterConfig.STALE_READ_MAX.toNanos();
         Predicate<Drop> overlaps =
-                isLocal(by) ? drop -> drop.write() > writesAtStart : drop -> drop.nanos() - sinceNanos >= 0;
+                isLocal(nodes) ? drop -> drop.write() > writesAtStart : drop -> drop.nanos() - sinceNanos >= 0;
         if (retagged.unlisted().filter(overlaps).isPresent()) {
             incomplete = true;
         }
@@ -196,7 +196,7 @@ final class RecordCheck {
         if (hits.size() < 2) {
             return CompletableFuture.completedFuture(null);
         }
-        List<InstanceId> doubtful = inSeveralVersions(hits);
+        List<InstanceId> doubtful = findMixedVersions(hits);
         return doubtful.isEmpty()
                 ? CompletableFuture.completedFuture(null)
                 : correct(doubtful, hits, reads -> reads.readEach(terms))
@@ -204,7 +204,7 @@ final class RecordCheck {
     }
 
     /** Returns the instances that are among the hits of every term, but not with one fingerprint. */
-    private static List<InstanceId> inSeveralVersions(List<List<Hit>> hits) {
+    private static List<InstanceId> findMixedVersions(List<List<Hit>> hits) {
         Map<InstanceId, InstanceView> common = new LinkedHashMap<>();
         Set<InstanceId> mixed = new HashSet<>();
         for (int term = 0; term < hits.size(); term++) {

@@ -70,7 +70,7 @@ final class Substitutes {
             widened.computeIfAbsent(term, first -> new ArrayList<>()).addAll(next);
             wider.add(reads.readUnder(plan.terms().get(term), next));
         });
-        return TermReads.inOrder(wider)
+        return TermReads.collectInOrder(wider)
                 .thenCompose(found -> {
                     for (int i = 0; i < terms.size(); i++) {
                         hits.get(terms.get(i)).addAll(found.get(i));

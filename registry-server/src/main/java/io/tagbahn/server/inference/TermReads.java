@@ -36,7 +36,7 @@ public final class TermReads {
     private final String ontologyVersion;
 
     @GuardedBy("this")
-    private final Set<String> by = new HashSet<>();
+    private final Set<String> nodes = new HashSet<>();
 
     @GuardedBy("this")
     private final Set<String> diagnostics = new TreeSet<>();
@@ -64,17 +64,17 @@ public final class TermReads {
             term.keptNames().forEach(name -> reads.add(lookUp(name)));
             term.queries().forEach(query -> reads.add(match(term, query, Optional.empty())));
         }
-        return concatenated(reads);
+        return concatenate(reads);
     }
 
     /** Reads the hits of all terms in parallel, and returns them term by term. */
     CompletionStage<List<List<Hit>>> readEach(List<ResolvedTerm> terms) {
-        return inOrder(terms.stream().map(term -> read(List.of(term))).toList());
+        return collectInOrder(terms.stream().map(term -> read(List.of(term))).toList());
     }
 
     /** Reads everything under the given ancestors of a term. */
     public CompletionStage<List<Hit>> readUnder(ResolvedTerm term, List<ResolvedTerm.Ancestor> ancestors) {
-        return concatenated(ancestors.stream()
+        return concatenate(ancestors.stream()
                 .map(ancestor -> match(term, ancestor.query(), Optional.of(ancestor)))
                 .toList());
     }
@@ -94,7 +94,7 @@ public final class TermReads {
 
     private CompletionStage<List<Hit>> lookUp(String entry) {
         return source.find(entry).thenApply(found -> {
-            record(found, found.by(), found.retagged(), ontologyVersion, List.of());
+            record(found, found.nodes(), found.retagged(), ontologyVersion, List.of());
             return List.of(
                     Hit.exact(entry, visibility.visible(entry, found.peers().get(0))));
         });
@@ -109,7 +109,7 @@ public final class TermReads {
                 throw new CompletionException(
                         cause instanceof InvalidArgument invalid ? invalid.at(term.field()) : cause);
             }
-            record(found, found.by(), found.retagged(), found.ontologyVersion(), found.diagnostics());
+            record(found, found.nodes(), found.retagged(), found.ontologyVersion(), found.diagnostics());
             List<Hit> hits = new ArrayList<>(found.found().size());
             found.found().forEach(each -> hits.add(new Hit(each.match(), each.peers(), matched, ancestor)));
             return hits;
@@ -117,23 +117,23 @@ public final class TermReads {
     }
 
     private synchronized void record(
-            Degradable result, Set<String> nodes, RetaggedInstances left, String version, List<String> hints) {
+            Degradable result, Set<String> sourceNodes, RetaggedInstances left, String version, List<String> hints) {
         retagged = retagged.plus(left);
         degradedReason = degradedReason.worst(result.degradedReason());
-        by.addAll(nodes);
+        nodes.addAll(sourceNodes);
         diagnostics.addAll(hints);
         outdated |= !version.equals(ontologyVersion);
     }
 
-    static CompletionStage<List<Hit>> concatenated(List<CompletionStage<List<Hit>>> reads) {
-        return inOrder(reads)
+    static CompletionStage<List<Hit>> concatenate(List<CompletionStage<List<Hit>>> reads) {
+        return collectInOrder(reads)
                 .thenApply(lists -> lists.size() == 1
                         ? lists.get(0)
                         : lists.stream().flatMap(List::stream).toList());
     }
 
     /** Collects the results of stages that run in parallel. Fails if one of them does. */
-    static <T> CompletionStage<List<T>> inOrder(List<CompletionStage<T>> stages) {
+    static <T> CompletionStage<List<T>> collectInOrder(List<CompletionStage<T>> stages) {
         CompletionStage<List<T>> all = CompletableFuture.completedFuture(new ArrayList<>(stages.size()));
         for (CompletionStage<T> stage : stages) {
             all = all.thenCombine(stage, (results, result) -> {
@@ -166,8 +166,8 @@ public final class TermReads {
         return retagged;
     }
 
-    synchronized Set<String> by() {
-        return Set.copyOf(by);
+    synchronized Set<String> nodes() {
+        return Set.copyOf(nodes);
     }
 
     /** A limited caller gets only those about its own terms, because suggestions for unknown terms may name what it must not see. */

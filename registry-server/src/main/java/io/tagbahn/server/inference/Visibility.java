@@ -46,7 +46,7 @@ public interface Visibility {
                 found.ontologyVersion(),
                 found.degradedReason(),
                 isLimited() ? TermWarnings.among(found.diagnostics()) : found.diagnostics(),
-                found.by(),
+                found.nodes(),
                 found.retagged());
     }
 

@@ -104,7 +104,7 @@ public final class RegistrationStore {
             // If only postings are stored, the record of the same generation may have been lost in transit.
             boolean mayRepeat = known != null && !known.isHome() && newest > state.persistent.generation(id);
             long lowest = mayRepeat ? newest : newest + 1;
-            long generation = generation(command, newest, lowest, now);
+            long generation = chooseGeneration(command, newest, lowest, now);
             RegisterResult result = replace(known, command, generation, now);
             persistent.supersede(id, now);
             return result;
@@ -116,11 +116,11 @@ public final class RegistrationStore {
             throw new InvalidArgument("mode", "instance " + id + " is persistent; register it again with all its tags");
         }
         long lowest = known.generation() + (command.mode() == RegisterMode.ADD ? 0 : 1);
-        long generation = generation(command, known.generation(), lowest, now);
+        long generation = chooseGeneration(command, known.generation(), lowest, now);
         return amend(known, command, generation, now);
     }
 
-    private long generation(RegisterCommand command, long newest, long lowest, Now now) {
+    private long chooseGeneration(RegisterCommand command, long newest, long lowest, Now now) {
         if (command.generation().isEmpty()) {
             return state.clock.after(newest, now);
         }

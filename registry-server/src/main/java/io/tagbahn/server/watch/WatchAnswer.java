@@ -33,7 +33,7 @@ public sealed interface WatchAnswer extends Degradable {
     String token();
 
     /** Returns the nodes that produced the result. Changes on those nodes can change it. */
-    Set<String> by();
+    Set<String> nodes();
 
     /** Returns the approximate memory size in bytes. */
     long bytes();
@@ -100,8 +100,8 @@ public sealed interface WatchAnswer extends Degradable {
         }
 
         @Override
-        public Set<String> by() {
-            return found.by();
+        public Set<String> nodes() {
+            return found.nodes();
         }
 
         @Override
@@ -148,7 +148,7 @@ public sealed interface WatchAnswer extends Degradable {
             }
             return new Semantic(
                     new PatternLookupResult(
-                            matches, found.ontologyVersion(), found.degradedReason(), found.diagnostics(), found.by()),
+                            matches, found.ontologyVersion(), found.degradedReason(), found.diagnostics(), found.nodes()),
                     token);
         }
 
@@ -163,8 +163,8 @@ public sealed interface WatchAnswer extends Degradable {
         }
 
         @Override
-        public Set<String> by() {
-            return found.by();
+        public Set<String> nodes() {
+            return found.nodes();
         }
 
         @Override
@@ -200,7 +200,7 @@ public sealed interface WatchAnswer extends Degradable {
             QueryResult whole = found.result();
             QueryResult part = whole.withInstances(
                     positions.stream().mapToObj(whole.instances()::get).toList());
-            return new Ranked(new MultiTermLookupResult(part, found.by(), found.bytes()), token);
+            return new Ranked(new MultiTermLookupResult(part, found.nodes(), found.bytes()), token);
         }
 
         @Override
@@ -214,8 +214,8 @@ public sealed interface WatchAnswer extends Degradable {
         }
 
         @Override
-        public Set<String> by() {
-            return found.by();
+        public Set<String> nodes() {
+            return found.nodes();
         }
 
         @Override

@@ -537,7 +537,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
             rerunLater(subscription, RETRY_DELAY);
         } else if (subscription.rerun) {
             due.add(subscription);
-        } else if (!feed.followed().containsAll(result.by())) {
+        } else if (!feed.followed().containsAll(result.nodes())) {
             rerunLater(subscription, POLL_INTERVAL); // the feed lacks the changes on nodes that it does not follow
         } else if (result.degraded()) {
             // The feed does not report the end of a mark.

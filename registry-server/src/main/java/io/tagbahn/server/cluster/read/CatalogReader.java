@@ -221,10 +221,10 @@ public final class CatalogReader {
                                 limit,
                                 Duration.ZERO,
                                 deadlineNanos))
-                .thenApply(responses -> responses.flatMap(each -> merged(view, position, each, limit)));
+                .thenApply(responses -> responses.flatMap(each -> merge(view, position, each, limit)));
     }
 
-    private Optional<Part> merged(
+    private Optional<Part> merge(
             ClusterView view, Position position, Map<String, LoggedChanges> responses, int limit) {
         Map<String, Boolean> present = new LinkedHashMap<>();
         Map<String, LogPosition> next = new TreeMap<>();

@@ -45,10 +45,10 @@ public final class EntryListing {
                         EntryList::node,
                         error -> false)
                 .send()
-                .thenApply(responses -> merged(responses.counted().values(), responses.degradedReason()));
+                .thenApply(responses -> merge(responses.counted().values(), responses.degradedReason()));
     }
 
-    private EntryPage merged(Collection<EntryList> responses, DegradedReason reason) {
+    private EntryPage merge(Collection<EntryList> responses, DegradedReason reason) {
         if (responses.size() == 1) {
             EntryList only = responses.iterator().next();
             return new EntryPage(only.entries(), only.more(), reason);
@@ -72,8 +72,8 @@ public final class EntryListing {
                 }
                 page.add(entry);
             }
-            if (head.at() + 1 < head.entries().size()) {
-                heads.add(new Cursor(head.entries(), head.at() + 1));
+            if (head.index() + 1 < head.entries().size()) {
+                heads.add(new Cursor(head.entries(), head.index() + 1));
             } else if (endsEarly(responses, head.entries())) {
                 // Beyond its last entry, this node may have unread ones that sort before those of others.
                 more = true;
@@ -87,10 +87,10 @@ public final class EntryListing {
         return responses.stream().anyMatch(list -> list.more() && list.entries() == entries);
     }
 
-    private record Cursor(List<String> entries, int at) implements Comparable<Cursor> {
+    private record Cursor(List<String> entries, int index) implements Comparable<Cursor> {
 
         String entry() {
-            return entries.get(at);
+            return entries.get(index);
         }
 
         @Override

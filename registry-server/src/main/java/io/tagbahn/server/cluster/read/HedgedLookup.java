@@ -47,22 +47,22 @@ public final class HedgedLookup {
     private final long deadlineNanos;
     private final CompletableFuture<LookupResult> result = new CompletableFuture<>();
     private final List<Scheduler.Scheduled> scheduled = new ArrayList<>();
-    private int open;
+    private int entriesLeft;
     private boolean selfPreserving;
     private RetaggedInstances retagged = RetaggedInstances.NONE;
 
     /** A candidate owner. Lower numbers are asked first. */
-    private record Candidate(Replica replica, int usability, int distance) {}
+    private record Candidate(Replica replica, int penalty, int distance) {}
 
     private static final Comparator<Candidate> NEAREST =
-            Comparator.comparingInt(near -> near.usability() + near.distance());
+            Comparator.comparingInt(near -> near.penalty() + near.distance());
 
     /**
      * The order for hot entries: this node first, since a remote call costs more than it saves; all others rank
      * equally.
      */
     private static final Comparator<Candidate> ANY =
-            Comparator.comparingInt(near -> near.usability() + Math.min(1, near.distance()));
+            Comparator.comparingInt(near -> near.penalty() + Math.min(1, near.distance()));
 
     private static final int NOT_PREFERRED = 10;
     private static final int STALLED = 100;
@@ -76,7 +76,7 @@ public final class HedgedLookup {
         private int pending;
         private @Nullable List<InstanceView> found;
         private @Nullable List<InstanceView> partial;
-        private @Nullable String by;
+        private @Nullable String node;
         private boolean done;
 
         EntryState(String entry, boolean ownedHere) {
@@ -134,7 +134,7 @@ public final class HedgedLookup {
         }
         List<Integer> all = new ArrayList<>(entries.size());
         synchronized (this) {
-            open = entries.size();
+            entriesLeft = entries.size();
             for (int i = 0; i < entries.size(); i++) {
                 all.add(i);
             }
@@ -150,17 +150,17 @@ public final class HedgedLookup {
     }
 
     /** Returns the next owner to ask, or null if all have been asked. */
-    private @Nullable Replica next(EntryState of) {
-        if (of.ownedHere && of.next == 0) {
-            of.next++;
+    private @Nullable Replica nextOwner(EntryState state) {
+        if (state.ownedHere && state.next == 0) {
+            state.next++;
             return peers.self();
         }
-        List<Candidate> owners = of.owners;
+        List<Candidate> owners = state.owners;
         if (owners == null) {
-            owners = owners(of.entry);
-            of.owners = owners;
+            owners = owners(state.entry);
+            state.owners = owners;
         }
-        return of.next < owners.size() ? owners.get(of.next++).replica() : null;
+        return state.next < owners.size() ? owners.get(state.next++).replica() : null;
     }
 
     /**
@@ -188,14 +188,14 @@ public final class HedgedLookup {
                 if (replica.isEmpty()) {
                     continue;
                 }
-                candidate = new Candidate(replica.get(), usability(replica.get()), view.distance(node));
+                candidate = new Candidate(replica.get(), penalty(replica.get()), view.distance(node));
                 known.put(node, candidate);
             }
             candidates.add(candidate);
         }
     }
 
-    private int usability(Replica owner) {
+    private int penalty(Replica owner) {
         return (owner.isStalled() ? STALLED : 0)
                 + (preferred.isEmpty() || preferred.contains(owner.id()) ? 0 : NOT_PREFERRED);
     }
@@ -205,17 +205,17 @@ public final class HedgedLookup {
         Map<Replica, List<Integer>> byNode = new LinkedHashMap<>();
         synchronized (this) {
             for (int index : indexes) {
-                EntryState of = states.get(index);
-                if (of.done) {
+                EntryState state = states.get(index);
+                if (state.done) {
                     continue;
                 }
-                Replica owner = next(of);
+                Replica owner = nextOwner(state);
                 if (owner != null) {
                     byNode.computeIfAbsent(owner, node -> new ArrayList<>(indexes.size()))
                             .add(index);
-                    of.pending++;
-                } else if (of.pending == 0) {
-                    done(of);
+                    state.pending++;
+                } else if (state.pending == 0) {
+                    markDone(state);
                 }
             }
         }
@@ -257,18 +257,18 @@ public final class HedgedLookup {
                 retagged = retagged.plus(response.retagged().receivedAt(ticker.getAsLong()));
             }
             for (int i = 0; i < indexes.size(); i++) {
-                EntryState of = states.get(indexes.get(i));
-                of.pending--;
-                if (of.done || i >= response.found().size()) {
+                EntryState state = states.get(indexes.get(i));
+                state.pending--;
+                if (state.done || i >= response.found().size()) {
                     continue;
                 }
                 LookupResponse.Found<InstanceView> found = response.found().get(i);
                 if (found.complete()) {
-                    of.found = found.peers();
-                    of.by = node;
-                    done(of);
+                    state.found = found.peers();
+                    state.node = node;
+                    markDone(state);
                 } else {
-                    of.partial = united(of.partial, found.peers());
+                    state.partial = merge(state.partial, found.peers());
                     retry.add(indexes.get(i));
                 }
             }
@@ -277,19 +277,19 @@ public final class HedgedLookup {
     }
 
     /** Returns the union of two partial results, with each instance once. */
-    static List<InstanceView> united(@Nullable List<InstanceView> some, List<InstanceView> more) {
+    static List<InstanceView> merge(@Nullable List<InstanceView> some, List<InstanceView> more) {
         if (some == null) {
             return more;
         }
-        List<InstanceView> united = new ArrayList<>(some);
+        List<InstanceView> union = new ArrayList<>(some);
         Set<InstanceId> known = new HashSet<>();
         some.forEach(peer -> known.add(peer.instance().id()));
         for (InstanceView peer : more) {
             if (known.add(peer.instance().id())) {
-                united.add(peer);
+                union.add(peer);
             }
         }
-        return united;
+        return union;
     }
 
     private void onFailure(List<Integer> indexes) {
@@ -299,15 +299,15 @@ public final class HedgedLookup {
         ask(indexes);
     }
 
-    private void done(EntryState of) {
-        of.done = true;
-        open--;
+    private void markDone(EntryState state) {
+        state.done = true;
+        entriesLeft--;
     }
 
     private void concludeIfDone() {
         boolean done;
         synchronized (this) {
-            done = open == 0;
+            done = entriesLeft == 0;
         }
         if (done) {
             conclude();
@@ -320,22 +320,22 @@ public final class HedgedLookup {
             scheduled.forEach(Scheduler.Scheduled::cancel);
             scheduled.clear();
             List<List<InstanceView>> all = new ArrayList<>(states.size());
-            Set<String> by = new HashSet<>();
+            Set<String> sourceNodes = new HashSet<>();
             Optional<ReadGap> gap = Optional.empty();
             boolean answered = states.isEmpty();
-            for (EntryState of : states) {
-                List<InstanceView> complete = of.found;
-                List<InstanceView> part = of.partial;
+            for (EntryState state : states) {
+                List<InstanceView> complete = state.found;
+                List<InstanceView> part = state.partial;
                 if (complete == null && gap.isEmpty()) {
                     gap = Optional.of(part == null ? ReadGap.NO_RESPONSE : ReadGap.PARTIAL_DATA);
                 }
                 answered |= complete != null;
-                if (of.by != null) {
-                    by.add(of.by);
+                if (state.node != null) {
+                    sourceNodes.add(state.node);
                 }
                 all.add(complete != null ? complete : part != null ? part : List.of());
             }
-            found = new LookupResult(all, gap, selfPreserving, answered, Set.copyOf(by), retagged);
+            found = new LookupResult(all, gap, selfPreserving, answered, Set.copyOf(sourceNodes), retagged);
         }
         result.complete(found);
     }

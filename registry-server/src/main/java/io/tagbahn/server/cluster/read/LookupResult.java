@@ -18,14 +18,14 @@ import java.util.stream.Collectors;
  * @param gap why some entry got no complete response; empty if all did
  * @param expiryPaused whether a node that responded is in self-preservation, or an instance is an unconfirmed copy
  * @param answered whether at least one entry got a complete response; if not, the result says nothing
- * @param by the nodes that supplied the result
+ * @param nodes the nodes that supplied the result
  */
 public record LookupResult(
         List<List<InstanceView>> peers,
         Optional<ReadGap> gap,
         boolean expiryPaused,
         boolean answered,
-        Set<String> by,
+        Set<String> nodes,
         RetaggedInstances retagged)
         implements Degradable {
 
@@ -34,8 +34,8 @@ public record LookupResult(
             Optional<ReadGap> gap,
             boolean expiryPaused,
             boolean answered,
-            Set<String> by) {
-        this(peers, gap, expiryPaused, answered, by, RetaggedInstances.NONE);
+            Set<String> nodes) {
+        this(peers, gap, expiryPaused, answered, nodes, RetaggedInstances.NONE);
     }
 
     @Override
@@ -70,6 +70,6 @@ public record LookupResult(
     }
 
     public LookupResult withPeers(List<List<InstanceView>> selected) {
-        return new LookupResult(selected, gap, expiryPaused, answered, by, retagged);
+        return new LookupResult(selected, gap, expiryPaused, answered, nodes, retagged);
     }
 }

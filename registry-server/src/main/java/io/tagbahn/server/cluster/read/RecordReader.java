@@ -54,7 +54,7 @@ public final class RecordReader {
     public CompletionStage<RecordList> page(ScanCursor from, int limit, long deadlineNanos) {
         return new FirstHomes(ownership, peers)
                 .ask((replica, among) -> replica.registrations(from, among, limit, deadlineNanos))
-                .thenApply(responses -> merged(responses, InstanceSelector.ALL, limit));
+                .thenApply(responses -> merge(responses, InstanceSelector.ALL, limit));
     }
 
     /** Like {@link #page}, but takes what is {@linkplain Ownership#asBestKnown best known} for complete. */
@@ -63,7 +63,7 @@ public final class RecordReader {
                 .ask((replica, among) -> replica.registrations(from, among, limit, deadlineNanos)
                         .thenApply(
                                 page -> new CopyPage(ownership.asBestKnown(page.node()), page.changes(), page.next())))
-                .thenApply(responses -> merged(responses, InstanceSelector.ALL, limit));
+                .thenApply(responses -> merge(responses, InstanceSelector.ALL, limit));
     }
 
     /**
@@ -106,7 +106,7 @@ public final class RecordReader {
                 .askFewest((replica, among) ->
                         scan(replica, namespace, selector, filter, from, among, wanted, deadlineNanos))
                 .thenCompose(responses -> {
-                    RecordList more = merged(responses, selector, wanted);
+                    RecordList more = merge(responses, selector, wanted);
                     List<Change.RecordCopy> records = new ArrayList<>(soFar.records());
                     records.addAll(more.records());
                     DegradedReason reason = soFar.degradedReason().worst(more.degradedReason());
@@ -148,7 +148,7 @@ public final class RecordReader {
         return Optional.of(new ScanCursor(Buckets.of(last), Optional.of(last)));
     }
 
-    private static RecordList merged(FirstHomes.Responses<CopyPage> responses, InstanceSelector selector, int limit) {
+    private static RecordList merge(FirstHomes.Responses<CopyPage> responses, InstanceSelector selector, int limit) {
         Optional<ScanCursor> end = Optional.empty();
         for (CopyPage copies : responses.all()) {
             if (copies.next().isPresent()

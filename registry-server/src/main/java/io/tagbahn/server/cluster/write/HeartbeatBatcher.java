@@ -29,7 +29,7 @@ final class HeartbeatBatcher {
     /** The longest time a heartbeat waits for its batch. */
     static final Duration WAIT = Duration.ofMillis(50);
     /** Heartbeats within one {@link #WAIT} above which batching starts. */
-    static final int DENSE = 24;
+    static final int BATCHING_THRESHOLD = 24;
     /** Maximum bytes of leases in a batch. This fits into the smallest configurable frame. */
     static final int BYTES_MAX = 56_000;
     /** Maximum calls in a batch. Each takes a slot in a node's write queue. */
@@ -57,8 +57,8 @@ final class HeartbeatBatcher {
     private volatile @Nullable Batch open;
     private boolean batching;
     private boolean closed;
-    private long countedFromNanos;
-    private int counted;
+    private long windowStartNanos;
+    private int callsInWindow;
 
     /** Sends renewals to the homes. */
     @FunctionalInterface
@@ -81,7 +81,7 @@ final class HeartbeatBatcher {
         this.homes = homes;
         this.timer = timer;
         this.ticker = ticker;
-        this.countedFromNanos = ticker.getAsLong();
+        this.windowStartNanos = ticker.getAsLong();
     }
 
     /** Renews leases. The votes may also cover other leases of the same batch. */
@@ -122,12 +122,12 @@ final class HeartbeatBatcher {
     }
 
     private synchronized boolean isBatching(long nowNanos) {
-        if (!batching && nowNanos - countedFromNanos >= 0) {
-            if (nowNanos - countedFromNanos > WAIT_NANOS) {
-                countedFromNanos = nowNanos;
-                counted = 0;
+        if (!batching && nowNanos - windowStartNanos >= 0) {
+            if (nowNanos - windowStartNanos > WAIT_NANOS) {
+                windowStartNanos = nowNanos;
+                callsInWindow = 0;
             }
-            batching = ++counted > DENSE;
+            batching = ++callsInWindow > BATCHING_THRESHOLD;
         }
         return batching;
     }
@@ -149,8 +149,8 @@ final class HeartbeatBatcher {
             open = null;
             if (batch.lastNanos - batch.firstNanos < WAIT_NANOS / 2) {
                 batching = false;
-                counted = 0;
-                countedFromNanos = ticker.getAsLong() + PAUSE.toNanos();
+                callsInWindow = 0;
+                windowStartNanos = ticker.getAsLong() + PAUSE.toNanos();
             }
         }
         send(batch);

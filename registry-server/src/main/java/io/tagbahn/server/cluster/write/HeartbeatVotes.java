@@ -43,14 +43,14 @@ final class HeartbeatVotes {
         Set<LeaseRef> unknown = Set.copyOf(response.result().unknown());
         Set<LeaseRef> superseded = Set.copyOf(response.result().superseded());
         for (LeaseRef lease : requested) {
-            Votes of = votes.computeIfAbsent(lease, unused -> new Votes());
+            Votes leaseVotes = votes.computeIfAbsent(lease, unused -> new Votes());
             if (superseded.contains(lease)) {
-                of.superseded = true;
+                leaseVotes.superseded = true;
             } else if (unknown.contains(lease)) {
-                of.lacking.add(home);
-                of.unknown |= response.node().bootstrapped();
+                leaseVotes.lacking.add(home);
+                leaseVotes.unknown |= response.node().bootstrapped();
             } else {
-                of.renewed.add(home);
+                leaseVotes.renewed.add(home);
             }
         }
     }
@@ -65,12 +65,12 @@ final class HeartbeatVotes {
         List<LeaseRef> unknown = new ArrayList<>();
         List<LeaseRef> superseded = new ArrayList<>();
         for (LeaseRef lease : leases) {
-            Votes of = votes.getOrDefault(lease, NO_VOTES);
-            if (of.superseded) {
+            Votes leaseVotes = votes.getOrDefault(lease, NO_VOTES);
+            if (leaseVotes.superseded) {
                 superseded.add(lease);
-            } else if (of.renewed.isEmpty() && of.unknown) {
+            } else if (leaseVotes.renewed.isEmpty() && leaseVotes.unknown) {
                 unknown.add(lease);
-            } else if (of.renewed.isEmpty()) {
+            } else if (leaseVotes.renewed.isEmpty()) {
                 undecided++;
             }
         }
@@ -84,17 +84,17 @@ final class HeartbeatVotes {
     }
 
     synchronized List<Repair> repairs() {
-        Map<List<String>, List<InstanceId>> byWay = new LinkedHashMap<>();
-        votes.forEach((lease, of) -> {
-            if (!of.superseded && !of.renewed.isEmpty()) {
-                for (String lacking : of.lacking) {
-                    byWay.computeIfAbsent(List.of(of.renewed.get(0), lacking), way -> new ArrayList<>())
+        Map<List<String>, List<InstanceId>> byRoute = new LinkedHashMap<>();
+        votes.forEach((lease, leaseVotes) -> {
+            if (!leaseVotes.superseded && !leaseVotes.renewed.isEmpty()) {
+                for (String lacking : leaseVotes.lacking) {
+                    byRoute.computeIfAbsent(List.of(leaseVotes.renewed.get(0), lacking), route -> new ArrayList<>())
                             .add(lease.instanceId());
                 }
             }
         });
         List<Repair> repairs = new ArrayList<>();
-        byWay.forEach((way, ids) -> repairs.add(new Repair(way.get(0), way.get(1), ids)));
+        byRoute.forEach((route, ids) -> repairs.add(new Repair(route.get(0), route.get(1), ids)));
         return repairs;
     }
 }

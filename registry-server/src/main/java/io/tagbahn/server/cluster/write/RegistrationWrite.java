@@ -51,27 +51,27 @@ final class RegistrationWrite {
     /**
      * The budget for retrying with a higher generation after a conflict.
      *
-     * @param left remaining retries; 0 if the caller chose the generation
-     * @param most the highest generation that the coordinator may choose
+     * @param retriesLeft remaining retries; 0 if the caller chose the generation
+     * @param generationMax the highest generation that the coordinator may choose
      */
-    record Raise(int left, long most) {
+    record Raise(int retriesLeft, long generationMax) {
 
         /** Each attempt lets one of the competing writes succeed, so this many can compete at once. */
         private static final int RAISES_MAX = 64;
 
         static final Raise NEVER = new Raise(0, 0);
 
-        static Raise upTo(long most) {
-            return new Raise(RAISES_MAX, most);
+        static Raise upTo(long generationMax) {
+            return new Raise(RAISES_MAX, generationMax);
         }
 
         Raise next() {
-            return new Raise(left - 1, most);
+            return new Raise(retriesLeft - 1, generationMax);
         }
 
         /** Returns the command with a higher generation. If clocks are too far apart, the primary chooses it. */
         RegisterCommand above(RegisterCommand command, long newest) {
-            return command.withGeneration(newest < most ? OptionalLong.of(newest + 1) : OptionalLong.empty());
+            return command.withGeneration(newest < generationMax ? OptionalLong.of(newest + 1) : OptionalLong.empty());
         }
     }
 
@@ -102,10 +102,10 @@ final class RegistrationWrite {
     /** Retries with a higher generation if the primary knows a newer one, or lets the primary choose. */
     private CompletionStage<WriteResult> onRejected(
             ClusterView view, RegisterCommand command, Throwable error, long deadlineNanos, Raise raise) {
-        if (raise.left() > 0 && PrimaryWrite.isTooFarAhead(Futures.cause(error))) {
+        if (raise.retriesLeft() > 0 && PrimaryWrite.isTooFarAhead(Futures.cause(error))) {
             return register(view, command.withGeneration(OptionalLong.empty()), deadlineNanos, raise.next());
         }
-        return Futures.cause(error) instanceof StaleGeneration stale && raise.left() > 0
+        return Futures.cause(error) instanceof StaleGeneration stale && raise.retriesLeft() > 0
                 ? register(view, raise.above(command, stale.current()), deadlineNanos, raise.next())
                 : CompletableFuture.failedFuture(error);
     }
@@ -119,8 +119,8 @@ final class RegistrationWrite {
             long deadlineNanos,
             Raise raise) {
         InstanceId id = command.instance().id();
-        String by = applied.primary().id();
-        return fetch(view, by, by, id, deadlineNanos).thenCompose(onPrimary -> {
+        String primaryId = applied.primary().id();
+        return fetch(view, primaryId, primaryId, id, deadlineNanos).thenCompose(onPrimary -> {
             for (Change change : onPrimary) {
                 if (change instanceof Change.RecordCopy record
                         && record.generation() >= acks.newest()
@@ -133,9 +133,9 @@ final class RegistrationWrite {
                             view.homesWanted()));
                 }
             }
-            return fetch(view, acks.newer().orElseThrow(), by, id, deadlineNanos)
+            return fetch(view, acks.newer().orElseThrow(), primaryId, id, deadlineNanos)
                     .thenCompose(newer -> rollBack(view, applied.response(), newer, deadlineNanos))
-                    .thenCompose(done -> raise.left() > 0
+                    .thenCompose(done -> raise.retriesLeft() > 0
                             ? register(view, raise.above(command, acks.newest()), deadlineNanos, raise.next())
                             : CompletableFuture.failedFuture(new StaleGeneration(
                                     "instance " + id + " is known up to generation " + acks.newest()

@@ -74,12 +74,12 @@ final class TagAdditionBatcher {
         }
         CompletionStage<WriteResult> done = execute(List.of(part));
         if (others == null) {
-            done.whenComplete((written, error) -> next(key));
+            done.whenComplete((written, error) -> writeWaitingParts(key));
         }
         return part.result();
     }
 
-    private void next(Key key) {
+    private void writeWaitingParts(Key key) {
         List<Part> parts;
         synchronized (this) {
             parts = Objects.requireNonNull(waiting.remove(key));
@@ -88,7 +88,7 @@ final class TagAdditionBatcher {
             }
             waiting.put(key, new ArrayList<>());
         }
-        execute(parts).whenComplete((written, error) -> next(key));
+        execute(parts).whenComplete((written, error) -> writeWaitingParts(key));
     }
 
     private CompletionStage<WriteResult> execute(List<Part> parts) {

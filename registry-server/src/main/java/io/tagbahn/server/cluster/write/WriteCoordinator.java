@@ -208,11 +208,11 @@ public final class WriteCoordinator {
         }
         return deregister(view, lease, deadlineNanos).exceptionallyCompose(error -> {
             // The caller wants any generation removed, and the primary had missed the latest. Retry with that one.
-            boolean present = lease.generation() == 0 && Futures.cause(error) instanceof StaleGeneration;
-            if (present && ownership.isResuming()) {
+            boolean missedLatest = lease.generation() == 0 && Futures.cause(error) instanceof StaleGeneration;
+            if (missedLatest && ownership.isResuming()) {
                 return CompletableFuture.failedFuture(Ownership.refusalAfterPause());
             }
-            return present
+            return missedLatest
                     ? deregister(
                             view,
                             new LeaseRef(lease.instanceId(), ((StaleGeneration) Futures.cause(error)).current()),
@@ -246,7 +246,7 @@ public final class WriteCoordinator {
     /** Fails if a node has a newer generation, or if no quorum of homes acknowledged the removal. */
     private static void checkQuorum(ClusterView view, Change.Removal removal, Map<String, ApplyResponse> responses) {
         Collection<String> homes = view.homes(removal.id());
-        int sent = 1;
+        int acknowledgements = 1;
         for (Map.Entry<String, ApplyResponse> response : responses.entrySet()) {
             ApplyOutcome outcome = response.getValue().outcomes().get(0);
             if (outcome.kind() == ApplyOutcome.Kind.STALE) {
@@ -255,12 +255,12 @@ public final class WriteCoordinator {
                                 + ", got generation " + removal.generation(),
                         outcome.generation());
             }
-            sent += homes.contains(response.getKey()) ? 1 : 0;
+            acknowledgements += homes.contains(response.getKey()) ? 1 : 0;
         }
         // Without a quorum, homes that missed the removal could bring the instance back.
-        if (sent <= view.homesWanted() / 2) {
+        if (acknowledgements <= view.homesWanted() / 2) {
             throw new NotReady(
-                    "only " + sent + " of " + view.homesWanted() + " homes acknowledged the deregistration; retry it",
+                    "only " + acknowledgements + " of " + view.homesWanted() + " homes acknowledged the deregistration; retry it",
                     Optional.of(RETRY_AFTER));
         }
     }
@@ -350,13 +350,13 @@ public final class WriteCoordinator {
             }
         }
         HeartbeatVotes votes = new HeartbeatVotes();
-        List<CompletionStage<?>> waited = new ArrayList<>();
+        List<CompletionStage<?>> calls = new ArrayList<>();
         long untilNanos = context.callDeadline(deadlineNanos);
         byHome.forEach((home, renewed) -> peers.get(home, view)
                 .filter(replica -> !replica.isStalled())
-                .ifPresent(replica -> waited.add(replica.renew(renewed, untilNanos)
+                .ifPresent(replica -> calls.add(replica.renew(renewed, untilNanos)
                         .thenAccept((RenewResponse response) -> votes.count(home, renewed, response)))));
-        return Futures.all(waited).thenApply(done -> {
+        return Futures.all(calls).thenApply(done -> {
             repair(view, votes.repairs());
             return votes;
         });

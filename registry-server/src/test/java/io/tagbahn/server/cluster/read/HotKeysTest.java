@@ -111,7 +111,7 @@ final class HotKeysTest {
         Map<String, Integer> answers = new HashMap<>();
         for (int i = 0; i < 10 * perSecond; i++) {
             asking.find(List.of("books"), cluster.deadline())
-                    .thenAccept(found -> found.by().forEach(node -> answers.merge(node, 1, Integer::sum)));
+                    .thenAccept(found -> found.nodes().forEach(node -> answers.merge(node, 1, Integer::sum)));
             cluster.run(Duration.ofSeconds(1).dividedBy(perSecond));
         }
         return answers;
