@@ -242,7 +242,7 @@ public final class Closure {
     }
 
     /**
-     * Like {@link #of(Collection, OntologyScope)}, for one of the successive closures of a node, which share a history.
+     * Like {@link #conceptClass(Collection, OntologyScope)}, for one of the successive closures of a node, which share a history.
      *
      * @hidden
      */
@@ -340,9 +340,9 @@ public final class Closure {
         if (lower < 0 || upper < 0) {
             return false;
         }
-        int of = terms.classOf(upper);
-        int at = terms.classOf(lower);
-        return of == at || terms.narrower(of).distance(at) >= 0;
+        int conceptClass = terms.classOf(upper);
+        int termClass = terms.classOf(lower);
+        return conceptClass == termClass || terms.narrower(conceptClass).distance(termClass) >= 0;
     }
 
     /**

@@ -102,7 +102,7 @@ final class Conversion {
                 return kept.get();
             }
         }
-        return converted(lenient(actual, repaired.text(), UnaryOperator.identity()), actual);
+        return convert(lenient(actual, repaired.text(), UnaryOperator.identity()), actual);
     }
 
     /** A syntax error on an earlier line may be the reason why the document looks truncated. */
@@ -118,7 +118,7 @@ final class Conversion {
     private Result xml() {
         XmlPrecheck.Expanded expanded = XmlPrecheck.expand(text, base, limits, meter);
         Optional<Result> kept = format == SourceFormat.RDF_XML ? kept(bytes) : Optional.empty();
-        return kept.orElseGet(() -> converted(
+        return kept.orElseGet(() -> convert(
                 lenient(format, XmlRepair.repaired(expanded.text(), warnings, meter), expanded.datatypes()), format));
     }
 
@@ -127,7 +127,7 @@ final class Conversion {
         meter.limitWork(bytes.length);
         JsonPrecheck.check(text, limits.nestingMax(), format, base, meter);
         if (format == SourceFormat.RDF_JSON) {
-            return converted(lenient(format, text, UnaryOperator.identity()), format);
+            return convert(lenient(format, text, UnaryOperator.identity()), format);
         }
         RdfDocument whole = lenient(format, JsonRepair.repaired(text, warnings, meter), UnaryOperator.identity());
         // The processor resolves a reference that it cannot parse, such as ":Card", to the base IRI itself.
@@ -138,7 +138,7 @@ final class Conversion {
         }
         Optional<Result> kept = whole.hasDropped() || !graphNames.isEmpty() ? Optional.empty() : kept(utf8());
         return kept.filter(result -> agree(whole.graph(), result.parsed.graph()))
-                .orElseGet(() -> converted(whole, format));
+                .orElseGet(() -> convert(whole, format));
     }
 
     private boolean isAxiomAboutBase(Triple triple) {
@@ -187,7 +187,7 @@ final class Conversion {
         return document;
     }
 
-    private Result converted(RdfDocument document, SourceFormat actual) {
+    private Result convert(RdfDocument document, SourceFormat actual) {
         return new Result(
                 RdfFormat.TURTLE, TurtleWriter.write(document, actual, new TurtleOutput(limits.bytesMax(), meter)));
     }

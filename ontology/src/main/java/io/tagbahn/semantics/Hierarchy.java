@@ -55,9 +55,9 @@ final class Hierarchy {
             highest = Math.max(highest, c);
         }
         this.classes = highest + 1;
-        this.broaderClasses = betweenClasses(broader, false);
-        this.narrowerClasses = betweenClasses(broader, true);
-        this.instanceClasses = betweenClasses(types, true);
+        this.broaderClasses = condense(broader, false);
+        this.narrowerClasses = condense(broader, true);
+        this.instanceClasses = condense(types, true);
         this.broaderReaches = new AtomicReferenceArray<>(classes);
         this.narrowerReaches = new AtomicReferenceArray<>(classes);
     }
@@ -69,7 +69,7 @@ final class Hierarchy {
         this.classes = order.classes;
         this.broaderClasses = order.broaderClasses;
         this.narrowerClasses = order.narrowerClasses;
-        this.instanceClasses = betweenClasses(types, true);
+        this.instanceClasses = condense(types, true);
         this.broaderReaches = new AtomicReferenceArray<>(classes);
         this.narrowerReaches = new AtomicReferenceArray<>(classes);
     }
@@ -105,14 +105,14 @@ final class Hierarchy {
 
     /** Returns whether any other node is equivalent to this one, narrower than it, or an instance of it. */
     boolean coversOthers(int node) {
-        int of = classOf[node];
+        int classId = classOf[node];
         for (int edge = broader.first(node); edge < broader.first(node + 1); edge++) {
-            if (broader.target(edge) != node && classOf[broader.target(edge)] == of) {
+            if (broader.target(edge) != node && classOf[broader.target(edge)] == classId) {
                 return true;
             }
         }
-        return narrowerClasses.first(of) < narrowerClasses.first(of + 1)
-                || instanceClasses.first(of) < instanceClasses.first(of + 1);
+        return narrowerClasses.first(classId) < narrowerClasses.first(classId + 1)
+                || instanceClasses.first(classId) < instanceClasses.first(classId + 1);
     }
 
     /** Returns the edges from each class to the classes directly above it. */
@@ -125,30 +125,30 @@ final class Hierarchy {
     }
 
     /** Returns the classes broader than a class. */
-    ReachableClasses broader(int of) {
-        return broader(of, WorkLimit.NONE);
+    ReachableClasses broader(int classId) {
+        return broader(classId, WorkLimit.NONE);
     }
 
-    ReachableClasses broader(int of, WorkLimit work) {
-        ReachableClasses known = broaderReaches.get(of);
+    ReachableClasses broader(int classId, WorkLimit work) {
+        ReachableClasses known = broaderReaches.get(classId);
         if (known != null) {
             return known;
         }
-        ReachableClasses.Builder found = breadthFirst(of, broaderClasses, work);
-        return cache(broaderReaches, of, found.withoutFirst());
+        ReachableClasses.Builder found = breadthFirst(classId, broaderClasses, work);
+        return cache(broaderReaches, classId, found.withoutFirst());
     }
 
     /** Returns the classes narrower than a class, and the instances of any of these or of the class itself. */
-    ReachableClasses narrower(int of) {
-        return narrower(of, WorkLimit.NONE);
+    ReachableClasses narrower(int classId) {
+        return narrower(classId, WorkLimit.NONE);
     }
 
-    ReachableClasses narrower(int of, WorkLimit work) {
-        ReachableClasses known = narrowerReaches.get(of);
+    ReachableClasses narrower(int classId, WorkLimit work) {
+        ReachableClasses known = narrowerReaches.get(classId);
         if (known != null) {
             return known;
         }
-        ReachableClasses.Builder found = breadthFirst(of, narrowerClasses, work);
+        ReachableClasses.Builder found = breadthFirst(classId, narrowerClasses, work);
         int below = found.size();
         for (int i = 0; i < below; i++) {
             int c = found.classAt(i);
@@ -159,7 +159,7 @@ final class Hierarchy {
                 found.addNearest(instanceClasses.target(edge), distance);
             }
         }
-        return cache(narrowerReaches, of, found.withoutFirst());
+        return cache(narrowerReaches, classId, found.withoutFirst());
     }
 
     /** Visits every node that the given node matches when advertised, including itself. */
@@ -219,26 +219,26 @@ final class Hierarchy {
     }
 
     private List<Integer> path(int from, IntPredicate isGoal, boolean mayBeInstance) {
-        Map<Long, PathNode> ways = new HashMap<>();
+        Map<Long, PathNode> visited = new HashMap<>();
         PriorityQueue<PathNode> frontier = new PriorityQueue<>();
         frontier.add(new PathNode(from, false, 0, 0, -1, null));
         while (!frontier.isEmpty()) {
-            PathNode way = frontier.remove();
-            if (ways.putIfAbsent(way.state(), way) != null) {
+            PathNode current = frontier.remove();
+            if (visited.putIfAbsent(current.state(), current) != null) {
                 continue;
             }
-            if (isGoal.test(way.node)) {
-                return way.axioms();
+            if (isGoal.test(current.node)) {
+                return current.axioms();
             }
-            for (int edge = broader.first(way.node); edge < broader.first(way.node + 1); edge++) {
+            for (int edge = broader.first(current.node); edge < broader.first(current.node + 1); edge++) {
                 int next = broader.target(edge);
-                int step = classOf[next] == classOf[way.node] ? 0 : 1;
-                frontier.add(new PathNode(next, way.typed, way.steps + step, way.length + 1, broader.label(edge), way));
+                int step = classOf[next] == classOf[current.node] ? 0 : 1;
+                frontier.add(new PathNode(next, current.typed, current.steps + step, current.length + 1, broader.label(edge), current));
             }
-            if (mayBeInstance && !way.typed && classOf[way.node] == classOf[from]) {
-                for (int edge = types.first(way.node); edge < types.first(way.node + 1); edge++) {
+            if (mayBeInstance && !current.typed && classOf[current.node] == classOf[from]) {
+                for (int edge = types.first(current.node); edge < types.first(current.node + 1); edge++) {
                     frontier.add(new PathNode(
-                            types.target(edge), true, way.steps + 1, way.length + 1, types.label(edge), way));
+                            types.target(edge), true, current.steps + 1, current.length + 1, types.label(edge), current));
                 }
             }
         }
@@ -259,8 +259,8 @@ final class Hierarchy {
 
         List<Integer> axioms() {
             List<Integer> reversed = new ArrayList<>();
-            for (PathNode way = this; way.before != null; way = way.before) {
-                reversed.add(way.axiom);
+            for (PathNode current = this; current.before != null; current = current.before) {
+                reversed.add(current.axiom);
             }
             Collections.reverse(reversed);
             return reversed;
@@ -291,15 +291,15 @@ final class Hierarchy {
     }
 
     private ReachableClasses cache(
-            AtomicReferenceArray<@Nullable ReachableClasses> reaches, int of, ReachableClasses reach) {
-        if (cachedSize.get() + reach.size() <= CACHED_MAX && reaches.compareAndSet(of, null, reach)) {
+            AtomicReferenceArray<@Nullable ReachableClasses> reaches, int classId, ReachableClasses reach) {
+        if (cachedSize.get() + reach.size() <= CACHED_MAX && reaches.compareAndSet(classId, null, reach)) {
             cachedSize.addAndGet(reach.size());
         }
         return reach;
     }
 
     /** Condenses a graph to its edges between different classes. */
-    private IntGraph betweenClasses(IntGraph graph, boolean reversed) {
+    private IntGraph condense(IntGraph graph, boolean reversed) {
         int edges = graph.first(graph.nodes());
         int[] from = new int[edges];
         int[] to = new int[edges];

@@ -75,7 +75,7 @@ final class IndexSearch {
         List<Match> matches = new ArrayList<>(best.size());
         Set<String> serviceNames = new HashSet<>();
         for (Scored each : best) {
-            matches.add(query.explain() ? explained(each) : each.match());
+            matches.add(query.explain() ? explain(each) : each.match());
             if (each.isService()) {
                 serviceNames.add(each.match().tag());
             }
@@ -201,7 +201,7 @@ final class IndexSearch {
         return byName;
     }
 
-    private Match explained(Scored scored) {
+    private Match explain(Scored scored) {
         Match match = scored.match();
         work.spend(STEPS_PER_AXIOM * (1L + match.distance()));
         List<String> axioms = Explanation.of(

@@ -107,7 +107,7 @@ final class JsonPrecheck {
 
     /** Records a string within a context, as a key or as the definition of the current key. */
     private static void note(JsonContexts contexts, Deque<String> keys, String text, int start, int end) {
-        String string = unescaped(text, start, end);
+        String string = unescape(text, start, end);
         int after = end;
         while (after < text.length() && Character.isWhitespace(text.charAt(after))) {
             after++;
@@ -127,7 +127,7 @@ final class JsonPrecheck {
         contexts.define(term, string);
     }
 
-    private static String unescaped(String text, int start, int end) {
+    private static String unescape(String text, int start, int end) {
         StringBuilder plain = new StringBuilder(end - start);
         for (int at = start + 1; at < end - 1; at++) {
             char c = text.charAt(at);
@@ -153,7 +153,7 @@ final class JsonPrecheck {
         if (end - start > CONTEXT_WRITTEN_MAX) {
             return false;
         }
-        return unescaped(text, start, end).equals("@context");
+        return unescape(text, start, end).equals("@context");
     }
 
     private static int afterString(String text, int start) {

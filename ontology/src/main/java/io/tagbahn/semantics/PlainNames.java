@@ -45,11 +45,11 @@ public final class PlainNames {
     }
 
     static String serviceTerm(String name) {
-        return SERVICE + escaped(name);
+        return SERVICE + escape(name);
     }
 
     static String tagTerm(String name) {
-        return TAG + escaped(name);
+        return TAG + escape(name);
     }
 
     /** Returns whether an IRI stands for a service name or a plain tag. */
@@ -68,7 +68,7 @@ public final class PlainNames {
         return name.indexOf('%') < 0 ? name : URLDecoder.decode(name.replace("+", "%2B"), StandardCharsets.UTF_8);
     }
 
-    private static String escaped(String name) {
+    private static String escape(String name) {
         StringBuilder out = new StringBuilder();
         for (byte octet : name.getBytes(StandardCharsets.UTF_8)) {
             if (octet > 0 && (Character.isLetterOrDigit(octet) || UNESCAPED.indexOf(octet) >= 0)) {

@@ -118,7 +118,7 @@ final class RdfTerms extends FactoryRDFStd {
         if (known != null) {
             return known;
         }
-        String iri = unmasked(written);
+        String iri = unmask(written);
         Optional<BadIri> problem = problem(iri);
         if (problem.isPresent() && !isLenient) {
             throw refuse(problem.get());
@@ -148,7 +148,7 @@ final class RdfTerms extends FactoryRDFStd {
         return new InvalidArgument("iri", iri.reason());
     }
 
-    private String unmasked(String text) {
+    private String unmask(String text) {
         return isLenient ? IriMask.unmask(text) : text;
     }
 
@@ -164,17 +164,17 @@ final class RdfTerms extends FactoryRDFStd {
         }
         String iri = createURI(datatypes.apply(datatype.getURI())).getURI();
         return super.createTypedLiteral(
-                unmasked(lexical), iri.equals(datatype.getURI()) ? datatype : new BaseDatatype(iri));
+                unmask(lexical), iri.equals(datatype.getURI()) ? datatype : new BaseDatatype(iri));
     }
 
     @Override
     public Node createStringLiteral(String lexical) {
-        return super.createStringLiteral(unmasked(lexical));
+        return super.createStringLiteral(unmask(lexical));
     }
 
     @Override
     public Node createLangLiteral(String lexical, String language) {
-        return super.createLangLiteral(unmasked(lexical), language);
+        return super.createLangLiteral(unmask(lexical), language);
     }
 
     @Override

@@ -58,9 +58,9 @@ final class ReasonerInput {
                     budget.check();
                     if (isKept.test(triple)) {
                         merged.add(Triple.create(
-                                renamed(triple.getSubject(), blankPrefix),
+                                prefixBlankNode(triple.getSubject(), blankPrefix),
                                 triple.getPredicate(),
-                                renamed(triple.getObject(), blankPrefix)));
+                                prefixBlankNode(triple.getObject(), blankPrefix)));
                     }
                 });
             }
@@ -103,7 +103,7 @@ final class ReasonerInput {
     }
 
     /** Every document numbers its blank nodes from zero. */
-    private static Node renamed(Node node, String prefix) {
+    private static Node prefixBlankNode(Node node, String prefix) {
         return node.isBlank() ? NodeFactory.createBlankNode(prefix + node.getBlankNodeLabel()) : node;
     }
 }

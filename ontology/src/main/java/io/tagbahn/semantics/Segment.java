@@ -66,15 +66,15 @@ final class Segment {
         this.objects = new Postings(columns.object, terms);
     }
 
-    private Segment(Segment of, BitSet deleted) {
-        this.closure = of.closure;
-        this.tags = of.tags;
+    private Segment(Segment original, BitSet deleted) {
+        this.closure = original.closure;
+        this.tags = original.tags;
         this.deleted = deleted;
-        this.columns = of.columns;
-        this.concepts = of.concepts;
-        this.subjects = of.subjects;
-        this.predicates = of.predicates;
-        this.objects = of.objects;
+        this.columns = original.columns;
+        this.concepts = original.concepts;
+        this.subjects = original.subjects;
+        this.predicates = original.predicates;
+        this.objects = original.objects;
     }
 
     Segment without(BitSet ids) {
@@ -163,17 +163,17 @@ final class Segment {
         PositionFilter forward = shape.predicate()
                 .map(iri -> predicateFilter(iri, mode, false, work))
                 .orElse(PositionFilter.ANYTHING);
-        statements(new PositionFilter[] {subject, forward, object}, mode, false, scores, work);
+        matchStatements(new PositionFilter[] {subject, forward, object}, mode, false, scores, work);
         if (closure.hasSwaps()) {
             PositionFilter swapped = shape.predicate()
                     .map(iri -> predicateFilter(iri, mode, true, work))
                     .orElse(PositionFilter.ANYTHING);
-            statements(new PositionFilter[] {object, swapped, subject}, mode, true, scores, work);
+            matchStatements(new PositionFilter[] {object, swapped, subject}, mode, true, scores, work);
         }
     }
 
     /** Walks the position with the shortest posting lists, and checks the other two positions of each statement. */
-    private void statements(
+    private void matchStatements(
             PositionFilter[] filters, MatchMode mode, boolean swapped, BestScores scores, WorkLimit work) {
         Postings[] postings = {subjects, predicates, objects};
         int[] slots = {};

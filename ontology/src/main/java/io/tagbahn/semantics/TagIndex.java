@@ -126,7 +126,7 @@ public final class TagIndex {
                 addLive(segment, loose);
             }
         }
-        return new TagIndex(closure, merged(next, loose), isRegistered);
+        return new TagIndex(closure, merge(next, loose), isRegistered);
     }
 
     /**
@@ -176,7 +176,7 @@ public final class TagIndex {
     /**
      * Builds a new segment from the loose tags, merging in each smallest segment that is less than twice their number.
      */
-    private List<Segment> merged(List<Segment> parts, List<String> loose) {
+    private List<Segment> merge(List<Segment> parts, List<String> loose) {
         List<Segment> rest = new ArrayList<>(parts);
         rest.sort((a, b) -> Integer.compare(b.size(), a.size()));
         while (!rest.isEmpty() && rest.get(rest.size() - 1).size() < 2 * loose.size()) {

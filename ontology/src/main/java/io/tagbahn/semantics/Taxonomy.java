@@ -247,7 +247,7 @@ final class Taxonomy {
 
     /** Returns the IRI of a former name, which may be that of a concept that has moved here from another ontology. */
     private String formerName(YamlValue value, String concept, Closure loaded) throws BadTextFile {
-        Iri former = new Iri(expanded(value, loaded));
+        Iri former = new Iri(expand(value, loaded));
         String shown = Warnings.quoted(value.text().strip());
         Optional<String> local = localName(former.value());
         if (local.isPresent() && !NAME.matcher(local.get()).matches()) {
@@ -305,11 +305,11 @@ final class Taxonomy {
                             .map(nearest -> "did you mean '" + nearest + "'?")
                             .orElse("define it under 'concepts', or write PREFIX:NAME for a term of another ontology"));
         }
-        return expanded(value, loaded);
+        return expand(value, loaded);
     }
 
     /** Like {@link #reference}, but this file need not define the name. */
-    private String expanded(YamlValue value, Closure loaded) throws BadTextFile {
+    private String expand(YamlValue value, Closure loaded) throws BadTextFile {
         String text = value.text().strip();
         if (isIri(text)) {
             return iri(value, text.startsWith("<") && text.endsWith(">") ? text.substring(1, text.length() - 1) : text)
@@ -317,7 +317,7 @@ final class Taxonomy {
         }
         String declared = namespaceOf(text);
         return declared == null
-                ? external(value, text, loaded)
+                ? resolveExternal(value, text, loaded)
                 : iri(value, declared + text.substring(text.indexOf(':') + 1)).value();
     }
 
@@ -333,7 +333,7 @@ final class Taxonomy {
         return colon <= 0 ? namespace : prefixes.get(name.substring(0, colon));
     }
 
-    private static String external(YamlValue value, String text, Closure loaded) throws BadTextFile {
+    private static String resolveExternal(YamlValue value, String text, Closure loaded) throws BadTextFile {
         Concepts known = loaded.concepts();
         List<Iri> candidates = known.candidates(text);
         if (candidates.size() > 1) {
