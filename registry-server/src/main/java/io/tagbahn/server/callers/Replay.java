@@ -220,16 +220,11 @@ public final class Replay {
     /**
      * Returns the groups that a query finds in one namespace. It does not check the query's permission.
      *
+     * @param since selects the former meanings that the terms of a watch keep
      * @param principal whose token limits what is visible
      * @param standings the instances that count
      * @throws io.tagbahn.model.InvalidArgument if a short name is ambiguous
      */
-    public BitSet matches(
-            RecordedQuery query, Namespace namespace, Closure closure, Principal principal, Set<Standing> standings) {
-        return matches(query, MeaningSince.NOW, namespace, closure, principal, standings);
-    }
-
-    /** Like {@link #matches(RecordedQuery, Namespace, Closure, Principal, Set)}, for a watch, whose terms outlive their concepts. */
     public BitSet matches(
             RecordedQuery query,
             MeaningSince since,

@@ -2,26 +2,12 @@
 package io.tagbahn.server.store;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 
 /** Set operations on sorted lists of entries. */
 final class EntrySets {
 
     private EntrySets() {}
-
-    /** Sorts the entries by {@link Utf8#ORDER} and removes duplicates. */
-    static List<String> sorted(Collection<String> entries) {
-        List<String> sorted = new ArrayList<>(entries);
-        sorted.sort(Utf8.ORDER);
-        List<String> distinct = new ArrayList<>(sorted.size());
-        for (String entry : sorted) {
-            if (distinct.isEmpty() || !distinct.get(distinct.size() - 1).equals(entry)) {
-                distinct.add(entry);
-            }
-        }
-        return distinct;
-    }
 
     /**
      * Returns the union, preferring the strings of {@code left}. If one list is empty, returns the other without
