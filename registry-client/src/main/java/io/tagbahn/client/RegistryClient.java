@@ -160,7 +160,7 @@ public final class RegistryClient implements AutoCloseable {
         return keepRegistered(instance, tags, listener).acceptedOrAbandoned();
     }
 
-    /** Asynchronous version of {@link #register(Instance, List, RegistrationListener)}. Cancelling it abandons it. */
+    /** Asynchronous {@link #register(Instance, List, RegistrationListener)}. Cancelling abandons the registration. */
     public CompletionStage<Registration> registerAsync(
             Instance instance, List<Tag> tags, RegistrationListener listener) {
         return keepRegistered(instance, tags, listener).acceptedOrAbandonedAsync();
@@ -179,7 +179,7 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     /**
-     * Names a client that is not a service, unless it has a name already, and returns it.
+     * Sets the caller name of a client that is not a service, unless it already has one. Returns this client.
      *
      * @hidden
      */

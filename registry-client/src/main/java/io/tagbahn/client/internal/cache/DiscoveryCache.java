@@ -56,7 +56,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class DiscoveryCache {
 
-    /** Further failures mean an outage. The registry then returns to the usual rate of refreshes, with their usual spread. */
+    /**
+     * How often a failed refresh is retried early. More failures indicate an outage, so the entry returns to the usual
+     * interval, and the registry gets no burst of refreshes when it recovers.
+     */
     private static final int EARLY_RETRIES = 2;
 
     private static final Logger log = LoggerFactory.getLogger(DiscoveryCache.class);
@@ -162,7 +165,8 @@ public final class DiscoveryCache {
     }
 
     /**
-     * Fetches and caches a result, or substitutes the cached one. While the registry is silent, that is served at once.
+     * Fetches and caches a result, or substitutes the cached one. While the registry is silent, the cached result is
+     * served at once.
      *
      * @param ping is repeated in the background until a silent registry responds again
      */
@@ -405,8 +409,8 @@ public final class DiscoveryCache {
             outage = false;
             inGracePeriod = true;
             recoveredAtNanos = now;
-            // Each refresh keeps its turn, because they are spread evenly. If it still fails, it gets an early retry
-            // again.
+            // The refreshes keep their schedule, because they are spread evenly. A refresh that still fails gets one
+            // more early retry.
             entries.values().forEach(entry -> entry.failures = Math.min(entry.failures, EARLY_RETRIES - 1));
         }
         inGracePeriod &= now - recoveredAtNanos < config.refillTime().toNanos();

@@ -53,7 +53,10 @@ public final class CatalogMirror {
 
     private static final Duration WAIT = Duration.ofSeconds(30);
 
-    /** The end of a recovery does not end a poll. */
+    /**
+     * The wait of a long poll while the catalog is incomplete. It is short, because a node does not answer an open poll
+     * when its recovery ends.
+     */
     private static final Duration WAIT_WHILE_INCOMPLETE = Duration.ofSeconds(1);
 
     private static final Duration PAGE = Duration.ofSeconds(10);
@@ -64,7 +67,7 @@ public final class CatalogMirror {
 
     private static final Duration LISTING_PAUSE_MIN = Duration.ofMillis(500);
 
-    /** A follower rests this long for each entry that it has listed, which is five seconds for 100,000. */
+    /** The pause between two full listings grows by this much per entry: five seconds for 100,000 entries. */
     private static final Duration LISTING_PAUSE_PER_ENTRY = Duration.ofNanos(50_000);
 
     private static final Logger log = LoggerFactory.getLogger(CatalogMirror.class);
@@ -94,7 +97,10 @@ public final class CatalogMirror {
     private OptionalLong deniedNanos = OptionalLong.empty();
     private boolean isTooLarge;
 
-    /** Whether this read may still replace refused changes by a new snapshot. Doing so only once makes the read end. */
+    /**
+     * Whether this read may start a new snapshot if a node refuses to send changes. It may do so only once, so that it
+     * cannot loop.
+     */
     private boolean mayRestart;
 
     private int failures;
@@ -111,7 +117,7 @@ public final class CatalogMirror {
     @GuardedBy("this")
     private OptionalLong currentAtNanos = OptionalLong.empty();
 
-    /** The next read, which all lookups share that arrived during the running one. */
+    /** The next read. All lookups that arrive during the current read share it. */
     @GuardedBy("this")
     private @Nullable CompletableFuture<Void> requested;
 
@@ -258,7 +264,11 @@ public final class CatalogMirror {
         return response.thenCompose(page -> page.isPresent() ? applyPage(page.get()) : readAfterRefusal());
     }
 
-    /** A position needs the nodes that it began with. A new snapshot avoids one that has failed, and unlike a listing yields a position. */
+    /**
+     * Continues after a node has refused the catalog. A position depends on the nodes that supplied its snapshot, and
+     * one of them may have failed, so a new snapshot is tried first. Listing all entries is the last resort, because a
+     * listing gives no position from which to follow changes.
+     */
     private CompletionStage<Void> readAfterRefusal() {
         if (!mayRestart || position.isEmpty() || isWithin(deniedNanos, DENIED_PAUSE)) {
             return listAll();
@@ -347,7 +357,10 @@ public final class CatalogMirror {
                 .thenCompose(page -> replaceBy(new HashSet<>(page.names()), page.mayBeIncomplete()));
     }
 
-    /** A mark is set before the entries go, and is lifted only after they have returned. */
+    /**
+     * Replaces the entries with a snapshot. The mirror is marked incomplete before it loses entries, and the mark is
+     * cleared only after the listener has received the complete set.
+     */
     private CompletionStage<Void> replaceBy(Set<String> snapshot, boolean isIncomplete) {
         setIncomplete(incomplete || isIncomplete);
         List<String> removed =

@@ -104,7 +104,10 @@ public final class Fallbacks {
         return query.withPattern(closure.concepts().resolve(query.pattern()).get(0));
     }
 
-    /** Matches the tags that the registry found again with the client's own ontologies, and says that it did so. */
+    /**
+     * Applies the client's own ontologies to the tags that the registry found. A diagnostic tells the caller that no
+     * other tags were examined.
+     */
     public static SemanticAnswer rematch(
             SemanticAnswer empty, SemanticAnswer found, MatchQuery query, Closure closure) {
         Map<String, List<Instance>> hosts = new HashMap<>();

@@ -32,7 +32,8 @@ public final class Lag {
     }
 
     /**
-     * Returns the answer with its marks. Call this after the rules for outages, which would retain departed hosts in a marked answer.
+     * Marks the answer as stale or incomplete if inference is behind or has failed. Call this after the answer has
+     * passed through the cache, which would add departed hosts back to an incomplete answer.
      *
      * @param otherFailure a failure of inference that has not been noted here
      */

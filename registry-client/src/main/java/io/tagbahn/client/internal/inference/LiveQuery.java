@@ -98,7 +98,10 @@ public final class LiveQuery {
         return answer.map(result -> known.mark(result, reasoningFailure, runtime));
     }
 
-    /** Delivers the result and its changes. They lack the marks of the {@link Lag}, which would make a caller retain departed hosts. */
+    /**
+     * Delivers the result and its changes to a follower. The {@link Lag} does not mark these results as incomplete,
+     * because the follower would then retain hosts that have departed.
+     */
     public void addFollower(WatchDelivery<SemanticAnswer> follower) {
         followers.put(follower, false);
         refreshSoon();
@@ -117,7 +120,7 @@ public final class LiveQuery {
         refreshTask.request();
     }
 
-    /** Keeps the previous state while data is on its way. A failure affects only this query. */
+    /** Recomputes the result, or keeps the previous one while data is loading. A failure affects only this query. */
     private void refresh() {
         try {
             Lag next = new Lag();

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  */
 final class NamespaceCopy implements NamespaceTags.Listener {
 
-    /** The pause before the records of hosts that are still held are read again. */
+    /** The pause between two reads of the records of departed hosts that are still in an answer. */
     private static final Duration RECHECK = Duration.ofMillis(100);
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);

@@ -132,7 +132,10 @@ final class NamespaceIndex {
                     .exceptionally(error -> markIncomplete(answer));
         }
 
-        /** Judges the hosts that the previous answer had, and that this one lacks, by their {@link HostRecords}. */
+        /**
+         * Reads the {@link HostRecords} of the hosts that were in the previous answer but are missing from this one,
+         * and adds back those that still match.
+         */
         CompletableFuture<SemanticAnswer> checkDepartures(SemanticAnswer answer) {
             Set<InstanceId> found = HostRecords.idsOf(answer);
             List<InstanceId> departed =

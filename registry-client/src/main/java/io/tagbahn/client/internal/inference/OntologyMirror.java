@@ -50,7 +50,7 @@ public final class OntologyMirror implements OntologySource {
     static final Duration REASONING_RETRY = Duration.ofMinutes(5);
     private static final Duration DOWNLOAD_TIMEOUT = Duration.ofSeconds(60);
 
-    /** @param bytes what it was charged to its budget */
+    /** @param bytes the memory that was charged to the budget for this document */
     private record Parsed(Ontology ontology, long bytes) {}
 
     private final ClientContext runtime;
@@ -77,7 +77,7 @@ public final class OntologyMirror implements OntologySource {
     /** When to run the reasoner again after it reached its time limit; a busy machine may have been the cause. */
     private volatile OptionalLong retryNanos = OptionalLong.empty();
 
-    /** Began with the first of the updates that are running or waiting. */
+    /** Tracks how long the oldest unfinished update has been pending. */
     private volatile Optional<Backlog> backlog = Optional.empty();
 
     private volatile Compiled latest = Compiled.NONE;
@@ -226,7 +226,7 @@ public final class OntologyMirror implements OntologySource {
         documentsVersion = Optional.of(version);
     }
 
-    /** The scope is a setting of the registry. It is the one under which the documents yield the reported version. */
+    /** Works out the registry's scope setting: the scope under which the documents hash to the reported version. */
     private OntologyScope scopeOf(List<Ontology> ontologies, String reported) {
         return Stream.of(OntologyScope.values())
                 .filter(candidate -> Closure.versionOf(ontologies, candidate).equals(reported))

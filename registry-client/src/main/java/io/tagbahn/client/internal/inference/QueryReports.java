@@ -36,7 +36,10 @@ public final class QueryReports {
     /** The changes of a selection within this time share one report. */
     private static final Duration CHANGE_DELAY = Duration.ofMillis(500);
 
-    /** A query has room for these and for the concept. Reporting only some alternatives errs on the side of refusing a drain. */
+    /**
+     * The most derived tags in a report, which leaves one term for the query's own pattern. If tags are left out, the
+     * registry sees fewer alternatives, so at worst it refuses a drain that would be safe.
+     */
     private static final int DERIVED_MAX = InstanceQuery.TERMS_MAX - 1;
     /** Beyond this number of queries, all are forgotten, and are thus sent again at their next use. */
     private static final int QUERIES_MAX = 10_000;
@@ -141,7 +144,10 @@ public final class QueryReports {
         reports.computeIfPresent(query, (same, report) -> new Report(dueNanos, report.selected()));
     }
 
-    /** Finds the tags that the registry does not match. In an outage the last ones stay, so that it sees the same query fail. */
+    /**
+     * Finds the tags that the client matches and the registry does not. If the client matches nothing, the tags of the
+     * last report are kept, so that the registry records a failure of the same query.
+     */
     private CompletionStage<Selected> compare(List<String> matched, MatchQuery query, Selected last) {
         if (matched.isEmpty()) {
             return CompletableFuture.completedFuture(
@@ -162,7 +168,8 @@ public final class QueryReports {
     }
 
     /**
-     * Prefers the tags of the last report, because each different list takes a row in the registry's record.
+     * Chooses the derived tags to report. It prefers those of the last report, because each different list takes a row
+     * in the registry's record of callers.
      *
      * @param registryTags empty if the query itself is not reported
      */
@@ -177,7 +184,10 @@ public final class QueryReports {
         return new Selected(derived, registryTags.isPresent(), matched.hashCode());
     }
 
-    /** If a rule makes {@code wallet} a {@code payment}, the report is "any of payment and wallet", so that either can replace the other. */
+    /**
+     * Sends a report as a lookup, which the registry records. If a rule makes {@code wallet} a {@code payment}, the
+     * report is "any of payment and wallet", so that either can replace the other.
+     */
     private CompletionStage<?> send(MatchQuery query, Selected selected) {
         RegistryCalls calls = runtime.calls();
         if (!selected.derived().isEmpty() && query.mode() == MatchMode.SPECIALISE && !query.subjects()) {

@@ -59,7 +59,7 @@ final class ReasonerRuns {
     private final CoalescingTask startTask;
     private final Runnable closeAction = this::close;
 
-    /** Its queue holds one task, because runs do not overlap. */
+    /** Runs the reasoner. Its queue holds one task, because runs do not overlap. */
     private final ThreadPoolExecutor worker = new ThreadPoolExecutor(
             0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.daemon("tagbahn-client-facts"));
 
@@ -72,7 +72,10 @@ final class ReasonerRuns {
     private long ended;
     private volatile Optional<InvalidArgument> failure = Optional.empty();
 
-    /** The number of a run that reached its time limit a while ago. A busy machine may have been the cause. */
+    /**
+     * The number of a run that reached its time limit and is due to be repeated, or -1. The run may have failed only
+     * because the machine was busy.
+     */
     private volatile long runToRepeat = -1;
 
     ReasonerRuns(ClientContext client, Executor thread, ReasonerPace pace, Target target) {

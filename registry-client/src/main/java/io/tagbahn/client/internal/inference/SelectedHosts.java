@@ -25,10 +25,16 @@ import java.util.function.UnaryOperator;
  */
 final class SelectedHosts {
 
-    /** A host whose record cannot be read, or whose facts keep changing, stays for this time and for {@link #UNDECIDED_RUNS_MAX}. */
+    /**
+     * How long a departed host stays in the answer if its record cannot be read or its facts keep changing. While the
+     * reasoner is behind, the host also stays until {@link #UNDECIDED_RUNS_MAX} runs have ended.
+     */
     private static final Duration UNDECIDED_MAX = Duration.ofSeconds(5);
 
-    /** One run may have begun before the host's facts arrived, and the next one reads them. */
+    /**
+     * The number of reasoner runs that a departed host waits for. One run may have begun before the host's facts
+     * arrived, and the next one reads them.
+     */
     private static final int UNDECIDED_RUNS_MAX = 2;
 
     /** @param runs the number of reasoner runs that had ended when the host left */
@@ -87,7 +93,7 @@ final class SelectedHosts {
         return departures.keySet();
     }
 
-    /** Returns since when the longest-held host has been without a tag. */
+    /** Returns when the earliest of the departed hosts lost its last matching tag. */
     Optional<Long> firstDepartureNanos() {
         return departures.values().stream().findFirst().map(Departure::sinceNanos);
     }

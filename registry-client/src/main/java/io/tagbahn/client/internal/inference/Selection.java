@@ -96,7 +96,10 @@ final class Selection implements HostWatches.Subscriber {
         return row == null ? former : row.match();
     }
 
-    /** A recovering node refuses a watch that finds nothing, which must not hold up the other tags. */
+    /**
+     * Returns the worst degraded reason among the watches, or throws the failure of one of them. {@link NotReady} is
+     * tolerated while the query has hosts, because a recovering node refuses any watch that finds nothing.
+     */
     private DegradedReason reasonOfWatches() {
         DegradedReason reason = DegradedReason.NONE;
         for (HostWatches.Hosts each : degraded.values()) {

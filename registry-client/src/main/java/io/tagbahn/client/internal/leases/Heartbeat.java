@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * failure it is 0 to 50%. When the client learns that the registry has restarted, the next heartbeat goes out at once, so
  * that lost leases are registered again early. Confined to the timer thread.
  *
- * <p>The same calls carry the probes of standbys. A probe has generation 0, so it renews nothing, and it is unknown
- * only if the id is free.
+ * <p>A registration on standby uses the same calls to probe whether its instance id is free. A probe has generation 0,
+ * so it renews nothing. The registry reports it as unknown only if no other process holds the id.
  */
 public final class Heartbeat {
 

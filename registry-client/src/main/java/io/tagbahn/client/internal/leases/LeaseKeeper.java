@@ -539,7 +539,7 @@ public final class LeaseKeeper {
         }
     }
 
-    /** Registers a lease that the registry does not know again, after a random delay. */
+    /** Handles a lease that the registry does not know: registers its instance again after a random delay. */
     void onUnknown(LeaseRef ref) {
         LeaseState lease = leaseFor(ref);
         if (lease == null || !lease.known) {
@@ -553,8 +553,8 @@ public final class LeaseKeeper {
     }
 
     /**
-     * Returns the window for that delay. The wait for the heartbeat has already spread clients apart and is subtracted.
-     * It has not spread the leases of one client, so the window grows with their number.
+     * Returns the longest delay before a lost lease is registered again. The time spent waiting for the heartbeat is
+     * subtracted, because it has already spread the clients apart. A client with many leases gets a longer window.
      */
     private double spreadNanos(LeaseState lease) {
         long intervalNanos = lease.grant.orElseThrow().heartbeat().toNanos();

@@ -113,7 +113,12 @@ public final class LeaseState {
         return state == RegistrationState.STANDBY && !inFlight && retry.isEmpty();
     }
 
-    /** @param gapMin the gap to assume for an early call that follows a restart, since reconnecting has spread the clients apart */
+    /**
+     * Records that a heartbeat is being sent, and the time since the previous call.
+     *
+     * @param gapMin the gap to assume for an early call that follows a restart, since reconnecting has spread the
+     *     clients apart
+     */
     void recordCall(long nowNanos, Duration gapMin) {
         callGapNanos = Math.max(nowNanos - lastCallAtNanos, gapMin.toNanos());
         lastCallAtNanos = nowNanos;

@@ -215,9 +215,9 @@ public final class NodePicker {
     }
 
     /**
-     * Like {@link #pick}, for a long poll, which is no probe because it would take long to tell the outcome. Without a
-     * preferred node, it takes the nearest healthy one in this client's own order. The polls of one client thus share a
-     * connection, and those of many clients spread evenly.
+     * Like {@link #pick}, for a long poll, which is a poor probe of an ejected node because its outcome arrives late.
+     * Without a preferred node, the poll takes the nearest healthy one in this client's own order. The polls of one
+     * client thus share a connection, and those of many clients spread evenly.
      */
     public Pick pickForPoll(Collection<KnownNode> tried, Optional<KnownNode> preferred) {
         long now = nanos.getAsLong();

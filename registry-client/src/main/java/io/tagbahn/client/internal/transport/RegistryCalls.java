@@ -65,7 +65,7 @@ public final class RegistryCalls {
         private volatile Optional<KnownNode> node = Optional.empty();
         private final AtomicBoolean released = new AtomicBoolean();
 
-        /** Lets the next call try the client's favourite node first, and return if that fails. */
+        /** Lets the next call try the client's favourite node first. If that fails, it goes back to the pinned node. */
         public void release() {
             released.set(true);
         }
@@ -473,7 +473,10 @@ public final class RegistryCalls {
             }
         }
 
-        /** A long poll can outlast a token rotation. The revocation of the old token is then not a failure. */
+        /**
+         * Repeats a denied long poll if the client's token has changed since the poll began. A poll can outlast a token
+         * rotation, and the revocation of the old token must not fail it.
+         */
         private void repeatIfTokenChanged(RegistryException denial) {
             CompletionStage<CallContext> current = RegistryCalls.this.context.next(config.readTimeout());
             current.whenComplete((baseContext, error) -> {
@@ -536,14 +539,15 @@ public final class RegistryCalls {
             }
         }
 
-        /** Returns whether the call has only tried to move, and can return to the node that served the previous one. */
+        /** Returns whether the call was released from its pinned node, and can still go back to that node. */
         private boolean canReturn() {
             return mayMove
                     && affinity.node.filter(node -> !tried.contains(node)).isPresent();
         }
 
         private boolean takeRetry(RegistryException error) {
-            // Neither adds load: no node has seen the call, or a poll merely moves. All polls of a node move at once.
+            // Two kinds of retry add no load, and so need no budget: that of a call that was never sent, and that of a
+            // long poll that moves to another node. All polls of a failed node move at once.
             boolean moves = mode == CallMode.ON_CHANGE && (canReturn() || !(error instanceof Overloaded));
             if (unsent == attemptsMade || (moves && nodes.hasHealthy(tried))) {
                 return true;
@@ -585,7 +589,10 @@ public final class RegistryCalls {
             }
         }
 
-        /** The reason of a running node says more than a dead node's error, whichever came last. */
+        /**
+         * Adds an earlier {@link NotReady} refusal to an {@link Unreachable} error. The reason that a running node gave
+         * is more useful than the failure to reach another node.
+         */
         private RegistryException withRefusal(RegistryException last) {
             return refusal.isPresent() && last instanceof Unreachable && !(last.getCause() instanceof LocalLimit)
                     ? new Unreachable(

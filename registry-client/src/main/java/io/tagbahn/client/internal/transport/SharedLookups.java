@@ -27,7 +27,7 @@ final class SharedLookups {
     /** A shared call is sent when the previous equal call has ended, but no later than this. */
     private static final Duration WAIT_MAX = Duration.ofMillis(10);
 
-    /** The result depends on the token too. */
+    /** Identifies equal lookups. It includes the token, because tokens may see different instances. */
     private record Key(LookupQuery<?> query, Optional<String> token) {}
 
     private final Scheduler timer;

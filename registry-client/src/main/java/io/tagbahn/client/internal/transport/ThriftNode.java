@@ -87,7 +87,10 @@ public final class ThriftNode implements RegistryNode {
                 result -> checkPersistence(request, WireLease.fromWire(present(result.getSuccess()))));
     }
 
-    /** A node of an earlier release ignores the request for persistence. */
+    /**
+     * Fails if a persistent registration was granted only a lease. A node of an earlier release ignores the request for
+     * persistence.
+     */
     private LeaseGrant checkPersistence(RegisterRequest request, LeaseGrant grant) {
         if (request.persistent() && !grant.persistent()) {
             throw new NotReady(
@@ -268,8 +271,9 @@ public final class ThriftNode implements RegistryNode {
     }
 
     /**
-     * A method that does not declare {@code NotFound} reports an unknown namespace as an invalid argument. The few that
-     * declare neither report it as {@code Overloaded}.
+     * Returns a {@link NotFound} if the error means that the namespace does not exist. A method that does not declare
+     * {@code NotFound} reports an unknown namespace as an invalid argument. The few that declare neither report it as
+     * {@code Overloaded}.
      */
     private static Optional<RegistryException> unknownNamespace(RegistryException error) {
         String message =
