@@ -72,7 +72,7 @@ public final class ClusterInference {
         this.mode = mode;
     }
 
-    /** Returns the same queries with another use of the cache. */
+    /** Returns a view that uses the read cache in the given mode. */
     public ClusterInference in(ReadMode other) {
         return new ClusterInference(engine, ontologies, cluster, cache, other, peers, mismatches);
     }
@@ -97,7 +97,10 @@ public final class ClusterInference {
         return query(query, MeaningSince.NOW, visibility, deadlineNanos);
     }
 
-    /** Like {@link #query(InstanceQuery, Visibility, long)}, for a watch, whose terms outlive their concepts. */
+    /**
+     * Like {@link #query(InstanceQuery, Visibility, long)}, for a watch, whose terms keep their last meaning if their
+     * concepts are removed.
+     */
     public CompletionStage<MultiTermLookupResult> query(
             InstanceQuery query, MeaningSince since, Visibility visibility, long deadlineNanos) {
         // An exclusion takes effect as soon as its tag is acknowledged, even for a caller that accepts stale reads.
@@ -112,7 +115,10 @@ public final class ClusterInference {
         }
     }
 
-    /** Waits for half of the deadline at most, and only if the ontologies are about to catch up. */
+    /**
+     * Runs a lookup. If this node's ontologies are about to catch up, it first waits for them for up to half of the
+     * remaining time.
+     */
     private <T> CompletionStage<T> afterCatchUp(long deadlineNanos, Supplier<CompletionStage<T>> lookup) {
         if (!ontologies.isAboutToCatchUp()) {
             return lookup.get();
@@ -160,7 +166,10 @@ public final class ClusterInference {
         return afterCatchUp(reads.deadlineNanos, () -> new PatternLookup(query, selector, last, reads, engine).find());
     }
 
-    /** Like {@link #match(MatchQuery, Selector, Visibility, long)}, for a watch, whose pattern outlives its concept. */
+    /**
+     * Like {@link #match(MatchQuery, Selector, Visibility, long)}, for a watch, whose pattern keeps its last meaning if
+     * its concept is removed.
+     */
     public CompletionStage<PatternLookupResult> match(
             MatchQuery query, Selector selector, MeaningSince since, Visibility visibility, long deadlineNanos) {
         Closure closure = closure();

@@ -139,7 +139,12 @@ public final class Fallback {
         return found.result().instances().stream().map(RankedInstance::instance);
     }
 
-    /** @param combine returns its first argument, extended by what the result of a namespace that was passed over implies */
+    /**
+     * Tries the namespaces in order until one has a confirmed instance, and returns the most available result.
+     *
+     * @param combine takes the chosen result and that of a skipped namespace. It returns the chosen instances, and
+     *     accounts for the nodes and the missing data of both.
+     */
     private static <T> CompletionStage<T> tryInOrder(
             Visibility visibility,
             Function<Visibility, CompletionStage<T>> lookup,
@@ -220,7 +225,10 @@ public final class Fallback {
                 found.bytes());
     }
 
-    /** An empty result is certain even while expiry is paused. */
+    /**
+     * Returns the degraded reason of a combined result. A skipped namespace matters only if its result was incomplete,
+     * because paused expiry can add dead instances but cannot hide live ones.
+     */
     private static DegradedReason worst(DegradedReason ofResult, DegradedReason ofSkipped) {
         return ofSkipped == DegradedReason.INCOMPLETE ? ofSkipped : ofResult;
     }

@@ -92,7 +92,11 @@ public final class LocalMatcher implements InferencePeer {
                 engine.closure().version(), ontologiesReady.getAsBoolean() && ontologiesCurrent.getAsBoolean());
     }
 
-    /** @param briefly whether to give up, and return empty, if the query proves expensive */
+    /**
+     * Matches a query against this node's index, and collects the instances of the matching tags.
+     *
+     * @param briefly whether to give up, and return empty, if the query proves expensive
+     */
     private Optional<MatchResponse<InstanceView>> tryMatch(MatchRequest request, boolean briefly) {
         // Read the coverage before the data. Otherwise data that state transfer adds in between would be missing.
         ScanScope scope = ownership.scanScope(request.namespace());
@@ -171,7 +175,10 @@ public final class LocalMatcher implements InferencePeer {
             }
         }
 
-        /** The name comes from an ontology, which must not reach another namespace by spelling out a key. */
+        /**
+         * Returns whether an instance has the name, or had it recently. A name that looks like a store key is rejected,
+         * because it comes from an ontology and could otherwise reach into another namespace.
+         */
         private boolean isOrWasInUse(String name) {
             return !StoreKeys.isQualified(name)
                     && (isInUse(name) || local.formerPostings().hasEntry(StoreKeys.key(request.namespace(), name)));

@@ -131,7 +131,10 @@ final class MatchFanOut {
         return ask("", Map.of()).thenApply(mixed -> merge(mixed, version, true));
     }
 
-    /** A node that lacks a change and has this node's version proves that this node lacks the change too. */
+    /**
+     * Returns whether the responding node lacks an ontology change that this node has. If that node knows that it is
+     * behind but has the same version as this node, both lack the change, and the result is false.
+     */
     private boolean isBehind(MatchResponse<InstanceView> response) {
         OntologyVersion other = response.ontologyVersion();
         return !other.isCurrent()
@@ -209,7 +212,10 @@ final class MatchFanOut {
         return new Gathered(merged, counted);
     }
 
-    /** Only this node ignores the limit of an exhaustive query. */
+    /**
+     * Returns whether a response to an exhaustive query may be truncated. Other nodes apply the query's limit even to
+     * such a query; this node does not.
+     */
     private boolean isCutOff(Map.Entry<String, MatchResponse<InstanceView>> response) {
         return response.getValue().found().size() == query.limit()
                 && !response.getKey().equals(ownership.view().self());
@@ -236,7 +242,7 @@ final class MatchFanOut {
         return exhaustive || all.size() <= query.limit() ? all : new ArrayList<>(all.subList(0, query.limit()));
     }
 
-    /** Merges two results for one tag. A complete result wins; two incomplete ones are united. */
+    /** Merges two results for one tag. A complete result wins; if both are incomplete, their instances are combined. */
     static MatchResponse.Found<InstanceView> better(
             MatchResponse.Found<InstanceView> one, MatchResponse.Found<InstanceView> other) {
         if (one.complete() || other.complete()) {

@@ -37,7 +37,10 @@ record MatchRead(Namespace namespace, MatchQuery query, boolean exhaustive) impl
         return true;
     }
 
-    /** Other nodes may have been complete only for a previous ring, so their logs would not show every change. */
+    /**
+     * Accepts only an undegraded result of the current ontologies, from the nodes that cover the current ring. Other
+     * nodes may have been complete only for a previous ring, so their logs would not show every change.
+     */
     @Override
     public boolean isReusable(Gathered gathered, ClusterView view, Closure closure) {
         PatternLookupResult result = gathered.merged();
@@ -55,7 +58,10 @@ record MatchRead(Namespace namespace, MatchQuery query, boolean exhaustive) impl
         return result.merged().nodes();
     }
 
-    /** The diagnostics of an empty result name the tags that would match in other modes. */
+    /**
+     * Returns the topics whose changes invalidate a result. An empty result depends on all modes, because its
+     * diagnostics name the tags that other modes would match.
+     */
     @Override
     public Collection<String> topics(Gathered result, Closure closure) {
         return Topics.of(result.merged().found().isEmpty() ? query.inMode(MatchMode.ANY) : query, closure);

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Selects the ontology changes that a query outlives. A term that became unknown or ambiguous through a later version
- * keeps its last meaning.
+ * The ontology version after which a query's terms keep their meaning. If a later version makes a term unknown or
+ * ambiguous, the query goes on using the term's last meaning.
  */
 public record MeaningSince(long version) {
 

@@ -68,7 +68,7 @@ final class MultiTermLookup {
 
     private final Substitutes substitutes;
 
-    /** The fingerprints of which one instance's record has been requested. */
+    /** The fingerprints for which a sample record has already been requested. */
     private final Set<Long> sampled = new HashSet<>();
 
     MultiTermLookup(
@@ -87,7 +87,7 @@ final class MultiTermLookup {
         this.deadlineNanos = deadlineNanos;
     }
 
-    /** Marks the result, because this node may lack a change to the ontologies that gives any term more matches. */
+    /** Marks the result as incomplete, because this node may lack an ontology change that would add matches. */
     void markBehind(String cause) {
         reads.markBehind(cause);
     }
@@ -116,7 +116,7 @@ final class MultiTermLookup {
         return needsSuggestions() ? engine.submit(deadlineNanos, work) : compute(rows.size(), work);
     }
 
-    /** The search for similar names takes too long for an event loop. */
+    /** Returns whether the result needs a search for similar names, which takes too long for an event loop. */
     private boolean needsSuggestions() {
         return plan.writtenTerms()
                 .anyMatch(term ->

@@ -63,7 +63,10 @@ final class QueryJoin {
             return relevance == null ? OptionalDouble.empty() : OptionalDouble.of(score);
         }
 
-        /** Returns the hit that the result shows for a term. An alternative in any needs no substitute if another is closer. */
+        /**
+         * Returns the hit that the result shows for a term. The substitute for a term of {@code any} is left out if
+         * another of those terms has a closer hit.
+         */
         @Nullable
         Hit reason(int term) {
             Hit hit = hits[term];

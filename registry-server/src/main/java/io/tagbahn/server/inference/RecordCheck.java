@@ -119,7 +119,10 @@ final class RecordCheck {
                 .thenCompose(batch -> engine.submit(deadlineNanos, () -> ruleOut(missed, batch, terms, askedNanos)));
     }
 
-    /** Returns the drops that may have overlapped the request and are not judged yet, by plain id. */
+    /**
+     * Returns the removals of tags that may have overlapped the request, by plain instance id. Instances whose records
+     * this request has already checked are left out.
+     */
     private Map<InstanceId, Drop> findOverlappingDrops(RetaggedInstances retagged, Set<String> nodes) {
         if (retagged.isEmpty()) {
             return Map.of();
@@ -142,8 +145,10 @@ final class RecordCheck {
     }
 
     /**
-     * Rules out the instances that met no term after their drop, and returns the others. One home cannot rule an instance in. It may
-     * lack a deregistration that the owners have, and no later change of a posting would make a watch look again.
+     * Discards the instances whose records meet no term since they dropped a tag, and returns the others, which must be
+     * read from all their homes. The batch comes from one home per instance, which is not enough to add an instance to
+     * the result. That home may have missed a deregistration that the tag owners have applied. A watch would then keep
+     * the instance, because no later change of a posting would make it look again.
      */
     private List<InstanceId> ruleOut(
             Map<InstanceId, Drop> missed, RecordBatch batch, List<ResolvedTerm> terms, long askedNanos) {
@@ -187,8 +192,9 @@ final class RecordCheck {
     }
 
     /**
-     * Corrects the hits of terms that an instance must all meet, so that only instances of which one version meets them all are
-     * among the hits of every term. For example, an instance that replaces {@code card} with {@code eu} can be read under both.
+     * Corrects the hits of terms that are all required. Afterwards, an instance is among the hits of every term only if
+     * a single version of its record meets them all. For example, an instance that replaces {@code card} with
+     * {@code eu} can be read under both.
      *
      * @param hits for each term; these lists are changed
      */
@@ -256,7 +262,7 @@ final class RecordCheck {
         return deadlineNanos - context.nowNanos() <= 0;
     }
 
-    /** Returns the store keys of the first plain ids. */
+    /** Returns the store keys of the first {@link #ROUND_MAX} instances. */
     private List<InstanceId> nextRound(Collection<InstanceId> ids) {
         return ids.stream()
                 .limit(ROUND_MAX)

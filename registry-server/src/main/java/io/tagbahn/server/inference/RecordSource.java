@@ -36,7 +36,7 @@ final class RecordSource implements TermSource {
         this.instances = entry -> byEntry.getOrDefault(entry, List.of());
     }
 
-    /** Creates a source over records that are already indexed, of which the caller may see all that it is given. */
+    /** Creates a source over records that are already indexed, and already filtered to what the caller may see. */
     RecordSource(TagIndex index, Function<String, List<InstanceView>> instances) {
         this.closure = index.closure();
         this.visibility = Visibility.ALL;

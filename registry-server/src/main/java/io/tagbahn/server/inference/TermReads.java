@@ -170,7 +170,10 @@ public final class TermReads {
         return Set.copyOf(nodes);
     }
 
-    /** A limited caller gets only those about its own terms, because suggestions for unknown terms may name what it must not see. */
+    /**
+     * Returns the diagnostics. A caller with a limited token gets only those about its own terms, because the others
+     * may name tags that it must not see.
+     */
     synchronized Set<String> diagnostics() {
         return new TreeSet<>(visibility.isLimited() ? TermWarnings.among(diagnostics) : diagnostics);
     }

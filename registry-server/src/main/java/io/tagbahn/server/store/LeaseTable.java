@@ -12,8 +12,9 @@ import java.util.function.Predicate;
 /**
  * The leases of one namespace on a node, including lapsed ones that {@link SelfPreservation} retains.
  *
- * <p>Each heartbeat entitles a lease to one hold, counted from its expiry. The short extensions that homes give each
- * other during a pause do not move the end of the hold, or the homes would keep a dead instance alive in turns.
+ * <p>A hold is the time for which self-preservation keeps a lapsed lease. Each heartbeat allows one hold, counted from
+ * the lease's expiry. The short extensions that homes give each other during a pause do not move the end of the hold.
+ * Otherwise the homes would take turns in keeping a dead instance alive.
  */
 final class LeaseTable {
 
@@ -126,7 +127,10 @@ final class LeaseTable {
         return LeaseCensus.of(sample, size(), isCurrentHome, nowNanos);
     }
 
-    /** The hold starts now and not at the expiry, because this process may have been paused in between. */
+    /**
+     * Keeps a lapsed lease until its hold ends. The hold starts now and not at the expiry, because this process may
+     * have been paused in between.
+     */
     private void retain(StoredInstance instance, long nowNanos) {
         long expiredNanos = instance.expiresNanos();
         instance.holdEndsNanos(nowNanos + instance.holdLeftNanos());

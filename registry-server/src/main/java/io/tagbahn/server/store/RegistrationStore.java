@@ -46,7 +46,7 @@ public final class RegistrationStore {
     /** How far a generation may be ahead of the {@link HybridClock}. */
     public static final Duration GENERATION_AHEAD_MAX = Duration.ofMinutes(5);
 
-    /** Generations from this one on are taken to be times in milliseconds; it is one in 2004. Lower ones are counters. */
+    /** The lowest generation that is read as a time in milliseconds (a date in 2004). Lower ones are counters. */
     public static final long TIMESTAMP_MIN = 1L << 40;
 
     /** Most leases that one tick expires, so that a mass expiry does not block other writes. */
@@ -322,8 +322,8 @@ public final class RegistrationStore {
     }
 
     /**
-     * Handles up to {@link #EXPIRED_PER_TICK_MAX} lapsed leases, and discards old tombstones. A store without other homes
-     * expires these leases. Any other only reports them, and keeps them until it is told to {@link #expire} them.
+     * Handles up to {@link #EXPIRED_PER_TICK_MAX} lapsed leases, and discards old tombstones. If there are other homes,
+     * it only reports these leases, which stay until {@link #expire} is called. Otherwise it expires them.
      */
     public Expiry tick(Now now) {
         List<InstanceSnapshot> ended = new ArrayList<>();

@@ -57,7 +57,10 @@ public final class CatalogReader {
         this.statusOf = statusOf;
     }
 
-    /** Returns a reader that takes what is {@linkplain Ownership#asBestKnown best known} for complete. */
+    /**
+     * Returns a reader that treats the {@linkplain Ownership#asBestKnown best known} data of a recovering cluster as
+     * complete.
+     */
     public CatalogReader bestKnown() {
         return new CatalogReader(ownership, peers, charsMax, ownership::asBestKnown);
     }
@@ -158,8 +161,8 @@ public final class CatalogReader {
             if (list.more()) {
                 String end = list.entries().get(list.entries().size() - 1);
                 if (last.isEmpty() || Utf8.ORDER.compare(end, last.get()) < 0) {
-                    last = Optional.of(end); // beyond it, this node may have unread entries that sort before those of
-                    // others
+                    // The page must end here, because this node's later entries have not been read.
+                    last = Optional.of(end);
                 }
             }
         }

@@ -21,8 +21,8 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Reads every record once: all reachable nodes are asked, and each answers for the records whose first home among them it is. If a node
- * fails, the others are asked again without it, so that the next homes supply its records.
+ * Reads every record once. All reachable nodes are asked, and each record comes from the first of its homes among them.
+ * If a node fails, the others are asked again without it, so that the next homes supply its records.
  */
 final class FirstHomes {
 
@@ -61,7 +61,7 @@ final class FirstHomes {
         return false;
     }
 
-    /** Sends a request that receives a node and the ids of all nodes asked. Fails if no node responds. */
+    /** Sends a request to each reachable node, together with the ids of all nodes asked. Fails if no node responds. */
     <A> CompletionStage<Responses<A>> ask(BiFunction<Replica, Set<String>, CompletionStage<A>> request) {
         return ask(request, Set.of());
     }

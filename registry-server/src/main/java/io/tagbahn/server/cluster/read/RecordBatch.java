@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param absent the instances that are certainly not registered
  * @param deregistered those of the absent instances that have a tombstone
  * @param unread the instances that did not fit into a response
- * @param unknown the instances that no home could vouch for
+ * @param unknown the instances that were not found but may exist, because no home with complete data responded
  * @param unanswered the instances of which a home that is not leaving did not respond, so that a write in progress may be missing
  */
 public record RecordBatch(

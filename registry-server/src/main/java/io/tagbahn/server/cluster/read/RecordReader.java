@@ -57,7 +57,10 @@ public final class RecordReader {
                 .thenApply(responses -> merge(responses, InstanceSelector.ALL, limit));
     }
 
-    /** Like {@link #page}, but takes what is {@linkplain Ownership#asBestKnown best known} for complete. */
+    /**
+     * Like {@link #page}, but treats the {@linkplain Ownership#asBestKnown best known} data of a recovering cluster as
+     * complete.
+     */
     CompletionStage<RecordList> bestKnownPage(ScanCursor from, int limit, long deadlineNanos) {
         return new FirstHomes(ownership, peers)
                 .ask((replica, among) -> replica.registrations(from, among, limit, deadlineNanos)

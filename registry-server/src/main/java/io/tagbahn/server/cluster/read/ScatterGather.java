@@ -48,7 +48,10 @@ public final class ScatterGather<P, A> {
     public record Responses<A>(
             Map<String, A> byNode, Set<String> complete, boolean anyFailed, DegradedReason degradedReason) {
 
-        /** Returns the responses to merge. If some are complete together, what only others report is a leftover. */
+        /**
+         * Returns the responses to merge. If a set of complete nodes covers the ring, only their responses count,
+         * because anything that only another node reports is a leftover copy.
+         */
         public Map<String, A> counted() {
             Map<String, A> counted = new LinkedHashMap<>(byNode);
             if (!complete.isEmpty()) {

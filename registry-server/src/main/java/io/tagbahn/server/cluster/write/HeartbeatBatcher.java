@@ -34,7 +34,7 @@ final class HeartbeatBatcher {
     static final int BYTES_MAX = 56_000;
     /** Maximum calls in a batch. Each takes a slot in a node's write queue. */
     static final int CALLS_MAX = 200;
-    /** Maximum leases of a call that is batched. A larger call is worth its own messages. */
+    /** Maximum leases of a call that is batched. A larger call is sent separately. */
     static final int LEASES_MAX = 50;
     /** How long batching pauses after a wait that gained nothing. */
     static final Duration PAUSE = Duration.ofSeconds(2);

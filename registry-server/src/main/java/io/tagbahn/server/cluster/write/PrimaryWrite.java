@@ -113,8 +113,8 @@ final class PrimaryWrite {
                 failure = cause;
             }
         } else {
-            result.completeExceptionally(cause); // a conflict or an invalid request, which another home would not
-            // change
+            // Another home would report the same conflict or invalid request.
+            result.completeExceptionally(cause);
             return;
         }
         tryHome(index + 1);

@@ -145,7 +145,9 @@ final class RegistrationWrite {
         });
     }
 
-    /** Fetches a node's copy of an instance, as another node should have it. Returns nothing if the call fails. */
+    /**
+     * Fetches from a node the copy of an instance that the requester should store. The list is empty if the call fails.
+     */
     private CompletionStage<List<Change>> fetch(
             ClusterView view, String node, String requester, InstanceId id, long deadlineNanos) {
         return context.peers()

@@ -30,14 +30,14 @@ final class TagAdditionBatcher {
     /** Maximum parts that wait for one write. Further parts are written separately. */
     static final int WAITING_MAX = 256;
 
-    /** A part with more tags is worth its own messages. */
+    /** The most tags in a part that is batched. A larger part is written separately. */
     private static final int TAGS_MAX = 1_000;
     /** A part with less time left is not batched, so that it neither waits nor shortens the deadline of others. */
     private static final long LEFT_NANOS_MIN = Duration.ofMillis(500).toNanos();
 
     private final Registrar registrar;
     private final LongSupplier ticker;
-    /** Has a key for each addition in progress. */
+    /** The parts that wait for the next write. A key is present while a write for it is in progress. */
     @GuardedBy("this")
     private final Map<Key, List<Part>> waiting = new HashMap<>();
 
@@ -101,8 +101,8 @@ final class TagAdditionBatcher {
                         } else if (parts.size() == 1 || !(Futures.cause(error) instanceof InvalidArgument)) {
                             part.result().completeExceptionally(error);
                         } else {
-                            execute(List.of(part)); // retry alone: another part may have caused the merged write to
-                            // exceed a limit
+                            // Retry this part alone. Another part may have made the merged write exceed a limit.
+                            execute(List.of(part));
                         }
                     }
                 });

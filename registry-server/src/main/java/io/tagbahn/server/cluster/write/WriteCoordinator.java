@@ -169,8 +169,8 @@ public final class WriteCoordinator {
     /**
      * Deregisters an instance. Also succeeds if it is not registered.
      *
-     * <p>If this node or a home knows that the instance is or was persistent, its tombstone goes to a majority's disks. That
-     * also holds if it has one already, which may come from a call that failed halfway.
+     * <p>If this node or a home knows that the instance is or was persistent, its tombstone goes to a majority's disks.
+     * This happens even if a tombstone exists, because it may come from a call that failed halfway.
      */
     public CompletionStage<Void> deregister(LeaseRef lease, long deadlineNanos) {
         Optional<PersistentCopy> known = local.findPersistent(lease.instanceId());
@@ -379,7 +379,10 @@ public final class WriteCoordinator {
         }
     }
 
-    /** A source that sends postings instead of a record uses another ring, by which they would lack some of the home's. */
+    /**
+     * Drops the postings from a read repair. A node that sends postings instead of a record has a different view of the
+     * ring, so they may lack entries that the receiving home owns.
+     */
     private static List<Change> withoutPostings(List<Change> changes) {
         return changes.stream()
                 .filter(change -> !(change instanceof Change.PostedCopy))

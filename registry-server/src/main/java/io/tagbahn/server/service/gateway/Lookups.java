@@ -73,7 +73,10 @@ public final class Lookups {
         return visibility.visible(entry, peers);
     }
 
-    /** Returns the reason for what {@link #findLocally} found. The store of a single node is complete, but it may retain dead instances. */
+    /**
+     * Returns whether and why a result of {@link #findLocally} is degraded. The store of a single node is complete, but
+     * it may retain dead instances.
+     */
     public DegradedReason localReason(Collection<List<InstanceView>> found) {
         Supplier<Stream<InstanceId>> keys = () -> found.stream()
                 .flatMap(List::stream)
@@ -89,7 +92,7 @@ public final class Lookups {
      * Returns the instances under each entry, from its owners or from the {@link ReadCache}.
      *
      * @param entries in canonical spelling
-     * @param isMiss whether a namespace's result leaves the lookup to its fallback
+     * @param isMiss tests whether the lookup should continue in the next fallback namespace
      */
     public CompletionStage<LookupResult> find(
             List<String> entries, Predicate<LookupResult> isMiss, long deadlineNanos) {

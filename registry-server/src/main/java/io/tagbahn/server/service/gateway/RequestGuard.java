@@ -241,7 +241,8 @@ public final class RequestGuard {
     }
 
     /**
-     * Checks the phase, the permission and the deadline, then starts the request. After a pause it waits first.
+     * Checks the phase, the permission and the deadline, then starts the request. If this node's process has just been
+     * paused, the request waits first; see {@link #afterHold}.
      *
      * @param defaultTimeout the timeout to use if the request has no deadline
      */
@@ -281,7 +282,10 @@ public final class RequestGuard {
         return Span.carried(data.cluster().hold(patience)).thenCompose(released -> step.get());
     }
 
-    /** Starts a request. If it asks for ontologies that are catching up, it starts again after at most half of its deadline. */
+    /**
+     * Starts a request. If it needs ontologies that this node is still fetching, it waits for them for up to half of
+     * its deadline, and then starts again.
+     */
     private <T> CompletionStage<T> startOrWait(
             CallContext context, Permission permission, Duration defaultTimeout, GatewayCall<T> call) {
         try {

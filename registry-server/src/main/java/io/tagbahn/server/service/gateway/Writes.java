@@ -88,8 +88,8 @@ public final class Writes {
         Function<RegisterCommand, CompletionStage<WriteResult>> write =
                 command -> admit(request, command, prepare, deadlineNanos);
         return withinLimits(id, deadlineNanos, known -> {
-            // One rule must allow both. The content is checked last, because its denial names a tag, which may come
-            // from the stored registration.
+            // A single rule of the token must allow both the stored registration and the new content. The content is
+            // checked last, because its denial names a tag, which may come from the stored registration.
             guard.check(caller, permissionToModify(id, known).and(permissionToWrite(request, keys, known)));
             Optional<OperatorOverride> override = guard.data().store().findOverride(key(id));
             return override.isPresent() && request.mode() == RegisterMode.REPLACE
@@ -103,9 +103,10 @@ public final class Writes {
     }
 
     /**
-     * Keeps a registration within reach of its token. Suppose that an upload moves a tag out of the token's concept, and the
-     * instance then registers again. With a generation from the clock, which is after the upload, the token could no longer
-     * change or end the registration. The generation therefore counts up from the stored one.
+     * Writes a registration with a generation under which its token can still change it. Suppose that an upload moves a
+     * tag out of the token's concept, and the instance then registers again. With a generation from the clock, which is
+     * after the upload, the token could no longer change or end the registration. The generation therefore counts up
+     * from the stored one.
      */
     private CompletionStage<WriteResult> chooseGeneration(
             RegisterRequest request,
@@ -143,7 +144,10 @@ public final class Writes {
         return gate().register(command.instance().id(), request.persistent(), deadlineNanos, write);
     }
 
-    /** The client libraries then count up from the stored generation. */
+    /**
+     * Rejects a generation under which the token could no longer change or end the registration. The client libraries
+     * react by counting up from the stored generation.
+     */
     private void checkStaysWithinLimits(RegisterRequest request, Change.RecordCopy stored) {
         long generation = request.generation().orElseThrow();
         List<String> tags = request.tags().stream().map(Tag::spelling).toList();
@@ -176,7 +180,7 @@ public final class Writes {
      * Removes an instance. An unknown one gets a tombstone too, so that a delayed registration cannot bring it back. If
      * an operator names a lost instance, its service is retired.
      *
-     * @param readFirst whether the result is worth a read
+     * @param readFirst whether to read the record first, to learn whether the instance was registered
      * @return false if the instance is known not to have been registered
      */
     public CompletionStage<Boolean> deregister(LeaseRef lease, boolean readFirst, long deadlineNanos) {
@@ -434,7 +438,10 @@ public final class Writes {
                         : CompletableFuture.completedFuture(result));
     }
 
-    /** A new version may start before the lease of its crashed predecessor has ended. */
+    /**
+     * Returns whether two registrations appear to come from one process. The id alone does not tell, because a new
+     * version may start before the lease of its crashed predecessor has ended.
+     */
     private static boolean isSameProcess(Instance before, Instance after) {
         return before.serviceName().equals(after.serviceName())
                 && before.address().equals(after.address())

@@ -88,7 +88,8 @@ public final class DiscoveryService {
      * Returns the live instances of a service. Instances of other services that have its name as a tag play no part, not even
      * in the choice of a fallback.
      *
-     * @param wanted a namespace without such an instance is left to its fallback; the caller still filters the result
+     * @param wanted if no instance in a namespace meets these conditions, the lookup continues in its fallback. The
+     *     caller must still filter the result.
      * @return fails with {@link NoPeersAvailable} or {@link InvalidServiceName}
      */
     public CompletionStage<DiscoverResult> instancesOf(String service, Where wanted, CallContext context) {
@@ -141,7 +142,11 @@ public final class DiscoveryService {
                         toDiscoverResult(names.get(0), selectByService(names, found.peers()::get), found.degradedReason(), found.gap()));
     }
 
-    /** @param instancesAt returns the instances under the entry at an index of the names */
+    /**
+     * Returns the instances whose service has one of the names, without those that only have it as a tag.
+     *
+     * @param instancesAt returns the instances under the entry at an index of the names
+     */
     private static List<InstanceView> selectByService(List<String> names, IntFunction<List<InstanceView>> instancesAt) {
         List<InstanceView> named = new ArrayList<>();
         for (int i = 0; i < names.size(); i++) {
@@ -287,7 +292,11 @@ public final class DiscoveryService {
         }
     }
 
-    /** @param gap if present, an empty result proves nothing */
+    /**
+     * Builds the response, or throws if it would be too large or empty.
+     *
+     * @param gap if present, data may be missing, so an empty result fails with the gap's error
+     */
     private static PeersByTag toPeersByTag(
             Map<String, List<InstanceView>> found,
             List<String> tags,

@@ -60,7 +60,10 @@ public final class QueryService {
                 .thenApply(QueryService::requireConclusive);
     }
 
-    /** Like {@link #matches}, for a part of a larger result that takes over the mark. It may be both empty and incomplete. */
+    /**
+     * Like {@link #matches}, but does not refuse a result that is both empty and incomplete. The caller joins it into a
+     * larger result, which it must then mark as incomplete.
+     */
     public CompletionStage<SemanticDiscoverResult> matchesToJoin(MatchQuery query, CallContext context) {
         return matches(new RecordedQuery.Semantic(query, Selector.NONE), query, Optional.empty(), context);
     }
@@ -123,7 +126,10 @@ public final class QueryService {
         });
     }
 
-    /** Only current ontologies can tell that a label means nothing. */
+    /**
+     * Resolves a DNS label to a query. Before it reports a label as unknown, it requires current ontologies, because
+     * outdated ones may lack the concept.
+     */
     private Optional<MatchQuery> resolve(RecordedQuery.DnsLabel label) {
         return guard.resolveNames(closure -> label.resolve(closure.concepts()))
                 .or(() -> label.resolve(guard.closure().concepts()));

@@ -21,7 +21,10 @@ import java.util.function.ToIntFunction;
 /** Searches, sorts and pages service summaries. A cursor holds the last summary of its page, so any node can continue. */
 final class ServiceRanking {
 
-    /** This count follows the name in a cursor, so that nodes of earlier releases still accept the cursor. */
+    /**
+     * Precedes the number of zero-weight instances in a cursor. That number comes after the service name, so that nodes
+     * of earlier releases still accept the cursor.
+     */
     private static final String ZERO_WEIGHT_SEPARATOR = "\t";
 
     private static final int LIMIT_DEFAULT = 1_000;
