@@ -64,7 +64,10 @@ public final class Closure {
     private final Map<String, Set<String>> domains;
     private final Map<String, Set<String>> ranges;
 
-    /** Built at its first use in a reasoner's closures, because each run makes a new one and few need it. */
+    /**
+     * Suggests corrections for misspelt terms. A reasoner's closure builds it on first use, because each run makes a
+     * new closure and few of them need suggestions.
+     */
     private volatile @Nullable TermSuggester suggester;
 
     private Closure(
@@ -207,7 +210,7 @@ public final class Closure {
         return suggester().nearest(unknown.value()).map(Iri::new);
     }
 
-    /** Threads that race build equal ones. */
+    /** Returns the suggester, building it if necessary. No lock is needed, because all threads build equal ones. */
     private TermSuggester suggester() {
         TermSuggester known = suggester;
         if (known == null) {

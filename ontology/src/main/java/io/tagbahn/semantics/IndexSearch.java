@@ -180,7 +180,10 @@ final class IndexSearch {
         return all.size() <= limit ? all : all.subList(0, limit);
     }
 
-    /** Returns one match per registered name. Its term as a tag wins over that as a service, which finds less. */
+    /**
+     * Returns one match per registered name. If a name matches both as a plain tag and as a service, the tag wins,
+     * because it selects the service's instances too.
+     */
     private Map<String, Scored> nameMatches(MatchQuery query) {
         Segment terms = closure.plainNameTerms();
         if (terms.slotsUsed() == 0) {

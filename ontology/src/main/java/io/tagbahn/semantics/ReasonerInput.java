@@ -30,8 +30,8 @@ final class ReasonerInput {
     private ReasonerInput() {}
 
     /**
-     * Whether only the predicates of axioms matter to the RDFS rules. Another predicate can yield an axiom only as a subproperty of
-     * one of those, and some triple then has that one as its object.
+     * Returns whether the RDFS rules need only the triples with {@link #AXIOM_PREDICATES}. Another predicate can yield
+     * an axiom only if it is a subproperty of an axiom predicate, which then occurs as the object of a triple.
      */
     static boolean hasNoAxiomAliases(Collection<Ontology> ontologies) {
         return ontologies.stream()
@@ -40,7 +40,7 @@ final class ReasonerInput {
     }
 
     /**
-     * Omits the axioms that the closure omits, so that the reasoner does not bring them back.
+     * Merges the ontologies, without the axioms that the closure omits, so that the reasoner cannot bring them back.
      *
      * @param predicates those of the triples to merge
      */
@@ -102,7 +102,7 @@ final class ReasonerInput {
         return node.isURI() || node.isBlank() ? StatedAxioms.name(node) : "";
     }
 
-    /** Every document numbers its blank nodes from zero. */
+    /** Makes a blank node unique across documents, each of which numbers its blank nodes from zero. */
     private static Node prefixBlankNode(Node node, String prefix) {
         return node.isBlank() ? NodeFactory.createBlankNode(prefix + node.getBlankNodeLabel()) : node;
     }

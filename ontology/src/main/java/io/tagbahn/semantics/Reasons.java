@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Words the axioms that explain a match: "cards is a card-payment, which is a payment". Axioms whose terms have a prefix
- * that the user declared stay in RDF, because that user writes RDF.
+ * Puts the axioms that explain a match into words: "cards is a card-payment, which is a payment". Axioms whose terms
+ * have a prefix that the user declared stay in RDF, because that user writes RDF.
  *
  * @hidden
  */

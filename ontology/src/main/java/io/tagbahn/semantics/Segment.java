@@ -210,7 +210,10 @@ final class Segment {
         }
     }
 
-    /** A literal cannot become a subject. With a wildcard predicate, a named inverse must exist or be inherited. */
+    /**
+     * Returns whether a statement may match with its subject and object exchanged. A literal cannot become a subject.
+     * With a wildcard predicate, a named inverse must exist or be inherited.
+     */
     private boolean maySwap(int tag, PositionFilter predicate) {
         return !columns.literals.get(tag)
                 && (!predicate.isAnything() || closure.hasNameSwapped(columns.predicate[tag]));
@@ -252,7 +255,10 @@ final class Segment {
                 ReachableClasses.NOTHING);
     }
 
-    /** A canonical spelling needs no parser: it is a bare IRI or three N-Triples terms, and IRIs contain no angle brackets. */
+    /**
+     * Records the class at each position of a tag. A canonical spelling needs no parser: it is a bare IRI or three
+     * N-Triples terms, and IRIs contain no angle brackets.
+     */
     private void indexTag(int id) {
         String tag = tags[id];
         if (tag.charAt(0) != '<') {

@@ -32,7 +32,10 @@ public final class TagReasoner {
         this.stated = Closure.withDerived(this.ontologies, scope, List.of());
     }
 
-    /** Returns whether a reasoner reads a tag. It reads no axiom, so that no registration changes the schema. */
+    /**
+     * Returns whether a reasoner reads a tag. Tags that state axioms are left out, so that a registration cannot change
+     * the schema.
+     */
     public static boolean isFact(Tag tag) {
         if (!(tag instanceof Statement statement) || isSchemaTerm(statement.subject())) {
             return false;

@@ -44,7 +44,7 @@ final class Taxonomy {
     private static final int CYCLE_SHOWN_MAX = 10;
     private static final int PLACEMENT_CHARS_LEAST = "<urn:tagbahn:tag:x> rdfs:subClassOf <> .\n".length();
 
-    /** A link to a parent, with what the search for cycles needs for it. */
+    /** The estimated memory of one link to a parent, including its share of the search for cycles. */
     private static final long PARENT_BYTES = 300;
 
     private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{M}\\p{N}_-]{0,254}");

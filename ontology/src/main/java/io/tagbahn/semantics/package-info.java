@@ -3,8 +3,27 @@
  * Semantic matching: reads ontologies with {@link OntologyReader}, compiles their axioms into a {@link Closure}, and
  * finds the tags that match a query.
  *
- * <p>Jena is used for parsing and for optional {@link Reasoning}; queries never call it. Tests compare tags, degrees,
- * distances and explanations with a slow oracle that evaluates property paths over the raw graph.
+ * <p>The package has four parts. Read the classes of each in this order:
+ *
+ * <ul>
+ *   <li><b>Parsing.</b> {@link OntologyReader} reads a user's file, and {@code Taxonomy} compiles it to Turtle if it is
+ *       YAML. {@code OntologyParser} parses a document that a registry has stored. Both ways lead through
+ *       {@code RdfDocument}, which runs Jena's parsers, to an {@link Ontology}.
+ *   <li><b>The closure.</b> {@link Closure} knows which terms are narrower than which. {@code AxiomReader} selects its
+ *       axioms, {@code Edges} turns them into graphs, and {@code Hierarchy} searches those graphs. {@code Concepts}
+ *       resolves short names and prefixes.
+ *   <li><b>Matching.</b> {@code TagIndex} answers a {@link MatchQuery}. {@code IndexSearch} runs the query on each
+ *       {@code Segment} of the index, {@code Score} ranks the matches, and {@code Explanation} lists their axioms.
+ *   <li><b>Jena's reasoners.</b> {@link Reasoning} selects the reasoner or rules of a client. {@code ReasonerInput}
+ *       builds the graph that they read, {@code BoundedInfGraph} runs them within limits, and {@code DerivedAxioms}
+ *       turns their conclusions into axioms for a closure. {@code TagReasoner} adds the registered tags as facts.
+ * </ul>
+ *
+ * <p>On a first reading, skip the classes whose names end in {@code Precheck}, {@code Repair}, {@code Cost} or
+ * {@code Lint}. They deal with malformed, oversized or mistaken documents.
+ *
+ * <p>Matching reads only the closure and the index, and never calls Jena. Tests compare tags, degrees, distances and
+ * explanations with a slow oracle that evaluates property paths over the raw graph.
  */
 @NullMarked
 package io.tagbahn.semantics;
