@@ -233,12 +233,18 @@ final class Hierarchy {
             for (int edge = broader.first(current.node); edge < broader.first(current.node + 1); edge++) {
                 int next = broader.target(edge);
                 int step = classOf[next] == classOf[current.node] ? 0 : 1;
-                frontier.add(new PathNode(next, current.typed, current.steps + step, current.length + 1, broader.label(edge), current));
+                frontier.add(new PathNode(
+                        next, current.typed, current.steps + step, current.length + 1, broader.label(edge), current));
             }
             if (mayBeInstance && !current.typed && classOf[current.node] == classOf[from]) {
                 for (int edge = types.first(current.node); edge < types.first(current.node + 1); edge++) {
                     frontier.add(new PathNode(
-                            types.target(edge), true, current.steps + 1, current.length + 1, types.label(edge), current));
+                            types.target(edge),
+                            true,
+                            current.steps + 1,
+                            current.length + 1,
+                            types.label(edge),
+                            current));
                 }
             }
         }

@@ -198,7 +198,8 @@ public final class Fallback {
     private static MultiTermLookupResult combine(MultiTermLookupResult found, MultiTermLookupResult skipped) {
         return with(
                 found,
-                keepSharedWarnings(found.result().diagnostics(), skipped.result().diagnostics()),
+                keepSharedWarnings(
+                        found.result().diagnostics(), skipped.result().diagnostics()),
                 worst(found.result().degradedReason(), skipped.result().degradedReason()),
                 union(found.nodes(), skipped.nodes()));
     }

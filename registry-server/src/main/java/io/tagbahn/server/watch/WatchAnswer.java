@@ -148,7 +148,11 @@ public sealed interface WatchAnswer extends Degradable {
             }
             return new Semantic(
                     new PatternLookupResult(
-                            matches, found.ontologyVersion(), found.degradedReason(), found.diagnostics(), found.nodes()),
+                            matches,
+                            found.ontologyVersion(),
+                            found.degradedReason(),
+                            found.diagnostics(),
+                            found.nodes()),
                     token);
         }
 

@@ -94,7 +94,8 @@ public final class RegistryCopy {
             }
             Closure closure = compiled.require();
             closure.concepts().resolve(query.pattern());
-            return searchNamespaces(query, closure, lag).map(answer -> Fallbacks.checkUnambiguous(answer, query, closure));
+            return searchNamespaces(query, closure, lag)
+                    .map(answer -> Fallbacks.checkUnambiguous(answer, query, closure));
         });
     }
 

@@ -88,9 +88,9 @@ public final class RegistryIndex {
         if (ontologies.infersLikeTheRegistry()) {
             return askRegistry(query, deadline); // one call, and it needs no permission in the fallbacks
         }
-        Supplier<CompletableFuture<SemanticAnswer>> delegated = () -> askRegistry(
-                        Fallbacks.forRegistry(query, closure), deadline)
-                .thenApplyAsync(other -> Fallbacks.rematch(found, other, query, closure), runtime.inference());
+        Supplier<CompletableFuture<SemanticAnswer>> delegated =
+                () -> askRegistry(Fallbacks.forRegistry(query, closure), deadline)
+                        .thenApplyAsync(other -> Fallbacks.rematch(found, other, query, closure), runtime.inference());
         return Fallbacks.fetch(runtime)
                 .thenCompose(list -> list.isEmpty()
                         ? delegated.get()

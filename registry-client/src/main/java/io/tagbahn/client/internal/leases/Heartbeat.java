@@ -203,7 +203,8 @@ public final class Heartbeat {
         if (dueNow) {
             schedule(INTERVAL_MIN);
         }
-        interval.ifPresent(length -> schedule(failed ? randomFraction(length, 0.0, 0.5) : randomFraction(length, 0.8, 1.0)));
+        interval.ifPresent(
+                length -> schedule(failed ? randomFraction(length, 0.0, 0.5) : randomFraction(length, 0.8, 1.0)));
     }
 
     private void schedule(Duration delay) {

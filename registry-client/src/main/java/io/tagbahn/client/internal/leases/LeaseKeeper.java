@@ -247,7 +247,8 @@ public final class LeaseKeeper {
         return done;
     }
 
-    private void deregisterNext(Queue<LeaseState> rest, int[] running, long deadlineNanos, CompletableFuture<Void> done) {
+    private void deregisterNext(
+            Queue<LeaseState> rest, int[] running, long deadlineNanos, CompletableFuture<Void> done) {
         while (!rest.isEmpty() && running[0] < DEREGISTERING_MAX) {
             LeaseState lease = rest.remove();
             running[0]++;

@@ -297,7 +297,8 @@ public final class NodePicker {
     }
 
     /** Returns the index of a random healthy, untried node other than {@code excludedIndex}, or -1 if there is none. */
-    private int drawHealthy(List<KnownNode> all, int from, int to, int excludedIndex, Collection<KnownNode> tried, long now) {
+    private int drawHealthy(
+            List<KnownNode> all, int from, int to, int excludedIndex, Collection<KnownNode> tried, long now) {
         int size = to - from;
         for (int draw = 0; draw < DRAWS_MAX; draw++) {
             int index = from + random.nextInt(size);

@@ -466,7 +466,9 @@ public final class RegistryCalls {
                 outcomeUnknown = true;
                 pick.busy(BUSY_FOR);
                 retry(error, Optional.empty());
-            } else if (error instanceof Unauthorized && mode == CallMode.ON_CHANGE && attemptsMade < config.attemptsMax()) {
+            } else if (error instanceof Unauthorized
+                    && mode == CallMode.ON_CHANGE
+                    && attemptsMade < config.attemptsMax()) {
                 onResponse(pick, () -> repeatIfTokenChanged(error));
             } else {
                 onResponse(pick, () -> result.completeExceptionally(error));

@@ -227,8 +227,7 @@ public final class CatalogReader {
                 .thenApply(responses -> responses.flatMap(each -> merge(view, position, each, limit)));
     }
 
-    private Optional<Part> merge(
-            ClusterView view, Position position, Map<String, LoggedChanges> responses, int limit) {
+    private Optional<Part> merge(ClusterView view, Position position, Map<String, LoggedChanges> responses, int limit) {
         Map<String, Boolean> present = new LinkedHashMap<>();
         Map<String, LogPosition> next = new TreeMap<>();
         long chars = 0;

@@ -260,7 +260,8 @@ public final class WriteCoordinator {
         // Without a quorum, homes that missed the removal could bring the instance back.
         if (acknowledgements <= view.homesWanted() / 2) {
             throw new NotReady(
-                    "only " + acknowledgements + " of " + view.homesWanted() + " homes acknowledged the deregistration; retry it",
+                    "only " + acknowledgements + " of " + view.homesWanted()
+                            + " homes acknowledged the deregistration; retry it",
                     Optional.of(RETRY_AFTER));
         }
     }

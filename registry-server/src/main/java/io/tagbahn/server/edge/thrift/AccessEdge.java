@@ -21,8 +21,7 @@ final class AccessEdge {
                 Discovery.createToken_result::setSuccess,
                 (arguments, call) -> access.create(
                                 WireAccess.fromWire(arguments.getQuery()),
-                                admission.admitWithAddress(
-                                        arguments.getQuery().getContext(), call))
+                                admission.admitWithAddress(arguments.getQuery().getContext(), call))
                         .thenApply(WireAccess::toWire));
         service.method(
                 "listTokens",

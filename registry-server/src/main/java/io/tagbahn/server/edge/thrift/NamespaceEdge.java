@@ -49,8 +49,7 @@ final class NamespaceEdge {
                                 WireNamespace.fromWire(
                                         "name", arguments.getQuery().getName()),
                                 arguments.getQuery().isForce(),
-                                admission.admitWithAddress(
-                                        arguments.getQuery().getContext(), call)))
+                                admission.admitWithAddress(arguments.getQuery().getContext(), call)))
                 .build();
     }
 }

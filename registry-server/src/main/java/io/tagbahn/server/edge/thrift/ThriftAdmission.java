@@ -52,7 +52,9 @@ public final class ThriftAdmission implements AdmissionHook {
             }
             OverloadResponses methodResponses = responses.get();
             return loop.reject(methodResponses.operation(), waitedNanos, nowNanos)
-                    .flatMap(rejection -> rejection.elsewhere() ? methodResponses.elsewhere() : methodResponses.later(rejection.waitMillis()));
+                    .flatMap(rejection -> rejection.elsewhere()
+                            ? methodResponses.elsewhere()
+                            : methodResponses.later(rejection.waitMillis()));
         }
 
         @Override

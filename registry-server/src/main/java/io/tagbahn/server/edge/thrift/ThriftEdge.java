@@ -90,8 +90,7 @@ public final class ThriftEdge {
                 Discovery.changeInstances_result::setSuccess,
                 (arguments, call) -> changes.change(
                                 WireInstanceChange.fromWire(arguments.getQuery()),
-                                admission.admitWithAddress(
-                                        arguments.getQuery().getContext(), call))
+                                admission.admitWithAddress(arguments.getQuery().getContext(), call))
                         .thenApply(WireInstanceChange::toWire));
     }
 

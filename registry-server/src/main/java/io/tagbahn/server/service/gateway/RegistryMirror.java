@@ -159,22 +159,21 @@ public final class RegistryMirror implements AutoCloseable {
      * @return fails with {@link io.tagbahn.model.Unauthorized} or {@link io.tagbahn.model.NotReady}
      */
     public CompletionStage<Viewer> read(CallContext context) {
-        return guard.admit(
-                context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
-                    Viewer viewer = new Viewer(gateway.caller(), context);
-                    viewer.checkFallback();
-                    viewer.checkConcepts();
-                    return isCurrent()
-                            ? CompletableFuture.completedFuture(viewer)
-                            : guard.whileAllowed(
-                                    gateway.caller(),
-                                    catchUp(Optional.empty())
-                                            .thenApply(lag -> {
-                                                viewer.checkConcepts();
-                                                return viewer;
-                                            })
-                                            .toCompletableFuture());
-                });
+        return guard.admit(context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
+            Viewer viewer = new Viewer(gateway.caller(), context);
+            viewer.checkFallback();
+            viewer.checkConcepts();
+            return isCurrent()
+                    ? CompletableFuture.completedFuture(viewer)
+                    : guard.whileAllowed(
+                            gateway.caller(),
+                            catchUp(Optional.empty())
+                                    .thenApply(lag -> {
+                                        viewer.checkConcepts();
+                                        return viewer;
+                                    })
+                                    .toCompletableFuture());
+        });
     }
 
     /**

@@ -252,7 +252,8 @@ public final class RequestGuard {
             return startOrWait(context, permission, defaultTimeout, call);
         }
         long arrivalNanos = ticker.getAsLong();
-        return afterHold(context, () -> startOrWait(deductWait(arrivalNanos, context), permission, defaultTimeout, call));
+        return afterHold(
+                context, () -> startOrWait(deductWait(arrivalNanos, context), permission, defaultTimeout, call));
     }
 
     /** Returns the context of a request that has waited, with what is left of its deadline. */

@@ -294,7 +294,11 @@ public final class Writes {
 
     /** @param setsOverride false if the write clears an override */
     private CompletionStage<Void> override(
-            InstanceId id, String reason, boolean setsOverride, long deadlineNanos, Supplier<CompletionStage<Void>> write) {
+            InstanceId id,
+            String reason,
+            boolean setsOverride,
+            long deadlineNanos,
+            Supplier<CompletionStage<Void>> write) {
         guard.check(caller, Permissions.OPERATE);
         OverrideReasons.check(reason);
         return withinLimits(id, deadlineNanos, known -> {
@@ -516,7 +520,8 @@ public final class Writes {
                 .orElseGet(() -> Permissions.modifyUnregistered(id));
     }
 
-    private static Permission permissionToWrite(RegisterRequest request, ReservedKeys keys, Optional<Change.RecordCopy> known) {
+    private static Permission permissionToWrite(
+            RegisterRequest request, ReservedKeys keys, Optional<Change.RecordCopy> known) {
         // A client that registers again, as after a restart of the registry, repeats its generation. Eureka's clients
         // have none, so each of their registrations may be a repeated one.
         long generation = Math.min(

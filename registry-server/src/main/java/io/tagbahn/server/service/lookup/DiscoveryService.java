@@ -132,14 +132,16 @@ public final class DiscoveryService {
             List<String> names, Where wanted, Lookups lookups, long deadlineNanos) {
         if (lookups.isLocal()) {
             List<InstanceView> peers = selectByService(names, i -> lookups.findLocally(names.get(i)));
-            return completed(toDiscoverResult(names.get(0), peers, lookups.localReason(List.of(peers)), Optional.empty()));
+            return completed(
+                    toDiscoverResult(names.get(0), peers, lookups.localReason(List.of(peers)), Optional.empty()));
         }
         return lookups.find(
                         names,
-                        found -> selectByService(names, found.where(wanted).peers()::get).isEmpty(),
+                        found -> selectByService(names, found.where(wanted).peers()::get)
+                                .isEmpty(),
                         deadlineNanos)
-                .thenApply(found ->
-                        toDiscoverResult(names.get(0), selectByService(names, found.peers()::get), found.degradedReason(), found.gap()));
+                .thenApply(found -> toDiscoverResult(
+                        names.get(0), selectByService(names, found.peers()::get), found.degradedReason(), found.gap()));
     }
 
     /**
@@ -159,7 +161,8 @@ public final class DiscoveryService {
         return named;
     }
 
-    private DiscoverResult toDiscoverResult(String name, List<InstanceView> peers, DegradedReason reason, Optional<ReadGap> gap) {
+    private DiscoverResult toDiscoverResult(
+            String name, List<InstanceView> peers, DegradedReason reason, Optional<ReadGap> gap) {
         ResponseSize size = new ResponseSize(limits.answerBytesMax());
         for (InstanceView peer : peers) {
             size.add(peer.encodedBytesMax());
@@ -330,23 +333,22 @@ public final class DiscoveryService {
      * that it may read, so a page may be short without being the last.
      */
     public CompletionStage<NamesPage> serviceNames(NamesQuery query, CallContext context) {
-        return guard.admit(
-                context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
-                    int limit = query.limit().orElse(limits.namesPerPageMax());
-                    if (limit < 1 || limit > limits.namesPerPageMax()) {
-                        throw new InvalidArgument(
-                                "limit", "must be between 1 and " + limits.namesPerPageMax() + ", got " + limit);
-                    }
-                    if (query.prefix().length() > Tag.BYTES_MAX) {
-                        throw new InvalidArgument("prefix", "must be at most " + Tag.BYTES_MAX + " bytes of UTF-8");
-                    }
-                    // Reserve space for the next cursor, which is one entry in base64.
-                    int bytesMax = limits.answerBytesMax() - 2 * Tag.BYTES_MAX;
-                    return gateway.lookUp(
-                            RecordedQuery.Everything.INSTANCES,
-                            lookups -> lookups.entries(query.prefix(), query.cursor(), limit, bytesMax, deadlineNanos),
-                            page -> Stream.empty());
-                });
+        return guard.admit(context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
+            int limit = query.limit().orElse(limits.namesPerPageMax());
+            if (limit < 1 || limit > limits.namesPerPageMax()) {
+                throw new InvalidArgument(
+                        "limit", "must be between 1 and " + limits.namesPerPageMax() + ", got " + limit);
+            }
+            if (query.prefix().length() > Tag.BYTES_MAX) {
+                throw new InvalidArgument("prefix", "must be at most " + Tag.BYTES_MAX + " bytes of UTF-8");
+            }
+            // Reserve space for the next cursor, which is one entry in base64.
+            int bytesMax = limits.answerBytesMax() - 2 * Tag.BYTES_MAX;
+            return gateway.lookUp(
+                    RecordedQuery.Everything.INSTANCES,
+                    lookups -> lookups.entries(query.prefix(), query.cursor(), limit, bytesMax, deadlineNanos),
+                    page -> Stream.empty());
+        });
     }
 
     private static <T> CompletionStage<T> completed(T value) {

@@ -67,15 +67,14 @@ public final class RegistrationsService {
     /** Like {@link #registrations}, for the selected registrations. */
     public CompletionStage<RegistrationsPage> search(
             InstanceSelector selector, Optional<String> cursor, OptionalInt limit, CallContext context) {
-        return guard.admit(
-                context, Permissions.READ, RequestGuard.SCAN_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
-                    int pageSize = limit.orElse(REGISTRATIONS_PER_PAGE_MAX);
-                    if (pageSize < 1 || pageSize > REGISTRATIONS_PER_PAGE_MAX) {
-                        throw new InvalidArgument(
-                                "limit", "must be between 1 and " + REGISTRATIONS_PER_PAGE_MAX + ", got " + pageSize);
-                    }
-                    return gateway.records().page(selector, cursor, pageSize, deadlineNanos);
-                });
+        return guard.admit(context, Permissions.READ, RequestGuard.SCAN_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
+            int pageSize = limit.orElse(REGISTRATIONS_PER_PAGE_MAX);
+            if (pageSize < 1 || pageSize > REGISTRATIONS_PER_PAGE_MAX) {
+                throw new InvalidArgument(
+                        "limit", "must be between 1 and " + REGISTRATIONS_PER_PAGE_MAX + ", got " + pageSize);
+            }
+            return gateway.records().page(selector, cursor, pageSize, deadlineNanos);
+        });
     }
 
     /**
@@ -84,23 +83,20 @@ public final class RegistrationsService {
      * @return fails with {@link InvalidArgument}
      */
     public CompletionStage<RegistrationsPage> find(List<String> ids, CallContext context) {
-        return guard.admit(
-                context, Permissions.READ, RequestGuard.SCAN_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
-                    checkCount(ids, FOUND_IDS_MAX);
-                    List<CompletableFuture<Optional<RegistrationView>>> reads = ids.stream()
-                            .distinct()
-                            .map(id -> gateway.records()
-                                    .get(new InstanceId(id), deadlineNanos)
-                                    .toCompletableFuture())
-                            .toList();
-                    return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
-                            .thenApply(done -> new RegistrationsPage(
-                                    reads.stream()
-                                            .flatMap(read -> read.join().stream())
-                                            .toList(),
-                                    Optional.empty(),
-                                    DegradedReason.NONE));
-                });
+        return guard.admit(context, Permissions.READ, RequestGuard.SCAN_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
+            checkCount(ids, FOUND_IDS_MAX);
+            List<CompletableFuture<Optional<RegistrationView>>> reads = ids.stream()
+                    .distinct()
+                    .map(id -> gateway.records()
+                            .get(new InstanceId(id), deadlineNanos)
+                            .toCompletableFuture())
+                    .toList();
+            return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
+                    .thenApply(done -> new RegistrationsPage(
+                            reads.stream().flatMap(read -> read.join().stream()).toList(),
+                            Optional.empty(),
+                            DegradedReason.NONE));
+        });
     }
 
     /** Returns a page of the status and weight overrides, also of instances that have gone. It needs a majority. */
@@ -142,13 +138,12 @@ public final class RegistrationsService {
      * @return fails with {@link InvalidArgument}
      */
     public CompletionStage<ServicesPage> services(ServicesQuery query, CallContext context) {
-        return guard.admit(
-                context, Permissions.READ, RequestGuard.SCAN_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
-                    ServiceRanking ranking = new ServiceRanking(query);
-                    return gateway.records()
-                            .services(deadlineNanos)
-                            .thenApply(all -> ranking.page(all.services(), all.degradedReason()));
-                });
+        return guard.admit(context, Permissions.READ, RequestGuard.SCAN_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
+            ServiceRanking ranking = new ServiceRanking(query);
+            return gateway.records()
+                    .services(deadlineNanos)
+                    .thenApply(all -> ranking.page(all.services(), all.degradedReason()));
+        });
     }
 
     /** @param concepts returns the narrowest concepts of a service on the page, by name */
@@ -161,28 +156,26 @@ public final class RegistrationsService {
      */
     public CompletionStage<ServicesWithConcepts> servicesWithConcepts(
             ServicesQuery query, Optional<String> concept, CallContext context) {
-        return guard.admit(
-                context, Permissions.READ, RequestGuard.SCAN_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
-                    ServiceRanking ranking = new ServiceRanking(query);
-                    Optional<Iri> wanted = concept.map(this::currentConcept);
-                    return gateway.records()
-                            .inventory(ForkJoinPool.commonPool(), deadlineNanos)
-                            .thenApply(inventory -> {
-                                List<ServiceSummary> services = inventory.services().stream()
-                                        .filter(service -> wanted.isEmpty()
-                                                || inventory.conceptsOf(service).contains(wanted.get()))
-                                        .toList();
-                                return new ServicesWithConcepts(
-                                        ranking.page(services, inventory.degradedReason()), service -> {
-                                            Map<String, Iri> byName = new TreeMap<>();
-                                            inventory
-                                                    .narrowestConceptsOf(service)
-                                                    .forEach(iri -> byName.put(
-                                                            inventory.concepts().nameOf(iri), iri));
-                                            return byName;
-                                        });
-                            });
-                });
+        return guard.admit(context, Permissions.READ, RequestGuard.SCAN_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
+            ServiceRanking ranking = new ServiceRanking(query);
+            Optional<Iri> wanted = concept.map(this::currentConcept);
+            return gateway.records()
+                    .inventory(ForkJoinPool.commonPool(), deadlineNanos)
+                    .thenApply(inventory -> {
+                        List<ServiceSummary> services = inventory.services().stream()
+                                .filter(service -> wanted.isEmpty()
+                                        || inventory.conceptsOf(service).contains(wanted.get()))
+                                .toList();
+                        return new ServicesWithConcepts(ranking.page(services, inventory.degradedReason()), service -> {
+                            Map<String, Iri> byName = new TreeMap<>();
+                            inventory
+                                    .narrowestConceptsOf(service)
+                                    .forEach(iri ->
+                                            byName.put(inventory.concepts().nameOf(iri), iri));
+                            return byName;
+                        });
+                    });
+        });
     }
 
     private Iri currentConcept(String name) {
@@ -235,12 +228,10 @@ public final class RegistrationsService {
      * @return fails with {@link InvalidArgument}
      */
     public CompletionStage<List<InstanceId>> withdrawn(List<String> ids, CallContext context) {
-        return guard.admit(
-                context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
-                    checkCount(ids, REGISTRATIONS_PER_PAGE_MAX);
-                    return gateway.records()
-                            .withdrawn(ids.stream().map(InstanceId::new).toList(), deadlineNanos);
-                });
+        return guard.admit(context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
+            checkCount(ids, REGISTRATIONS_PER_PAGE_MAX);
+            return gateway.records().withdrawn(ids.stream().map(InstanceId::new).toList(), deadlineNanos);
+        });
     }
 
     /**

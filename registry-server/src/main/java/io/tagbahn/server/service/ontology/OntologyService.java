@@ -402,8 +402,8 @@ public final class OntologyService {
     /** Like {@link #remove(Iri, CallContext)}, but fails with {@link StaleGeneration} if the condition is false. */
     public CompletionStage<Void> remove(Iri iri, Condition condition, CallContext context) {
         Map<String, String> details = new ConcurrentHashMap<>(Map.of("ontology", iri.value()));
-        CompletionStage<Void> done = guard.admit(
-                context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
+        CompletionStage<Void> done =
+                guard.admit(context, Permissions.CHANGE_ONTOLOGIES, PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
                     Ontologies ontologies = gateway.ontologiesToChange();
                     checkRemovable(ontologies.repository(), iri);
                     String active = ontologies.repository().active().closure().version();

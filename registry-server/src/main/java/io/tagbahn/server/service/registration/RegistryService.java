@@ -157,7 +157,8 @@ public final class RegistryService {
                 tagWarnings = List.of(unexpanded.get());
             } else if (closure.hasAnythingToSay() && checked++ < TAGS_CHECKED_MAX) {
                 tagWarnings = new ArrayList<>(tagWarnings);
-                tagWarnings.addAll(likelyMistakes.ofConceptLike(tag).map(List::of).orElseGet(() -> closure.warnings(tag)));
+                tagWarnings.addAll(
+                        likelyMistakes.ofConceptLike(tag).map(List::of).orElseGet(() -> closure.warnings(tag)));
             }
             for (TagWarning warning : tagWarnings) {
                 bytes += Utf8.length(warning.tag()) + Utf8.length(warning.message()) + 2 * ServiceLimits.HEADER_BYTES;

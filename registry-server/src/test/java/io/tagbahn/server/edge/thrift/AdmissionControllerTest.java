@@ -259,8 +259,7 @@ final class AdmissionControllerTest {
         }
         assertThat(refused).isGreaterThan(50);
         assertThat(door.reject("tagDiscover", 0, nowNanos)).isEmpty();
-        assertThat(new ThriftAdmission(front).admit(null, call()).criticality())
-                .isEqualTo(Criticality.NORMAL);
+        assertThat(new ThriftAdmission(front).admit(null, call()).criticality()).isEqualTo(Criticality.NORMAL);
     }
 
     @Test
