@@ -218,6 +218,22 @@ final class BenchIT {
     }
 
     @Test
+    void peersFillsThreeNewNodesWithMultiTagInstances() throws IOException {
+        JsonArray rows =
+                TestingBench.rows(folder, "peers", "--quick", "--row=multi-tag", "--peer=none", "--instances=210");
+        assertThat(rows)
+                .extracting(each -> each.getAsJsonObject().get("row").getAsString())
+                .containsExactly("multi-tag-cold", "multi-tag-warm", "multi-tag-memory-42", "multi-tag-memory-210");
+        assertThat(rows).allSatisfy(each -> {
+            JsonObject row = each.getAsJsonObject();
+            assertThat(row.get("nodes").getAsInt()).isEqualTo(3);
+            assertThat(row.get("median").getAsDouble()).isPositive();
+        });
+        assertThat(folder.resolve("results").resolve("peers-multi-tag-warm.svg"))
+                .isNotEmptyFile();
+    }
+
+    @Test
     void overloadPrintsARowForEachWellBehavedCaller() throws IOException {
         JsonArray rows = TestingBench.rows(
                 folder,
@@ -281,6 +297,12 @@ final class BenchIT {
                 "peers --nodes 0",
                 "peers --duration 1500ms",
                 "peers --build nowhere",
+                "peers --row multi-tag,watch",
+                "peers --row multi-tag --instances 99",
+                "peers --row multi-tag --services 10",
+                "peers --row multi-tag --watchers 5",
+                "peers --row multi-tag --duration 1s",
+                "peers --row multi-tag --warm-up 0s",
                 "route --rounds 0",
                 "route --stream-mib 0",
                 "affinity --rate 0",

@@ -46,21 +46,33 @@ record Catalog(int services) {
         });
     }
 
-    /** Sends in concurrent batches, so that a registry can commit several writes with one fsync. */
+    /** Receives the response to a request. */
+    interface ResponseHandler {
+        void handle(HttpConnection.Request request, HttpConnection.Response response) throws IOException;
+    }
+
+    /** Fails at the first response that lacks an expected text. */
     static void sendAll(List<Integer> ports, List<HttpConnection.Request> requests, List<String> expected)
+            throws IOException {
+        sendAll(ports, CONNECTIONS, requests, (request, response) -> response.require(expected));
+    }
+
+    /** Sends in concurrent batches, so that a registry can commit several writes with one fsync. */
+    static void sendAll(
+            List<Integer> ports, int batchSize, List<HttpConnection.Request> requests, ResponseHandler handler)
             throws IOException {
         List<HttpConnection> connections = new ArrayList<>();
         try {
-            for (int i = 0; i < CONNECTIONS; i++) {
+            for (int i = 0; i < batchSize; i++) {
                 connections.add(new HttpConnection(ports.get(i % ports.size())));
             }
-            for (int first = 0; first < requests.size(); first += CONNECTIONS) {
-                int count = Math.min(CONNECTIONS, requests.size() - first);
+            for (int first = 0; first < requests.size(); first += batchSize) {
+                int count = Math.min(batchSize, requests.size() - first);
                 for (int i = 0; i < count; i++) {
                     connections.get(i).send(requests.get(first + i));
                 }
                 for (int i = 0; i < count; i++) {
-                    connections.get(i).receive().require(expected);
+                    handler.handle(requests.get(first + i), connections.get(i).receive());
                 }
             }
         } finally {

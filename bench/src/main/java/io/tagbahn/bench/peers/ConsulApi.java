@@ -9,6 +9,8 @@ import io.tagbahn.bench.process.ChildProcesses;
 import io.tagbahn.bench.process.Ports;
 import io.tagbahn.client.Watch;
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,11 +58,26 @@ final class ConsulApi implements RegistryApi {
 
     @Override
     public HttpConnection.Request register(String service, String id, int slot) {
+        return registration(service, id, slot, "");
+    }
+
+    private static HttpConnection.Request registration(String service, String id, int slot, String moreFields) {
         return new HttpConnection.Request(
                 "PUT",
                 "/v1/catalog/register",
-                "{\"Node\":\"host-%d\",\"Address\":\"%s\",\"Service\":{\"Service\":\"%s\",\"ID\":\"%s\",\"Port\":%d}}"
-                        .formatted(slot, RegistryApi.host(slot), service, id, Catalog.FIRST_PORT + slot));
+                "{\"Node\":\"host-%d\",\"Address\":\"%s\",\"Service\":{\"Service\":\"%s\",\"ID\":\"%s\",\"Port\":%d%s}}"
+                        .formatted(slot, RegistryApi.host(slot), service, id, Catalog.FIRST_PORT + slot, moreFields));
+    }
+
+    @Override
+    public HttpConnection.Request registerWithTags(String service, String id, int slot, List<String> tags) {
+        return registration(service, id, slot, ",\"Tags\":[\"" + String.join("\",\"", tags) + "\"]");
+    }
+
+    @Override
+    public HttpConnection.Request lookupByTag(String service, String tag) {
+        return HttpConnection.Request.get(
+                lookup(service).path() + "&tag=" + URLEncoder.encode(tag, StandardCharsets.UTF_8));
     }
 
     @Override

@@ -74,6 +74,25 @@ final class EtcdApi implements RegistryApi {
         return put(base64(id), slot);
     }
 
+    /** One transaction puts the instance's key, and for each tag an index key whose value is the id. */
+    @Override
+    public HttpConnection.Request registerWithTags(String service, String id, int slot, List<String> tags) {
+        List<String> puts = new ArrayList<>(List.of(register(service, id, slot).body()));
+        tags.forEach(
+                tag -> puts.add("{\"key\":\"%s\",\"value\":\"%s\"}".formatted(base64(tag + "-" + id), base64(id))));
+        return new HttpConnection.Request(
+                "POST",
+                "/v3/kv/txn",
+                puts.stream()
+                        .map(put -> "{\"requestPut\":" + put + "}")
+                        .collect(Collectors.joining(",", "{\"success\":[", "]}")));
+    }
+
+    @Override
+    public HttpConnection.Request lookupByTag(String service, String tag) {
+        return lookup(tag);
+    }
+
     @Override
     public HttpConnection.Request deregister(String id) {
         return new HttpConnection.Request("POST", "/v3/kv/deleterange", "{\"key\":\"%s\"}".formatted(base64(id)));

@@ -18,7 +18,9 @@ public enum PeerRow {
     /** Delay, bytes and CPU time while a watched service's instances are replaced, at the first cluster size only. */
     DEPLOYMENT,
     /** Registrations of new instances per second. */
-    REGISTER;
+    REGISTER,
+    /** Registrations with ten tags per second, and resident memory, while a new cluster fills. It runs alone. */
+    MULTI_TAG;
 
     /** The name used in reports and on the command line. */
     @Override

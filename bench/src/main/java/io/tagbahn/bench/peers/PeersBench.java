@@ -11,9 +11,7 @@ import io.tagbahn.bench.paired.Haproxy;
 import io.tagbahn.bench.paired.PairedRounds;
 import io.tagbahn.bench.paired.Sample;
 import io.tagbahn.bench.paired.Wrk;
-import io.tagbahn.bench.process.ChildProcess;
 import io.tagbahn.bench.process.ChildProcesses;
-import io.tagbahn.bench.process.ProcessUsage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -72,7 +69,11 @@ public final class PeersBench {
         bench.select(children);
         for (int nodes : plan.nodes()) {
             try (ChildProcesses group = children.group("size-" + nodes)) {
-                bench.new Clusters(group, nodes).measure();
+                if (plan.rows().contains(PeerRow.MULTI_TAG)) {
+                    bench.comparisons.addAll(new MultiTagLoad(plan, nodes).compare(bench.starters(), group, progress));
+                } else {
+                    bench.new Clusters(group, nodes).measure();
+                }
             }
         }
         progress.at(1, "done");
@@ -85,11 +86,12 @@ public final class PeersBench {
         if (rows.contains(PeerRow.MEMORY)) {
             rows.add(PeerRow.HTTP);
         }
+        boolean multiTag = rows.contains(PeerRow.MULTI_TAG);
+        List<Program> tools = multiTag ? List.of() : List.of(Program.HAPROXY, Program.WRK, Program.DNSPERF);
         List<String> missing = new ArrayList<>();
         List<String> versions = new ArrayList<>();
-        for (Program program : Stream.concat(
-                        plan.peers().stream(), Stream.of(Program.HAPROXY, Program.WRK, Program.DNSPERF))
-                .toList()) {
+        for (Program program :
+                Stream.concat(plan.peers().stream(), tools.stream()).toList()) {
             if (program.isInstalled()) {
                 programs.add(program);
                 versions.add(program.version(children));
@@ -98,7 +100,7 @@ public final class PeersBench {
             }
         }
         if (!programs.contains(Program.WRK)) {
-            rows.retainAll(Set.of(PeerRow.DNS, PeerRow.WATCH, PeerRow.DEPLOYMENT));
+            rows.retainAll(Set.of(PeerRow.DNS, PeerRow.WATCH, PeerRow.DEPLOYMENT, PeerRow.MULTI_TAG));
         }
         if (!programs.contains(Program.DNSPERF)) {
             rows.remove(PeerRow.DNS);
@@ -106,14 +108,20 @@ public final class PeersBench {
         if (rows.isEmpty()) {
             throw new IOException("cannot measure anything: " + String.join("; ", missing));
         }
-        notes.add("%d services of 3 instances, %d HTTP connections, %d DNS queries per node, %d x %d s. Programs: %s."
-                .formatted(
-                        plan.services(),
-                        plan.connections(),
-                        Dnsperf.OUTSTANDING,
-                        plan.rounds().rounds(),
-                        plan.rounds().duration().toSeconds(),
-                        String.join(", ", versions)));
+        if (multiTag) {
+            notes.add(MultiTagLoad.method(plan)
+                    + (versions.isEmpty() ? "" : " Programs: " + String.join(", ", versions) + "."));
+        } else {
+            notes.add(
+                    "%d services of 3 instances, %d HTTP connections, %d DNS queries per node, %d x %d s. Programs: %s."
+                            .formatted(
+                                    plan.services(),
+                                    plan.connections(),
+                                    Dnsperf.OUTSTANDING,
+                                    plan.rounds().rounds(),
+                                    plan.rounds().duration().toSeconds(),
+                                    String.join(", ", versions)));
+        }
         notes.add("tagbahn: " + TagbahnApi.GUARANTEES);
         if (programs.contains(Program.CONSUL)) {
             notes.add("consul: " + ConsulApi.GUARANTEES);
@@ -121,9 +129,26 @@ public final class PeersBench {
         if (programs.contains(Program.ETCD)) {
             notes.add("etcd: " + EtcdApi.GUARANTEES);
         }
-        notes.add(FLOOR + ": one HAProxy that returns a constant; in the watch row, one round trip to it. For DNS and "
-                + "memory, one JVM with a node's options that returns a constant.");
+        if (!multiTag) {
+            notes.add(FLOOR
+                    + ": one HAProxy that returns a constant; in the watch row, one round trip to it. For DNS and "
+                    + "memory, one JVM with a node's options that returns a constant.");
+        }
         missing.forEach(each -> notes.add("Left out: " + each + "."));
+    }
+
+    private List<Registry.Starter> starters() {
+        List<Registry.Starter> starters = new ArrayList<>();
+        plan.launchers()
+                .forEach((name, launcher) -> starters.add(
+                        (children, nodes) -> TagbahnApi.start(children, name, launcher, nodes, List.of())));
+        if (programs.contains(Program.CONSUL)) {
+            starters.add(ConsulApi::start);
+        }
+        if (programs.contains(Program.ETCD)) {
+            starters.add(EtcdApi::start);
+        }
+        return starters;
     }
 
     private void step(int nodes, String what) {
@@ -148,14 +173,8 @@ public final class PeersBench {
             this.children = children;
             this.nodes = nodes;
             step(nodes, "starting");
-            for (Map.Entry<String, Path> build : plan.launchers().entrySet()) {
-                registries.add(TagbahnApi.start(children, build.getKey(), build.getValue(), nodes, List.of()));
-            }
-            if (programs.contains(Program.CONSUL)) {
-                registries.add(ConsulApi.start(children, nodes));
-            }
-            if (programs.contains(Program.ETCD)) {
-                registries.add(EtcdApi.start(children, nodes));
+            for (Registry.Starter starter : starters()) {
+                registries.add(starter.start(children, nodes));
             }
             if (programs.contains(Program.HAPROXY)) {
                 httpFloor.add(floor(Haproxy.constant(children, "constant", CONSTANT_BODY), new TagbahnApi()));
@@ -192,6 +211,7 @@ public final class PeersBench {
                     case WATCH -> compare(row, join(registries, httpFloor), each -> new WatchLoad(each, catalog));
                     case DEPLOYMENT -> deployment();
                     case REGISTER -> compare(row, join(registries, httpFloor), this::registrations);
+                    case MULTI_TAG -> throw new IllegalStateException(row + " needs new clusters");
                 }
             }
         }
@@ -360,18 +380,11 @@ public final class PeersBench {
 
         /** Adds the mean resident memory of a program's nodes to its samples. */
         private void readMemory(String name, Map<String, List<Sample>> samples) throws IOException {
-            List<ChildProcess> processes = registries.stream()
+            Registry registry = registries.stream()
                     .filter(each -> each.name().equals(name))
                     .findFirst()
-                    .orElse(jvmFloor)
-                    .processes();
-            double bytes = 0;
-            for (ChildProcess process : processes) {
-                OptionalLong resident = ProcessUsage.residentBytes(process.pid());
-                bytes += resident.isPresent() ? (double) resident.getAsLong() : Double.NaN;
-            }
-            samples.computeIfAbsent(name, key -> new ArrayList<>())
-                    .add(Sample.of(bytes / processes.size() / (1 << 20)));
+                    .orElse(jvmFloor);
+            samples.computeIfAbsent(name, key -> new ArrayList<>()).add(registry.memory());
         }
 
         private void addMemory(String row, Map<String, List<Sample>> samples) {

@@ -15,6 +15,7 @@ import java.util.Set;
  * @param nodes the cluster sizes, measured in turn
  * @param services each has three instances
  * @param connections concurrent HTTP requests
+ * @param multiTagInstances the number of instances that {@link PeerRow#MULTI_TAG} registers
  * @param launchers the {@code tagbahn} script of each build by name, starting with this build
  */
 public record PeersPlan(
@@ -24,6 +25,7 @@ public record PeersPlan(
         int services,
         int connections,
         Deployment deployment,
+        int multiTagInstances,
         PairedRounds rounds,
         Map<String, Path> launchers) {
 

@@ -3,10 +3,13 @@ package io.tagbahn.bench.peers;
 
 import io.tagbahn.bench.harness.HttpConnection;
 import io.tagbahn.bench.paired.Contender;
+import io.tagbahn.bench.paired.Sample;
 import io.tagbahn.bench.process.ChildProcess;
 import io.tagbahn.bench.process.ChildProcesses;
+import io.tagbahn.bench.process.ProcessUsage;
 import java.io.IOException;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
@@ -22,6 +25,21 @@ record Registry(
         List<ChildProcess> processes,
         List<Integer> httpPorts,
         List<Integer> dnsPorts) {
+
+    /** Starts a new cluster of one program. */
+    interface Starter {
+        Registry start(ChildProcesses children, int nodes) throws IOException, InterruptedException;
+    }
+
+    /** Reads the mean resident memory of the nodes, in MiB. */
+    Sample memory() throws IOException {
+        double bytes = 0;
+        for (ChildProcess process : processes) {
+            OptionalLong resident = ProcessUsage.residentBytes(process.pid());
+            bytes += resident.isPresent() ? (double) resident.getAsLong() : Double.NaN;
+        }
+        return Sample.of(bytes / processes.size() / (1 << 20));
+    }
 
     Contender contender(Contender.Load load) {
         return new Contender(

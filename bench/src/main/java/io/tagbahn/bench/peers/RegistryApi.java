@@ -36,6 +36,12 @@ interface RegistryApi {
     /** @param slot 0 to 2; selects the host and the port */
     HttpConnection.Request register(String service, String id, int slot);
 
+    /** Registers an instance and all its tags in one request. The tags must need no escaping in JSON. */
+    HttpConnection.Request registerWithTags(String service, String id, int slot, List<String> tags);
+
+    /** Looks up the instances with a tag that only this service has. The response spells ids as {@link #inEvents} does. */
+    HttpConnection.Request lookupByTag(String service, String tag);
+
     /** @param id that of an instance in slot 0 */
     HttpConnection.Request deregister(String id);
 

@@ -9,6 +9,8 @@ import io.tagbahn.bench.process.ChildProcesses;
 import io.tagbahn.bench.process.Ports;
 import io.tagbahn.client.Watch;
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,11 +56,25 @@ final class TagbahnApi implements RegistryApi {
 
     @Override
     public HttpConnection.Request register(String service, String id, int slot) {
+        return registration(service, id, slot, "");
+    }
+
+    private static HttpConnection.Request registration(String service, String id, int slot, String moreFields) {
         return new HttpConnection.Request(
                 "POST",
                 "/v1/instances",
-                "{\"service\":\"%s\",\"id\":\"%s\",\"host\":\"%s\",\"port\":%d,\"leaseMillis\":86400000}"
-                        .formatted(service, id, RegistryApi.host(slot), Catalog.FIRST_PORT + slot));
+                "{\"service\":\"%s\",\"id\":\"%s\",\"host\":\"%s\",\"port\":%d,\"leaseMillis\":86400000%s}"
+                        .formatted(service, id, RegistryApi.host(slot), Catalog.FIRST_PORT + slot, moreFields));
+    }
+
+    @Override
+    public HttpConnection.Request registerWithTags(String service, String id, int slot, List<String> tags) {
+        return registration(service, id, slot, ",\"tags\":[\"" + String.join("\",\"", tags) + "\"]");
+    }
+
+    @Override
+    public HttpConnection.Request lookupByTag(String service, String tag) {
+        return HttpConnection.Request.get("/v1/lookups?tag=" + URLEncoder.encode(tag, StandardCharsets.UTF_8));
     }
 
     @Override

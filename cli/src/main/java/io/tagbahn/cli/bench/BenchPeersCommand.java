@@ -13,6 +13,7 @@ import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.UsageError;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +40,13 @@ import picocli.CommandLine.Option;
             "The consul-api and deployment rows use only the first cluster size.",
             "A round of the deployment row is three times as long as the others.",
             "",
+            "The multi-tag row runs alone. Each round fills new clusters with instances of ten tags.",
+            "It reports the rate of the first fifth and of the last two fifths, and the memory after each.",
+            "Its defaults are 3 nodes, 20 connections and 50000 instances, or 500 instances with --quick.",
+            "",
             "Examples:",
             "  tagbahn bench peers --out results",
+            "  tagbahn bench peers --row multi-tag --rounds 3",
             "  tagbahn bench peers --row http,dns --nodes 1 --peer consul --build /opt/tagbahn-1.0"
         })
 final class BenchPeersCommand implements Callable<Integer> {
@@ -54,7 +60,7 @@ final class BenchPeersCommand implements Callable<Integer> {
             paramLabel = "ROW",
             split = ",",
             description = "Measure these rows (comma-separated): dns, http, memory, consul-api, watch, deployment, "
-                    + "register. Default: all.")
+                    + "register, multi-tag. Default: all but multi-tag.")
     private List<String> rows = List.of();
 
     @Option(
@@ -75,12 +81,13 @@ final class BenchPeersCommand implements Callable<Integer> {
             names = "--services",
             paramLabel = "N",
             description = "Register this many services of three instances. Default: 1000.")
-    private int services = 1_000;
+    private @Nullable Integer services;
 
     @Option(
             names = "--instances",
             paramLabel = "N",
-            description = "In the deployment row, give the service this many instances. Default: 1000.")
+            description = "In the deployment row, give the service this many instances. Default: 1000. "
+                    + "In the multi-tag row, register this many.")
     private @Nullable Integer instances;
 
     @Option(
@@ -107,16 +114,19 @@ final class BenchPeersCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<Integer> sizes = nodes != null ? nodes : rounds.isQuick() ? List.of(1) : List.of(1, 3);
+        Set<PeerRow> selected = selectedRows();
+        boolean multiTag = selected.contains(PeerRow.MULTI_TAG);
+        List<Integer> sizesDefault = multiTag ? List.of(3) : rounds.isQuick() ? List.of(1) : List.of(1, 3);
+        List<Integer> sizes = nodes != null ? nodes : sizesDefault;
         sizes.forEach(size -> RoundOptions.requireBetween("--nodes", size, 1, 7));
-        Set<PeerRow> selected = Set.copyOf(Choices.select("--row", rows, List.of(PeerRow.values())));
         PeersPlan plan = new PeersPlan(
                 Choices.selectOrNone("--peer", peers, List.of(Program.CONSUL, Program.ETCD)),
                 selected,
                 sizes.stream().distinct().toList(),
-                RoundOptions.requireBetween("--services", services, 10, 10_000),
-                rounds.connections(),
-                deployment(selected),
+                RoundOptions.requireBetween("--services", services == null ? 1_000 : services, 10, 10_000),
+                multiTag ? rounds.connections(20) : rounds.connections(),
+                multiTag ? new PeersPlan.Deployment(0, 0) : deployment(selected),
+                multiTag ? multiTagInstances() : 0,
                 rounds.rounds(FULL),
                 launchers());
         ComparisonReport report =
@@ -126,9 +136,30 @@ final class BenchPeersCommand implements Callable<Integer> {
         return ExitCode.DONE;
     }
 
+    private Set<PeerRow> selectedRows() {
+        Set<PeerRow> selected = EnumSet.copyOf(Choices.select("--row", rows, List.of(PeerRow.values())));
+        if (rows.isEmpty()) {
+            selected.remove(PeerRow.MULTI_TAG);
+        } else if (selected.contains(PeerRow.MULTI_TAG) && selected.size() > 1) {
+            throw new UsageError("the multi-tag row runs alone; remove the other rows from --row");
+        }
+        return selected;
+    }
+
+    private int multiTagInstances() {
+        if (services != null || watchers != null || rounds.hasDurations()) {
+            throw new UsageError("--services, --watchers, --duration and --warm-up do not apply to the multi-tag row; "
+                    + "set its size with --instances");
+        }
+        int instancesDefault = rounds.isQuick() ? 500 : 50_000;
+        return RoundOptions.requireBetween(
+                "--instances", instances == null ? instancesDefault : instances, 100, 100_000);
+    }
+
     private PeersPlan.Deployment deployment(Set<PeerRow> selected) {
         if ((instances != null || watchers != null) && !selected.contains(PeerRow.DEPLOYMENT)) {
-            throw new UsageError("--instances and --watchers apply only to the deployment row; add it to --row");
+            throw new UsageError(
+                    "--watchers applies only to the deployment row, and --instances also to multi-tag; name the row in --row");
         }
         int watchersDefault = rounds.isQuick() ? 20 : 500;
         return new PeersPlan.Deployment(

@@ -32,7 +32,7 @@ final class RoundOptions {
     private @Nullable Duration warmUp;
 
     @Option(names = "--connections", paramLabel = "N", description = "Use this many HTTP connections. Default: 32.")
-    private int connections = 32;
+    private @Nullable Integer connections;
 
     @Option(names = "--quick", description = "Check the setup in under a minute, with too little warm-up to compare.")
     private boolean quick;
@@ -41,8 +41,17 @@ final class RoundOptions {
         return quick;
     }
 
+    /** Whether {@code --duration} or {@code --warm-up} was given. */
+    boolean hasDurations() {
+        return duration != null || warmUp != null;
+    }
+
     int connections() {
-        return requireBetween("--connections", connections, 1, 1_000);
+        return connections(32);
+    }
+
+    int connections(int byDefault) {
+        return requireBetween("--connections", connections == null ? byDefault : connections, 1, 1_000);
     }
 
     /** @param full the settings of a run without options */
