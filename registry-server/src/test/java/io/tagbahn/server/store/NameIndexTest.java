@@ -53,6 +53,26 @@ class NameIndexTest {
         }
     }
 
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(longs = {1, 2, 3})
+    void removalOfWholeBranchesKeepsTheOtherEntries(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        List<String> expected = new ArrayList<>();
+        for (int i = 100_000; i < 300_000; i++) {
+            expected.add(Integer.toString(i));
+        }
+        NameIndex index = NameIndex.EMPTY.plus(expected);
+        while (!expected.isEmpty()) {
+            int from = random.nextInt(3) == 0 ? 0 : random.nextInt(expected.size());
+            List<String> range = expected.subList(from, 1 + random.nextInt(from, expected.size()));
+            NameIndex smaller = index.minus(range);
+            assertThat(all(smaller.plus(range))).isEqualTo(expected);
+            range.clear();
+            assertThat(all(smaller)).isEqualTo(expected);
+            index = smaller;
+        }
+    }
+
     @Test
     void emptiedIndexKeepsNothing() {
         List<String> names = new ArrayList<>();
