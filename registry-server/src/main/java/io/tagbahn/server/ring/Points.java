@@ -19,9 +19,20 @@ final class Points {
 
     private final int[] holders;
 
+    /** Where a search starts in each equal slice of the ring. Points are hashes, so a slice has about one. */
+    private final int[] firstOfSlice;
+
     private Points(long[] at, int[] holders) {
         this.at = at;
         this.holders = holders;
+        this.firstOfSlice = new int[at.length + 1];
+        int index = 0;
+        for (int slice = 0; slice < firstOfSlice.length; slice++) {
+            while (index < at.length && slice(at[index]) < slice) {
+                index++;
+            }
+            firstOfSlice[slice] = index;
+        }
     }
 
     int count() {
@@ -84,17 +95,15 @@ final class Points {
 
     /** Returns the index of the first point at or after a hash, or {@link #count} if there is none. */
     int firstFrom(long hash) {
-        int low = 0;
-        int high = at.length;
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            if (Long.compareUnsigned(at[middle], hash) < 0) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
+        int index = firstOfSlice[slice(hash)];
+        while (index < at.length && Long.compareUnsigned(at[index], hash) < 0) {
+            index++;
         }
-        return low;
+        return index;
+    }
+
+    private int slice(long hash) {
+        return (int) (((hash >>> Integer.SIZE) * firstOfSlice.length) >>> Integer.SIZE);
     }
 
     /** Merges these points with those of other members. */

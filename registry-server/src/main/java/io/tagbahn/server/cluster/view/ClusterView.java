@@ -354,7 +354,9 @@ public final class ClusterView {
 
     /** Returns which copies each node needs now, on the current and the pending ring. */
     public ExpectedCopies neededCopies() {
-        return expectedCopiesBy(this::presentHomes, this::presentOwners);
+        List<Placement> homes = Stream.of(pendingHomes, currentHomes).distinct().toList();
+        List<Placement> owners = Stream.of(pending, current).distinct().toList();
+        return expectedCopiesBy(id -> union(homes, id.value()), entry -> union(owners, entry));
     }
 
     private static ExpectedCopies expectedCopiesBy(
@@ -378,24 +380,6 @@ public final class ClusterView {
      */
     public Digests digests() {
         return digests;
-    }
-
-    /** Returns the homes on the current and the pending ring. */
-    Set<String> presentHomes(InstanceId id) {
-        Set<String> nodes = new LinkedHashSet<>(pendingHomes.owners(id.value()));
-        if (!currentHomes.equals(pendingHomes)) {
-            nodes.addAll(currentHomes.owners(id.value()));
-        }
-        return nodes;
-    }
-
-    /** Returns the owners on the current and the pending ring. */
-    Set<String> presentOwners(String entry) {
-        Set<String> nodes = new LinkedHashSet<>(pending.owners(entry));
-        if (!current.equals(pending)) {
-            nodes.addAll(current.owners(entry));
-        }
-        return nodes;
     }
 
     public boolean isStable() {
@@ -484,14 +468,13 @@ public final class ClusterView {
         return union(writeHomes, id.value());
     }
 
+    /** Returns the reachable owners of a key on several rings, the first of which is the pending one. */
     private Collection<String> union(List<Placement> placements, String key) {
-        if (placements.size() == 1) {
-            return placements.get(0).owners(key); // every member of the pending ring is reachable
-        }
-        Set<String> nodes = new LinkedHashSet<>();
-        for (Placement placement : placements) {
-            for (String node : placement.owners(key)) {
-                if (reachable.containsKey(node)) {
+        List<String> nodes = placements.get(0).owners(key); // every member of the pending ring is reachable
+        for (int i = 1; i < placements.size(); i++) {
+            for (String node : placements.get(i).owners(key)) {
+                if (!nodes.contains(node) && reachable.containsKey(node)) {
+                    nodes = new ArrayList<>(nodes);
                     nodes.add(node);
                 }
             }
