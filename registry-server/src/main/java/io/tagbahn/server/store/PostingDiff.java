@@ -9,17 +9,16 @@ import java.util.List;
  * @param before the current entries
  * @param added entries to add
  * @param removed entries to remove
- * @param size the number of entries after the change
  */
-record PostingDiff(List<String> before, List<String> added, List<String> removed, int size) {
+record PostingDiff(List<String> before, List<String> added, List<String> removed) {
 
     /** Both lists must be sorted and distinct. */
     static PostingDiff of(List<String> before, List<String> after) {
         // Fast path: an identical re-registration is common and needs only one pass.
         if (before.equals(after)) {
-            return new PostingDiff(before, List.of(), List.of(), before.size());
+            return new PostingDiff(before, List.of(), List.of());
         }
-        return new PostingDiff(before, EntrySets.minus(after, before), EntrySets.minus(before, after), after.size());
+        return new PostingDiff(before, EntrySets.minus(after, before), EntrySets.minus(before, after));
     }
 
     boolean isEmpty() {

@@ -465,7 +465,7 @@ public final class RegistrationStore {
     /** Returns the unconfirmed instances of a bucket. */
     public List<InstanceSnapshot> unconfirmed(int bucket, Now now) {
         List<InstanceSnapshot> unconfirmed = new ArrayList<>();
-        for (StoredInstance stored : state.sorted(bucket)) {
+        for (StoredInstance stored : state.list(bucket)) {
             if (!state.isConfirmed(stored)) {
                 unconfirmed.add(state.snapshot(stored, now));
             }
@@ -541,19 +541,14 @@ public final class RegistrationStore {
      */
     public void releasePosted(InstanceId id, Now now) {
         StoredInstance stored = state.find(id);
-        if (stored == null) {
-            return;
+        if (stored != null) {
+            state.repost(stored, now);
         }
-        if (stored.isHome()) {
-            List<String> entries = Arrays.asList(stored.entries());
-            state.record(stored, entries, state.postingDiff(stored, state.ownedOf(entries)));
-            return;
-        }
-        List<String> posted = Arrays.asList(stored.posted());
-        state.postOnly(stored, state.postingDiff(stored, state.ownedOf(posted)));
-        if (stored.posted().length == 0) {
-            state.release(stored, now);
-        }
+    }
+
+    /** Like {@link #releasePosted(InstanceId, Now)}, for all instances of a bucket. */
+    public void releasePosted(int bucket, Now now) {
+        state.list(bucket).forEach(stored -> state.repost(stored, now));
     }
 
     public Duration leaseDefault() {

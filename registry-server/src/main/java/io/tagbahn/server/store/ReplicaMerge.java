@@ -78,6 +78,12 @@ final class ReplicaMerge {
         PostingDiff diff = state.postingDiff(known, state.ownedOf(entries));
         checkLimits(copy.id(), known, diff);
         mergeOverride(copy.id(), copy.override(), now);
+        if (known != null && order == Order.SAME && diff.isEmpty() && isDuplicate(copy, known)) {
+            state.confirm(known);
+            long left = Math.max(Math.min(copy.leftMillis(), copy.leaseMillis()), state.leftMillis(known, now));
+            state.lease(known, copy.leaseMillis(), Math.max(0, left), now);
+            return applied(copy.generation());
+        }
         List<String> removed = EntrySets.minus(recorded(known), entries);
         RecordFingerprint fingerprint = merged(known, order, ContentHash.fingerprint(copy.instance(), entries));
         if (known == null && copy.restored()) {
@@ -96,6 +102,16 @@ final class ReplicaMerge {
         stored.generation(copy.generation());
         stored.origin(copy.origin());
         return new ApplyOutcome(ApplyOutcome.Kind.TAKEN, copy.generation(), removed);
+    }
+
+    /** Returns true if a copy of the stored version can only extend the lease. A state transfer gets one from each home. */
+    private static boolean isDuplicate(Change.RecordCopy copy, StoredInstance known) {
+        return known.isHome()
+                && !known.isRestored()
+                && !known.isEnding()
+                && copy.leaseMillis() == known.leaseMillis()
+                && !copy.verdict().supersedes(known.verdict())
+                && copy.entries().equals(Arrays.asList(known.entries()));
     }
 
     /** Returns the entries of the local record, or none if this node has no record. */

@@ -92,8 +92,12 @@ final class StoreState {
         return changesByBucket[bucket];
     }
 
-    private void changed(StoredInstance stored) {
+    private void raiseVersion(StoredInstance stored) {
         stored.changedAt(++changesByBucket[Buckets.of(stored.id())]);
+    }
+
+    private void changed(StoredInstance stored) {
+        raiseVersion(stored);
         postings.listener().recordChanged(stored.id());
         if (stored.hasLease()) {
             checkpointed.changed(stored);
@@ -142,6 +146,11 @@ final class StoreState {
 
     List<StoredInstance> sorted(int bucket) {
         return instances.sorted(Optional.empty(), bucket);
+    }
+
+    /** Returns a copy of a bucket's instances, in no particular order. */
+    List<StoredInstance> list(int bucket) {
+        return new ArrayList<>(instances.in(Optional.empty(), bucket));
     }
 
     void forEach(int bucket, Consumer<StoredInstance> visitor) {
@@ -304,7 +313,6 @@ final class StoreState {
 
     /** Applies the change and returns the canonical strings of the posted entries. */
     private String[] post(StoredInstance stored, PostingDiff diff) {
-        changed(stored);
         String[] posted = stored.posted();
         if (!diff.isEmpty()) {
             List<String> shared = postings.add(diff.added(), stored);
@@ -323,17 +331,36 @@ final class StoreState {
 
     /** Sets a record's entries and posts it under those that this node owns. */
     void record(StoredInstance stored, List<String> entries, PostingDiff own) {
+        changed(stored);
         String[] posted = post(stored, own);
         if (own.isEmpty() && entries.equals(Arrays.asList(stored.entries()))) {
             return;
         }
-        String[] all = own.size() == entries.size() ? posted : EntrySets.sharing(entries, posted);
-        stored.entries(all, posted);
+        stored.entries(shareStrings(entries, posted), posted);
     }
 
     /** Posts an instance under the entries that another node sent, without changing the record. */
     void postOnly(StoredInstance stored, PostingDiff entries) {
+        changed(stored);
         stored.entries(stored.isHome() ? stored.entries() : new String[0], post(stored, entries));
+    }
+
+    /** Posts an instance under the entries that this node now owns. The record stays the same, so it is not saved again. */
+    void repost(StoredInstance stored, Now now) {
+        List<String> entries = Arrays.asList(stored.isHome() ? stored.entries() : stored.posted());
+        PostingDiff diff = postingDiff(stored, ownedOf(entries));
+        if (!diff.isEmpty()) {
+            raiseVersion(stored);
+            String[] posted = post(stored, diff);
+            stored.entries(stored.isHome() ? shareStrings(entries, posted) : stored.entries(), posted);
+        }
+        if (!stored.isHome() && stored.posted().length == 0) {
+            release(stored, now);
+        }
+    }
+
+    private static String[] shareStrings(List<String> entries, String[] posted) {
+        return posted.length == entries.size() ? posted : EntrySets.sharing(entries, posted);
     }
 
     /** Makes this node a home of the instance, or renews its lease. */

@@ -23,6 +23,25 @@ class CheckpointedLeasesTest {
     }
 
     @Test
+    void ringChangeAndDuplicateCopyLeaveNothingToSave() {
+        Instance instance = Instance.of(new ServiceName("cards"), HostPort.parse("10.0.0.1:80"));
+        Change.RecordCopy copy =
+                new Change.RecordCopy(instance, List.of("blue", "cards"), 1, 5_000, 5_000, OperatorOverride.NONE, 7);
+        store.checkpointed().noteChanges(10);
+        store.apply(copy, at(0));
+        assertThat(store.checkpointed().takeChanged()).containsExactly(instance.id());
+
+        store.own("cards"::equals, true);
+        store.releasePosted(instance.id(), at(1));
+        store.apply(copy, at(2));
+
+        assertThat(store.checkpointed().takeChanged()).isEmpty();
+        InstanceSnapshot stored = store.snapshot(instance.id(), at(2)).orElseThrow();
+        assertThat(stored.posted()).containsExactly("cards");
+        assertThat(stored.leftMillis()).isEqualTo(5_000);
+    }
+
+    @Test
     void onlyAConfirmedCopyRevivesARestoredLeaseThatHasExpired() {
         Instance instance = Instance.of(new ServiceName("cards"), HostPort.parse("10.0.0.1:80"));
         Change.RecordCopy confirmed =

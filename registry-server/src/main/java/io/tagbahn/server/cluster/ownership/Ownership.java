@@ -17,7 +17,6 @@ import io.tagbahn.server.protocol.RecoveryStatus;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.ring.Placement;
 import io.tagbahn.server.ring.RingMember;
-import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.text.Plural;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -519,9 +518,7 @@ public final class Ownership {
                     })
                     .thenCompose(done -> local.walk(deadlineNanos, (store, bucket, now) -> {
                         store.persistent().project(bucket, now);
-                        for (InstanceSnapshot stored : store.snapshots(bucket, Optional.empty(), now)) {
-                            store.releasePosted(stored.id(), now);
-                        }
+                        store.releasePosted(bucket, now);
                     }))
                     .whenComplete((done, error) -> {
                         if (error == null) {
