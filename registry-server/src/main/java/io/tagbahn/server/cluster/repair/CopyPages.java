@@ -110,7 +110,7 @@ public final class CopyPages {
         if (after.isEmpty()) {
             for (Tombstone gone : store.tombstones(bucket, now)) {
                 if (!gone.ended() && request.shares().isHome(request.self(), gone.id())) {
-                    add(gone.removal());
+                    take(Optional.of(gone.removal()), true);
                 }
             }
         }
@@ -176,16 +176,13 @@ public final class CopyPages {
         if (copy.isEmpty()) {
             return true;
         }
-        boolean fits = force || bytes + BatchLimits.bytesOf(copy.get()) <= request.bytesMax();
+        long bytesWithCopy = bytes + BatchLimits.bytesOf(copy.get());
+        boolean fits = force || bytesWithCopy <= request.bytesMax();
         if (fits) {
-            add(copy.get());
+            changes.add(copy.get());
+            bytes = bytesWithCopy;
         }
         return fits;
-    }
-
-    private void add(Change change) {
-        changes.add(change);
-        bytes += BatchLimits.bytesOf(change);
     }
 
     private CopyPage toPage(Optional<ScanCursor> next) {

@@ -51,6 +51,9 @@ public final class CheckpointFile implements CheckpointStore, AutoCloseable {
     /** The free space that the checkpoint leaves to the files that hold acknowledged changes. */
     private static final long RESERVE_BYTES = 1 << 20;
 
+    /** With this much free space, a page is written without being measured first. */
+    private static final long AMPLE_BYTES = 4L << 30;
+
     private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(10);
 
     private static final Pages NOTHING =
@@ -258,8 +261,11 @@ public final class CheckpointFile implements CheckpointStore, AutoCloseable {
     }
 
     private void checkSpace(List<Change> changes) throws IOException {
-        long bytes = changes.stream().mapToLong(BatchLimits::bytesOf).sum();
         long free = directory.file(".").toFile().getUsableSpace();
+        if (free >= AMPLE_BYTES) {
+            return;
+        }
+        long bytes = changes.stream().mapToLong(BatchLimits::bytesOf).sum();
         // Some file systems cannot tell, and report neither size.
         if (free < bytes + RESERVE_BYTES && directory.file(".").toFile().getTotalSpace() > 0) {
             throw new IOException("the disk has only " + free + " free bytes, which are left to the other files");
