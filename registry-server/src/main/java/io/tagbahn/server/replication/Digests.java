@@ -111,9 +111,11 @@ public final class Digests {
     }
 
     private Counted counted(InstanceSnapshot stored) {
-        Optional<InstanceDigest> own = copies.actual(self, stored);
         Map<String, InstanceDigest> ofNodes =
                 stored.home() && copies.isHome(self, stored.id()) ? copies.expected(stored) : Map.of();
+        Optional<InstanceDigest> own = !ofNodes.isEmpty() && copies.hasExpectedPostings(self, stored)
+                ? Optional.ofNullable(ofNodes.get(self))
+                : copies.actual(self, stored);
         return new Counted(
                 stored.generation(),
                 copies.isInPlace(self, stored),

@@ -36,7 +36,7 @@ public final class ExpectedCopies {
         if (stored.home() && owners.homes(stored.id()).contains(node)) {
             return Optional.of(record(stored));
         }
-        List<String> entries = new ArrayList<>(ownedBy(node, home ? stored.entries() : stored.posted()));
+        List<String> entries = ownedBy(node, home ? stored.entries() : stored.posted());
         if (!home) {
             entries.removeIf(receivesWrites.negate());
         }
@@ -94,17 +94,22 @@ public final class ExpectedCopies {
     /** Returns the digest of the copy that each node should store, by node id. */
     public Map<String, InstanceDigest> expected(InstanceSnapshot record) {
         Collection<String> homes = owners.homes(record.id());
-        Map<String, Long> sums = new LinkedHashMap<>();
-        homes.forEach(home -> sums.put(home, 0L));
+        Map<String, long[]> sums = new LinkedHashMap<>();
+        homes.forEach(home -> sums.put(home, new long[1]));
         long all = 0;
         for (String entry : record.entries()) {
             long hash = ContentHash.of(entry);
             all += hash;
-            owners.owners(entry).forEach(owner -> sums.merge(owner, hash, Long::sum));
+            for (String owner : owners.owners(entry)) {
+                sums.computeIfAbsent(owner, first -> new long[1])[0] += hash;
+            }
         }
         Map<String, InstanceDigest> expected = new LinkedHashMap<>();
-        for (Map.Entry<String, Long> posted : sums.entrySet()) {
-            expected.put(posted.getKey(), digest(record, homes.contains(posted.getKey()), all, posted.getValue()));
+        long version = hashOfVersion(record);
+        for (Map.Entry<String, long[]> posted : sums.entrySet()) {
+            expected.put(
+                    posted.getKey(),
+                    digest(record, version, homes.contains(posted.getKey()), all, posted.getValue()[0]));
         }
         return expected;
     }
@@ -121,10 +126,16 @@ public final class ExpectedCopies {
         }
         long postedSum = sum(posted);
         long entriesSum = !home || posted.equals(stored.entries()) ? postedSum : sum(stored.entries());
-        return Optional.of(digest(stored, home, entriesSum, postedSum));
+        return Optional.of(digest(stored, hashOfVersion(stored), home, entriesSum, postedSum));
     }
 
-    private static InstanceDigest digest(InstanceSnapshot stored, boolean home, long entriesSum, long postedSum) {
+    /** Returns true if a record is posted under exactly the entries that the node owns. */
+    boolean hasExpectedPostings(String node, InstanceSnapshot record) {
+        return ownedBy(node, record.entries()).equals(record.posted());
+    }
+
+    /** Hashes what all copies of an instance have in common. */
+    private static long hashOfVersion(InstanceSnapshot stored) {
         long hash = ContentHash.mixed(stored.generation(), ContentHash.of(stored.instance()));
         hash = ContentHash.mixed(hash, stored.origin());
         hash = ContentHash.mixed(hash, stored.statusOverride().version());
@@ -132,6 +143,12 @@ public final class ExpectedCopies {
             hash = ContentHash.mixed(
                     hash, stored.verdict().version() * 2 + (stored.verdict().failing() ? 1 : 0));
         }
+        return hash;
+    }
+
+    private static InstanceDigest digest(
+            InstanceSnapshot stored, long version, boolean home, long entriesSum, long postedSum) {
+        long hash = version;
         if (home) {
             hash = ContentHash.mixed(hash, stored.leaseMillis());
             hash = ContentHash.mixed(hash, entriesSum);
