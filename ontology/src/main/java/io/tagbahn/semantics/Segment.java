@@ -273,7 +273,9 @@ final class Segment {
         String predicate = tag.substring(predicateStart, tag.indexOf('>', predicateStart));
         int objectStart = predicateStart + predicate.length() + "> ".length();
         boolean literal = tag.charAt(objectStart) != '<';
-        columns.subject[id] = termClass(id, 1, subjectEnd);
+        // The tags are sorted, so the statements about one subject are adjacent.
+        boolean repeatsSubject = id > 0 && tag.regionMatches(0, tags[id - 1], 0, subjectEnd + 1);
+        columns.subject[id] = repeatsSubject ? columns.subject[id - 1] : termClass(id, 1, subjectEnd);
         columns.predicate[id] = predicateClass(predicate, id, predicateStart);
         columns.object[id] =
                 literal ? termClass(id, objectStart, tag.length()) : termClass(id, objectStart + 1, tag.length() - 1);

@@ -69,7 +69,12 @@ public final class TagIndex {
 
     /** Returns whether the index contains the tag with this canonical spelling. */
     public boolean holds(String spelling) {
-        return segments.stream().anyMatch(segment -> segment.find(spelling) >= 0);
+        for (Segment segment : segments) {
+            if (segment.find(spelling) >= 0) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns an index of the same tags under another closure. */
@@ -114,6 +119,7 @@ public final class TagIndex {
                 if (id >= 0) {
                     deleted[i] = deleted[i] == null ? new BitSet() : deleted[i];
                     deleted[i].set(id);
+                    break;
                 }
             }
         }

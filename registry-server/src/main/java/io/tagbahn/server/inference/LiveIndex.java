@@ -39,6 +39,9 @@ public final class LiveIndex implements EntryListener {
     /** Maximum changes left for the next query. A larger backlog is applied in the background. */
     private static final int PENDING_MAX = 512;
 
+    /** While writes continue, a backlog may grow to this size, because each small batch is merged again many times. */
+    static final int BATCH_MAX = 8_192;
+
     /** Journal length above which the writer itself compacts the journal into the pending changes. */
     static final int JOURNAL_MAX = 16_384;
 
@@ -133,7 +136,7 @@ public final class LiveIndex implements EntryListener {
         }
         if (count > PENDING_MAX && !catchingUp) {
             catchingUp = true;
-            soon.execute(this::catchUp);
+            soon.execute(() -> catchUp(count));
         }
     }
 
@@ -149,7 +152,15 @@ public final class LiveIndex implements EntryListener {
         steps.forEach(step -> step.entries().forEach(entry -> changes.put(entry, step.there())));
     }
 
-    private void catchUp() {
+    private void catchUp(int earlierBacklog) {
+        int backlog;
+        synchronized (journalLock) {
+            backlog = pending.size() + journaled;
+        }
+        if (backlog > earlierBacklog && backlog < BATCH_MAX) {
+            soon.execute(() -> catchUp(backlog));
+            return;
+        }
         try {
             executor.execute(() -> {
                 catchingUp = false;
@@ -235,13 +246,10 @@ public final class LiveIndex implements EntryListener {
         List<String> added = new ArrayList<>();
         List<String> removed = new ArrayList<>();
         changes.forEach((entry, there) -> {
-            if (index.holds(entry) == there) {
-                return; // removed and added again, or a plain name
-            }
             try {
                 if (!there) {
                     removed.add(entry);
-                } else if (isSemantic(entry)) {
+                } else if (!index.holds(entry) && isSemantic(entry)) {
                     added.add(entry);
                 }
             } catch (InvalidArgument e) {

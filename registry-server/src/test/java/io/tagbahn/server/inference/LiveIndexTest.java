@@ -17,8 +17,10 @@ import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.OntologyParser;
 import io.tagbahn.semantics.RdfFormat;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +46,28 @@ class LiveIndexTest {
                         RdfFormat.TURTLE,
                         ("<" + NS + "Book> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <" + NS + "Work> .")
                                 .getBytes(StandardCharsets.UTF_8))));
+    }
+
+    @Test
+    void backlogIsIndexedWhenWritesPauseOrABatchIsFull() {
+        Queue<Runnable> delayed = new ArrayDeque<>();
+        LiveIndex busy = new LiveIndex(Closure.empty(), delayed::add, Runnable::run);
+        busy.added(tags("a", 1_000));
+        busy.added(tags("b", 1));
+        delayed.remove().run();
+        assertThat(busy.ifCurrent(DEFAULT)).isEmpty();
+        delayed.remove().run();
+        assertThat(busy.ifCurrent(DEFAULT).orElseThrow().size()).isEqualTo(1_001);
+
+        busy.added(tags("c", 1_000));
+        busy.added(tags("d", LiveIndex.BATCH_MAX));
+        delayed.remove().run();
+        assertThat(busy.ifCurrent(DEFAULT)).isPresent();
+        assertThat(delayed).isEmpty();
+    }
+
+    private static List<String> tags(String prefix, int count) {
+        return IntStream.range(0, count).mapToObj(i -> NS + prefix + i).toList();
     }
 
     @Test
