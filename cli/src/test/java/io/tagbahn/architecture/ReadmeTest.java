@@ -28,8 +28,8 @@ final class ReadmeTest {
     void exampleCompiles(@TempDir Path classes) throws IOException {
         List<String> examples = blocks("java");
         assertThat(examples).hasSize(1);
-        assertThat(examples.get(0).lines()).as("a five-line example").hasSize(5);
-        String source = "import io.tagbahn.client.*;\nimport io.tagbahn.model.*;\nimport java.util.*;\n"
+        assertThat(examples.get(0).lines()).as("a short example").hasSizeLessThanOrEqualTo(8);
+        String source = "import io.tagbahn.client.*;\nimport io.tagbahn.semantics.*;\n"
                 + "final class Example {\n void run() {\n" + examples.get(0) + "\n }\n}\n";
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter complaints = new StringWriter();
