@@ -180,7 +180,9 @@ final class ReasonerOptionTest {
     @Test
     void documentedFilesAreTheShippedOnes() throws IOException {
         assertThat(Files.readString(Path.of(EXAMPLES, "methods.ttl"))).contains(blocks("turtle"));
-        assertThat(Files.readString(Path.of(EXAMPLES, "fast.rules"))).contains(blocks("text"));
+        String rules = Files.readString(Path.of(EXAMPLES, "fast.rules"));
+        assertThat(Files.readString(Path.of("../docs/guides/jena.md")))
+                .contains(rules.substring(rules.indexOf("@prefix")));
     }
 
     @Test
