@@ -4,8 +4,10 @@ package io.tagbahn.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.calls.Caller;
 import io.tagbahn.client.calls.Idempotency;
+import io.tagbahn.client.calls.InstanceWatch;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceStatus;
@@ -300,6 +302,20 @@ class DocumentedExamplesTest {
     }
 
     @Test
+    void instanceWatch() throws Exception {
+        try (RegistryClient registry = RegistryClient.connect(TestNodes.patient(node))) {
+            registry.register("cards", "10.0.0.5:8080");
+            // [instance watch]
+            InstanceWatch cards = InstanceWatch.trustingEmptyLists(
+                    registry, CallTarget.named("cards"), instances -> System.out.println("cards: " + instances));
+            List<Instance> first = cards.first().toCompletableFuture().get(1, TimeUnit.MINUTES);
+            // [end]
+            cards.close();
+            assertThat(first).extracting(Instance::address).containsExactly(HostPort.parse("10.0.0.5:8080"));
+        }
+    }
+
+    @Test
     void operatorsCalls() {
         try (RegistryClient registry = RegistryClient.connect(TestNodes.patient(node))) {
             registry.register("cards", "10.0.0.5:8080");
@@ -354,7 +370,7 @@ class DocumentedExamplesTest {
                 examples++;
             }
         }
-        assertThat(examples).isEqualTo(17);
+        assertThat(examples).isEqualTo(18);
     }
 
     private static String withoutIndent(String text) {
