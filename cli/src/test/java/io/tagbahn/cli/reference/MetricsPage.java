@@ -34,7 +34,7 @@ public final class MetricsPage {
                         # Metrics
 
                         A node serves these metrics at `/metrics`. [Monitoring](../guides/monitoring.md) describes how to scrape them, and lists
-                        the metrics of services and of the JVM. The [router](../guides/router.md) has its own metrics.
+                        the metrics of services and of the JVM. The [router](router.md#metrics) has its own metrics.
                         """)
                 .table(List.of("Name", "Type", "Labels", "Description"), rows)
                 .toString();
