@@ -41,7 +41,7 @@ final class JvmOptionsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "serve, TAGBAHN_JVM_OPTS, '', MaxGCPauseMillis = 10",
+        "serve, TAGBAHN_JVM_OPTS, '', MaxGCPauseMillis = 50",
         "names, TAGBAHN_JVM_OPTS, '', UseSerialGC = true",
         "names, JAVA_TOOL_OPTIONS, -XX:+UseG1GC, UseG1GC = true",
         "names, JDK_JAVA_OPTIONS, -XX:+UseParallelGC, UseParallelGC = true",
