@@ -111,7 +111,7 @@ public final class InferenceEngine implements AutoCloseable {
     private InferenceEngine(
             OntologyTerms config,
             OntologyFiles files,
-            Executor soon,
+            Executor delayedExecutor,
             Executor matchers,
             Executor ontologyTasks,
             List<ExecutorService> threads,
@@ -120,7 +120,7 @@ public final class InferenceEngine implements AutoCloseable {
         this.matchers = matchers;
         this.threads = threads;
         this.repository = new OntologyRepository(config, files, ontologyTasks);
-        this.index = new LiveIndex(repository.active().closure(), soon, matchers);
+        this.index = new LiveIndex(repository.active().closure(), delayedExecutor, matchers);
 
         this.responseBytesMax = responseBytesMax;
         this.ticker = ticker;
@@ -261,11 +261,11 @@ public final class InferenceEngine implements AutoCloseable {
             bytes += LocalMatcher.bytes(each.match(), each.peers());
         }
         if (bytes > responseBytesMax) {
-            throw tooLong();
+            throw responseTooLarge();
         }
     }
 
-    InvalidArgument tooLong() {
+    InvalidArgument responseTooLarge() {
         return new InvalidArgument(
                 "limit",
                 "the response would exceed this node's limit of " + responseBytesMax + " bytes; request fewer matches");

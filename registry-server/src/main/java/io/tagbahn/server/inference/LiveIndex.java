@@ -45,11 +45,11 @@ public final class LiveIndex implements EntryListener {
     /** Journal length above which the writer itself compacts the journal into the pending changes. */
     static final int JOURNAL_MAX = 16_384;
 
-    private final Executor soon;
+    private final Executor delayedExecutor;
     private final Executor executor;
     private final Function<String, Tag> parser;
     private final Object journalLock = new Object();
-    private final Object work = new Object();
+    private final Object indexLock = new Object();
     /** Entries added (true) or removed (false) since the index was built. */
     @GuardedBy("journalLock")
     private Map<String, Boolean> pending = new LinkedHashMap<>();
@@ -61,10 +61,10 @@ public final class LiveIndex implements EntryListener {
     @GuardedBy("journalLock")
     private int journaled;
 
-    private record Step(List<String> entries, boolean there) {}
+    private record Step(List<String> entries, boolean isPresent) {}
 
     /**
-     * The indexes of plain tags under one closure. Changed only under {@code work}.
+     * The indexes of plain tags under one closure. Changed only under {@code indexLock}.
      *
      * @param empty the index of each namespace that has no semantic tags, and therefore no place in the map
      */
@@ -82,22 +82,22 @@ public final class LiveIndex implements EntryListener {
     private volatile boolean catchingUp;
     private volatile Indexes indexes;
     /** Changes applied while the index is being rebuilt for another closure. */
-    @GuardedBy("work")
-    private @Nullable Map<String, Boolean> since;
+    @GuardedBy("indexLock")
+    private @Nullable Map<String, Boolean> changesDuringRebuild;
 
     /**
      * Creates an empty index.
      *
-     * @param soon runs a short task after a delay
+     * @param delayedExecutor runs a short task after a delay
      * @param executor applies large backlogs; may reject tasks
      */
-    public LiveIndex(Closure closure, Executor soon, Executor executor) {
-        this(closure, soon, executor, Tag::parse);
+    public LiveIndex(Closure closure, Executor delayedExecutor, Executor executor) {
+        this(closure, delayedExecutor, executor, Tag::parse);
     }
 
     /** @param parser parses an entry as a tag */
-    LiveIndex(Closure closure, Executor soon, Executor executor, Function<String, Tag> parser) {
-        this.soon = soon;
+    LiveIndex(Closure closure, Executor delayedExecutor, Executor executor, Function<String, Tag> parser) {
+        this.delayedExecutor = delayedExecutor;
         this.parser = parser;
         this.indexes = new Indexes(closure);
         this.executor = executor;
@@ -123,10 +123,10 @@ public final class LiveIndex implements EntryListener {
         // The index holds no instances. They are looked up at query time.
     }
 
-    private void enqueue(List<String> entries, boolean there) {
+    private void enqueue(List<String> entries, boolean isPresent) {
         int count;
         synchronized (journalLock) {
-            journal.add(new Step(entries, there));
+            journal.add(new Step(entries, isPresent));
             journaled += entries.size();
             if (journaled > JOURNAL_MAX) {
                 replay(takeJournal(), pending);
@@ -136,7 +136,7 @@ public final class LiveIndex implements EntryListener {
         }
         if (count > PENDING_MAX && !catchingUp) {
             catchingUp = true;
-            soon.execute(() -> catchUp(count));
+            delayedExecutor.execute(() -> catchUp(count));
         }
     }
 
@@ -149,7 +149,7 @@ public final class LiveIndex implements EntryListener {
     }
 
     private static void replay(List<Step> steps, Map<String, Boolean> changes) {
-        steps.forEach(step -> step.entries().forEach(entry -> changes.put(entry, step.there())));
+        steps.forEach(step -> step.entries().forEach(entry -> changes.put(entry, step.isPresent())));
     }
 
     private void catchUp(int earlierBacklog) {
@@ -158,7 +158,7 @@ public final class LiveIndex implements EntryListener {
             backlog = pending.size() + journaled;
         }
         if (backlog > earlierBacklog && backlog < BATCH_MAX) {
-            soon.execute(() -> catchUp(backlog));
+            delayedExecutor.execute(() -> catchUp(backlog));
             return;
         }
         try {
@@ -184,7 +184,7 @@ public final class LiveIndex implements EntryListener {
         if (!behind) {
             return;
         }
-        synchronized (work) {
+        synchronized (indexLock) {
             Map<String, Boolean> changes;
             List<Step> steps;
             synchronized (journalLock) {
@@ -195,8 +195,8 @@ public final class LiveIndex implements EntryListener {
             replay(steps, changes);
             if (!changes.isEmpty()) {
                 applyOrKeep(changes);
-                if (since != null) {
-                    since.putAll(changes);
+                if (changesDuringRebuild != null) {
+                    changesDuringRebuild.putAll(changes);
                 }
             }
             synchronized (journalLock) {
@@ -229,11 +229,11 @@ public final class LiveIndex implements EntryListener {
     /** Applying a change twice does no harm, so a call that fails halfway can be repeated. */
     private void apply(Map<String, Boolean> changes, Indexes target) {
         Map<Namespace, Map<String, Boolean>> byNamespace = new HashMap<>();
-        changes.forEach((key, there) -> byNamespace
+        changes.forEach((key, isPresent) -> byNamespace
                 .computeIfAbsent(StoreKeys.namespace(key), namespace -> new LinkedHashMap<>())
-                .put(StoreKeys.plain(key), there));
+                .put(StoreKeys.plain(key), isPresent));
         byNamespace.forEach((namespace, ownChanges) -> {
-            TagIndex next = applied(target.of(namespace), ownChanges);
+            TagIndex next = applyTo(target.of(namespace), ownChanges);
             if (next.size() == 0) {
                 target.byNamespace().remove(namespace);
             } else {
@@ -242,12 +242,12 @@ public final class LiveIndex implements EntryListener {
         });
     }
 
-    private TagIndex applied(TagIndex index, Map<String, Boolean> changes) {
+    private TagIndex applyTo(TagIndex index, Map<String, Boolean> changes) {
         List<String> added = new ArrayList<>();
         List<String> removed = new ArrayList<>();
-        changes.forEach((entry, there) -> {
+        changes.forEach((entry, isPresent) -> {
             try {
-                if (!there) {
+                if (!isPresent) {
                     removed.add(entry);
                 } else if (!index.holds(entry) && isSemantic(entry)) {
                     added.add(entry);
@@ -272,21 +272,21 @@ public final class LiveIndex implements EntryListener {
     /** Rebuilds the indexes for a new closure beside those in use, catches them up, and swaps them in. */
     public void compile(Closure closure) {
         Indexes next = new Indexes(closure);
-        synchronized (work) {
+        synchronized (indexLock) {
             applyBacklog();
             next.byNamespace().putAll(indexes.byNamespace());
-            since = new LinkedHashMap<>();
+            changesDuringRebuild = new LinkedHashMap<>();
         }
         try {
             next.byNamespace().replaceAll((namespace, index) -> index.on(closure));
-            synchronized (work) {
+            synchronized (indexLock) {
                 applyBacklog();
-                apply(Objects.requireNonNull(since), next);
+                apply(Objects.requireNonNull(changesDuringRebuild), next);
                 indexes = next;
             }
         } finally {
-            synchronized (work) {
-                since = null; // also after a failure, or the map would grow forever
+            synchronized (indexLock) {
+                changesDuringRebuild = null; // also after a failure, or the map would grow forever
             }
         }
     }

@@ -205,7 +205,7 @@ public final class LocalMatcher implements InferencePeer {
             instances += peers.size();
             bytes += request.exhaustive() ? 0 : bytes(match, peers);
             if (bytes > engine.responseBytesMax()) {
-                throw engine.tooLong();
+                throw engine.responseTooLarge();
             }
             found.add(new MatchResponse.Found<>(match, peers, scope.coverage().covers(key)));
         }

@@ -179,7 +179,7 @@ final class MatchFanOut {
         if (!exhaustive) {
             engine.checkSize(found);
         } else if (counted.entrySet().stream().anyMatch(this::isCutOff)) {
-            throw engine.tooLong(); // a node may have more
+            throw engine.responseTooLarge(); // a node may have more
         }
         Set<String> diagnostics = new LinkedHashSet<>();
         Set<String> nearMisses = new HashSet<>();

@@ -272,7 +272,7 @@ final class MultiTermLookup {
             instances.add(new RankedInstance(row.view().instance(), ofRow, row.preferred(), row.score()));
             bytes += FIXED_BYTES + row.view().encodedBytesMax() + bytes(ofRow);
             if (bytes > engine.responseBytesMax()) {
-                throw engine.tooLong();
+                throw engine.responseTooLarge();
             }
         }
         Set<String> diagnostics = reads.diagnostics();

@@ -244,7 +244,7 @@ public final class RegistrationStore {
         boolean home = stored.isHome();
         List<String> removed = Arrays.asList(home ? stored.entries() : stored.posted());
         long generation = Math.max(stored.generation(), lease.generation());
-        state.departs(stored, false, now);
+        state.reportDeparture(stored, false, now);
         state.drop(stored, generation, false, now);
         persistent.supersede(id, now);
         return new DeregisterResult(home, generation, removed);
@@ -373,7 +373,7 @@ public final class RegistrationStore {
 
     private InstanceSnapshot expire(StoredInstance stored, Now now) {
         InstanceSnapshot last = state.snapshot(stored, now);
-        state.departs(stored, true, now);
+        state.reportDeparture(stored, true, now);
         state.drop(stored, stored.generation(), true, now);
         return last;
     }

@@ -197,7 +197,7 @@ final class ReplicaMerge {
             return new ApplyOutcome(ApplyOutcome.Kind.STALE, known.generation());
         }
         List<String> removed = recorded(known);
-        state.departs(known, removal.ended(), now);
+        state.reportDeparture(known, removal.ended(), now);
         state.forget(known, now);
         state.tombstones.put(removal.id(), removal.generation(), removal.ended(), removal.keptMillis(), now.nanos());
         return new ApplyOutcome(ApplyOutcome.Kind.TAKEN, removal.generation(), removed);

@@ -53,7 +53,7 @@ final class StoreState {
     private volatile int instanceCount;
 
     /** Whether an instance has a new view, and its postings have yet to follow. */
-    private boolean posting;
+    private boolean isPostingPending;
     /** Incremented each time all instances are marked unconfirmed. */
     private int confirmationEpoch;
 
@@ -69,10 +69,11 @@ final class StoreState {
         this.tombstones =
                 new Tombstones(limits.tombstonesMax(), leaseLimits.tombstone().toNanos());
         tombstones.onDeregistration(checkpointed::changed);
-        this.overrides = new OperatorOverrides(limits.operatorStatusesMax(), id -> find(id) != null, this::overridden);
+        this.overrides =
+                new OperatorOverrides(limits.operatorStatusesMax(), id -> find(id) != null, this::applyOverride);
     }
 
-    private void overridden(InstanceId id) {
+    private void applyOverride(InstanceId id) {
         StoredInstance stored = find(id);
         if (stored != null) {
             change(stored, stored.instance());
@@ -96,7 +97,7 @@ final class StoreState {
         stored.changedAt(++changesByBucket[Buckets.of(stored.id())]);
     }
 
-    private void changed(StoredInstance stored) {
+    private void markChanged(StoredInstance stored) {
         raiseVersion(stored);
         postings.listener().recordChanged(stored.id());
         if (stored.hasLease()) {
@@ -249,7 +250,7 @@ final class StoreState {
             Now now) {
         StoredInstance stored = known == null ? new StoredInstance(instance) : known;
         stored.fingerprint(fingerprint);
-        posting = true;
+        isPostingPending = true;
         boolean other = known == null || !known.instance().isCheckedAs(instance);
         if (other || verdict.supersedes(stored.verdict())) {
             stored.verdict(verdict);
@@ -271,20 +272,20 @@ final class StoreState {
     /** Prepares an addition or removal of tags. The caller must then post the instance. */
     void retag(StoredInstance stored, List<String> entries) {
         stored.fingerprint(ContentHash.fingerprint(stored.instance(), entries));
-        posting = true;
-        show(stored, stored.instance());
+        isPostingPending = true;
+        publishView(stored, stored.instance());
     }
 
     /** Updates an instance's fields and effective status, and notifies the listener if lookups are affected. */
     void change(StoredInstance stored, Instance instance) {
-        changed(stored);
-        show(stored, instance);
+        markChanged(stored);
+        publishView(stored, instance);
         checked.update(stored);
     }
 
-    private void show(StoredInstance stored, Instance instance) {
+    private void publishView(StoredInstance stored, Instance instance) {
         if (stored.change(instance, overrides.newest(instance.id()), imported, postings.completedWrites() + 1)) {
-            if (!posting) {
+            if (!isPostingPending) {
                 postings.completeWrite();
             }
             postings.touched(Arrays.asList(stored.posted()));
@@ -294,7 +295,10 @@ final class StoreState {
     /** Lets lookups see that copies have become unconfirmed, or confirmed again. Returns true if there may be more. */
     boolean showImported(int max) {
         List<InstanceId> outdated = imported.takeOutdated(max);
-        outdated.stream().map(this::find).filter(Objects::nonNull).forEach(stored -> show(stored, stored.instance()));
+        outdated.stream()
+                .map(this::find)
+                .filter(Objects::nonNull)
+                .forEach(stored -> publishView(stored, stored.instance()));
         return outdated.size() == max;
     }
 
@@ -324,14 +328,14 @@ final class StoreState {
             posted = EntrySets.union(EntrySets.minus(diff.before(), diff.removed()), shared)
                     .toArray(String[]::new);
         }
-        posting = false;
+        isPostingPending = false;
         postings.completeWrite();
         return posted;
     }
 
     /** Sets a record's entries and posts it under those that this node owns. */
     void record(StoredInstance stored, List<String> entries, PostingDiff own) {
-        changed(stored);
+        markChanged(stored);
         String[] posted = post(stored, own);
         if (own.isEmpty() && entries.equals(Arrays.asList(stored.entries()))) {
             return;
@@ -341,7 +345,7 @@ final class StoreState {
 
     /** Posts an instance under the entries that another node sent, without changing the record. */
     void postOnly(StoredInstance stored, PostingDiff entries) {
-        changed(stored);
+        markChanged(stored);
         stored.entries(stored.isHome() ? stored.entries() : new String[0], post(stored, entries));
     }
 
@@ -400,7 +404,7 @@ final class StoreState {
 
     /** Drops the record and its lease but keeps the postings. */
     void dropRecord(StoredInstance stored) {
-        changed(stored);
+        markChanged(stored);
         if (stored.hasLease()) {
             leases.of(stored).remove(stored);
         }
@@ -419,7 +423,7 @@ final class StoreState {
     }
 
     /** Reports that an instance has ended, if this node has its record. Call before the record is removed. */
-    void departs(StoredInstance stored, boolean leaseEnded, Now now) {
+    void reportDeparture(StoredInstance stored, boolean leaseEnded, Now now) {
         if (!stored.isHome()) {
             return;
         }

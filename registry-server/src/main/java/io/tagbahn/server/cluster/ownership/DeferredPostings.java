@@ -44,7 +44,7 @@ final class DeferredPostings {
                         && store.snapshot(copy.id(), now)
                                 .filter(stored -> stored.generation() < copy.generation())
                                 .isPresent()) {
-                    deferred.merge(copy.id(), copy, DeferredPostings::united);
+                    deferred.merge(copy.id(), copy, DeferredPostings::mergeCopies);
                 } else {
                     others.add(change);
                 }
@@ -53,7 +53,7 @@ final class DeferredPostings {
         });
     }
 
-    private static Change.PostedCopy united(Change.PostedCopy one, Change.PostedCopy other) {
+    private static Change.PostedCopy mergeCopies(Change.PostedCopy one, Change.PostedCopy other) {
         if (one.generation() != other.generation() || one.origin() != other.origin()) {
             return one.generation() > other.generation() ? one : other;
         }
@@ -80,7 +80,7 @@ final class DeferredPostings {
             return CompletableFuture.completedFuture(null);
         }
         int count = Math.min(left.size(), CopyTransfer.CHANGES_MAX);
-        return local.merge(left.subList(0, count), change -> LocalStore.Source.HEARSAY, deadlineNanos)
+        return local.merge(left.subList(0, count), change -> LocalStore.Source.UNCONFIRMED, deadlineNanos)
                 .thenCompose(merged -> merge(left.subList(count, left.size()), deadlineNanos));
     }
 }

@@ -346,7 +346,7 @@ public final class StateTransfer {
                     changes,
                     change -> isComplete && view.homes(change.id()).contains(source)
                             ? LocalStore.Source.HOME
-                            : LocalStore.Source.HEARSAY,
+                            : LocalStore.Source.UNCONFIRMED,
                     deadlineNanos());
         }
 

@@ -118,7 +118,7 @@ public final class CopyPages {
         boolean[] stopped = new boolean[1];
         store.scan(Optional.empty()).visitSnapshots(bucket, after, now, stored -> {
             boolean first = before == 0 && taken.isEmpty();
-            stopped[0] = !(first || !isFull()) || !take(lacking(stored), first);
+            stopped[0] = !(first || !isFull()) || !take(missingCopy(stored), first);
             if (!stopped[0]) {
                 taken.add(stored.id());
                 scanned += 1 + Math.max(stored.entries().size(), stored.posted().size());
@@ -136,7 +136,7 @@ public final class CopyPages {
     }
 
     /** Returns the requester's copy of an instance, unless it is known to have it. */
-    private Optional<Change> lacking(InstanceSnapshot stored) {
+    private Optional<Change> missingCopy(InstanceSnapshot stored) {
         String requester = request.requester();
         boolean isHeld = heldHomes.isPresent()
                 && (!stored.home()

@@ -257,7 +257,7 @@ public final class LocalStore implements AutoCloseable {
         /** The sender knows the instance's latest state. */
         HOME,
         /** The sender may have missed the instance's deletion, so the copy is unconfirmed. */
-        HEARSAY
+        UNCONFIRMED
     }
 
     /** Applies changes received from other nodes, each independently. */

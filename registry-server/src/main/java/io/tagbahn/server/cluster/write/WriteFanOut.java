@@ -208,7 +208,7 @@ final class WriteFanOut {
             return CompletableFuture.completedFuture(Map.of());
         }
         Map<String, ApplyResponse> responses = new ConcurrentHashMap<>();
-        List<CompletionStage<?>> waited = new ArrayList<>();
+        List<CompletionStage<?>> calls = new ArrayList<>();
         long nowNanos = context.nowNanos();
         long untilNanos = context.callDeadline(deadlineNanos);
         for (Map.Entry<String, Change> entry : changes.entrySet()) {
@@ -219,7 +219,7 @@ final class WriteFanOut {
                 hints.add(node, change, nowNanos);
                 continue;
             }
-            waited.add(replica.get().apply(List.of(change), untilNanos).whenComplete((applied, error) -> {
+            calls.add(replica.get().apply(List.of(change), untilNanos).whenComplete((applied, error) -> {
                 if (error != null) {
                     hints.add(node, change, context.nowNanos());
                 } else {
@@ -227,6 +227,6 @@ final class WriteFanOut {
                 }
             }));
         }
-        return Futures.all(waited).thenApply(done -> responses);
+        return Futures.all(calls).thenApply(done -> responses);
     }
 }
