@@ -49,7 +49,7 @@ public record RepairPlan(List<InstanceId> send, List<InstanceId> fetch, List<Ins
                     && reported.generation() == wanted.generation()
                     && reported.kind() == InstanceDigest.Kind.RECORD
                     && wanted.kind() == InstanceDigest.Kind.RECORD) {
-                // Records of one generation are united, and each side may have tags that the other lacks.
+                // Records of one generation are merged, and each side may have tags that the other lacks.
                 send.add(wanted.id());
                 fetch.add(wanted.id());
             } else {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>The higher generation wins.
  *   <li>If two callers registered one instance with the same generation, the greater {@linkplain ContentHash#compare
- *       hash} wins. Copies that derive from the same full registration are parts of one tag list and are united.
+ *       hash} wins. Copies that derive from the same full registration are parts of one tag list and are merged.
  *   <li>A deregistration wins over its own generation and all earlier ones.
  *   <li>A lease expiry wins over its own generation only if the lease has expired here too. Otherwise the minority side
  *       of a healed partition could remove instances that stayed alive on the other side.

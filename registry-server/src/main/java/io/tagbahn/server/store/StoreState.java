@@ -169,7 +169,10 @@ final class StoreState {
                 persistent.generation(id), known == null ? tombstones.newest(id, now.nanos()) : known.generation());
     }
 
-    /** The successor of a known generation is always accepted, so that no clock can lock an instance out. */
+    /**
+     * Rejects a generation that is too far ahead of the clock. The successor of a known generation is always accepted, so that no
+     * clock can lock an instance out.
+     */
     void checkAhead(String field, InstanceId id, long generation, Now now) {
         long max = clock.millis(now) + RegistrationStore.GENERATION_AHEAD_MAX.toMillis();
         if (generation <= max) {

@@ -111,7 +111,7 @@ final class WriteFanOut {
             this.removed = new LinkedHashSet<>(onPrimary.removed());
         }
 
-        /** If tag A is replaced by tag B, the owners of both get a message. Otherwise a lookup of A would still succeed. */
+        /** Sends the write to the homes, and to the owners of both the present and the removed tags. */
         CompletionStage<?> sendToReplicas() {
             Map<String, Change> changes = changesByNode(view, write, List.copyOf(removed));
             changes.remove(primary);
@@ -122,8 +122,8 @@ final class WriteFanOut {
         }
 
         /**
-         * A home derives its postings from its own ring. If it inherits tag A from a node whose death it has not heard of yet, it
-         * stores the record without posting A. It therefore gets that posting explicitly.
+         * Sends explicit postings to each home that sees another ring. A home derives its postings from its own ring, so it would
+         * omit a tag that it inherits from a node whose death it has not heard of yet.
          */
         CompletionStage<?> postOnOtherRings() {
             Map<String, Change> postings = new LinkedHashMap<>();
@@ -136,7 +136,7 @@ final class WriteFanOut {
             return send(view, postings, deadlineNanos);
         }
 
-        /** If the primary missed the write that added tag A, only the other homes report that this write removes A. */
+        /** Removes the tags that only the other homes knew, because the primary missed the write that added them. */
         CompletionStage<?> removeMissedEntries() {
             responses
                     .values()
@@ -147,7 +147,7 @@ final class WriteFanOut {
                     : CompletableFuture.completedFuture(null);
         }
 
-        /** A node that joins during the write may copy tag A from an owner that the write has not reached yet. */
+        /** Sends the write to new owners, which may have copied their data from a node that the write had not reached. */
         CompletionStage<?> followRingChanges(ClusterView seen, int viewsLeft) {
             ClusterView latest = context.view();
             return latest == seen || viewsLeft == 0
