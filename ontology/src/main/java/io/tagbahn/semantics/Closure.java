@@ -245,7 +245,7 @@ public final class Closure {
     }
 
     /**
-     * Like {@link #conceptClass(Collection, OntologyScope)}, for one of the successive closures of a node, which share a history.
+     * Like {@link #of(Collection, OntologyScope)}, for one of the successive closures of a node, which share a history.
      *
      * @hidden
      */
