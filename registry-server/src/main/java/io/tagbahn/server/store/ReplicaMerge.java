@@ -94,7 +94,9 @@ final class ReplicaMerge {
         long left = Math.min(copy.leftMillis(), copy.leaseMillis());
         boolean wasHome = stored.isHome();
         if (order == Order.SAME && wasHome) {
-            left = Math.max(left, state.leftMillis(stored, now));
+            // A restored lease that another home passes on is no sign of life, and each delay would add to its time.
+            boolean isPassedOn = copy.restored() && left < copy.leaseMillis();
+            left = Math.max(isPassedOn ? 0 : left, state.leftMillis(stored, now));
         }
         boolean confirmedHere = order == Order.SAME && wasHome && !stored.isRestored();
         state.checkpointed.restored(stored, copy.restored() && !confirmedHere);

@@ -42,6 +42,19 @@ class CheckpointedLeasesTest {
     }
 
     @Test
+    void delayedCopyDoesNotExtendARestoredLease() {
+        Instance instance = Instance.of(new ServiceName("cards"), HostPort.parse("10.0.0.1:80"));
+        Change.RecordCopy passedOn = new Change.RecordCopy(
+                        instance, List.of("cards"), 1, 5_000, 4_000, OperatorOverride.NONE, 7)
+                .withRestored(true);
+        store.apply(passedOn, at(0));
+        store.apply(passedOn, at(3));
+
+        assertThat(store.snapshot(instance.id(), at(3)).orElseThrow().leftMillis())
+                .isEqualTo(1_000);
+    }
+
+    @Test
     void onlyAConfirmedCopyRevivesARestoredLeaseThatHasExpired() {
         Instance instance = Instance.of(new ServiceName("cards"), HostPort.parse("10.0.0.1:80"));
         Change.RecordCopy confirmed =
