@@ -56,6 +56,7 @@ final class HistoryWorkload {
     private static final int INSTANCES = 12;
     private static final int PREVIEW_INSTANCES = 2;
     private static final int STEADY_INSTANCES = 8;
+    private static final int ABANDONED_MAX = 4;
     private static final Duration WRITE_INTERVAL = Duration.ofMillis(200);
     private static final Duration CANARY_INTERVAL = Duration.ofSeconds(1);
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
@@ -67,6 +68,7 @@ final class HistoryWorkload {
     private final SplittableRandom random;
     private final List<Slot> slots = new ArrayList<>();
     private final Slot canary;
+    private final List<Long> abandonedNanos = new ArrayList<>();
     private boolean writing = true;
     private boolean renewing = true;
 
@@ -257,9 +259,22 @@ final class HistoryWorkload {
                     if (error == null) {
                         onSuccess.accept(response);
                     } else {
-                        slot.replaceInstance();
+                        abandon(slot);
                     }
                 });
+    }
+
+    /** Leaves a few leases to expire, and deregisters further ones, because so many would rightly start self-preservation. */
+    private void abandon(Slot slot) {
+        long nowNanos = clients.cluster.nowNanos();
+        abandonedNanos.removeIf(time -> nowNanos - time > LEASE.toNanos());
+        if (slot.registration != null && abandonedNanos.size() >= ABANDONED_MAX) {
+            clients.anyReadyNode().ifPresent(node -> deregister(slot, node));
+            slot.busy = false;
+        } else {
+            abandonedNanos.add(nowNanos);
+        }
+        slot.replaceInstance();
     }
 
     private void heartbeat(String namespace) {
