@@ -200,6 +200,13 @@ class HistorySimulationTest {
         assertThat(scenario.finish().violations()).isEmpty();
     }
 
+    /** In this seed, a paused home resumes, retires an instance that has expired elsewhere, and is paused again. */
+    @Tag("slow")
+    @Test
+    void retirementThroughAHomeThatMissedTheExpiryReachesTheOtherNodes() {
+        assertThat(HistoryScenario.random(1534).violations()).isEmpty();
+    }
+
     /** A former home keeps a record for which it no longer gets heartbeats. */
     @Tag("slow")
     @ParameterizedTest(name = "seed {0}")
