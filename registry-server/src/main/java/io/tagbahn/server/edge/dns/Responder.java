@@ -44,6 +44,7 @@ final class Responder {
     private final LongSupplier ticker;
     private final DnsCounts counts;
     private final ByteBuffer scratch = ByteBuffer.allocate(TCP_BYTES_MAX);
+    private final AddressQueryPairs pairs = new AddressQueryPairs();
     private int waiting;
 
     /** @param domains subdomains first */
@@ -92,6 +93,9 @@ final class Responder {
         long beganNanos = ticker.getAsLong();
         Optional<DnsResponseCode> errorCode = validate(query).or(() -> shed(sender, beganNanos));
         if (errorCode.isPresent()) {
+            if (errorCode.get().equals(DnsResponseCode.SERVFAIL)) {
+                pairs.mustFail(sender.address(), query.questions().get(0), Resolution.FAILED, beganNanos);
+            }
             ready.accept(errorResponse(query, errorCode.get(), bytesMax));
             return;
         }
@@ -111,8 +115,11 @@ final class Responder {
             if (error != null) {
                 log.error("DNS query failed", error);
             }
+            Resolution result = error == null ? chain.get(0) : Resolution.FAILED;
+            boolean failsWithPair =
+                    pairs.mustFail(sender.address(), query.questions().get(0), result, ticker.getAsLong());
             ready.accept(
-                    error == null
+                    error == null && !failsWithPair
                             ? successResponse(query, domain, chain, bytesMax)
                             : errorResponse(query, DnsResponseCode.SERVFAIL, bytesMax));
         });
