@@ -226,8 +226,8 @@ public final class Writes {
         }
         // The lease may have expired since the record was read, and then no home has logged a deregistration.
         guard.data().store().leaseEvents().retireLater(retirement(key, known.get()));
-        // A silent lease may come from a paused home that missed its expiry. Reading copies the retirement to the
-        // others.
+        // A silent lease may come from a paused home that missed its expiry.
+        // Reading the lost instances copies the retirement to the other nodes.
         boolean isSilent = !known.get().isPersistent()
                 && known.get().leftMillis() <= known.get().leaseMillis() / 3;
         return isSilent ? readLost(deadlineNanos) : CompletableFuture.completedFuture(null);
