@@ -251,7 +251,7 @@ final class OwnershipMachine {
         ringsChangeNanos =
                 changeNanos == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(nowNanos + changeNanos);
         coverage = coverage.afterViewChange(before, view, rings.inUse(view, nowNanos));
-        if (!view.writeRings().equals(before.writeRings())) {
+        if (!view.writeRings().equals(before.writeRings()) && !receivesSameWrites(before)) {
             store = new Store.Outdated(nowNanos);
         }
         if (phase instanceof Phase.Transferring transfer ? !isSameLayout(transfer.view(), view) : mayOwnMore(before)) {
@@ -273,6 +273,15 @@ final class OwnershipMachine {
                 && one.pending().equals(other.pending())
                 && one.current().equals(other.current())
                 && one.reachable().keySet().equals(other.reachable().keySet());
+    }
+
+    /** Returns true if the new rings give this node nothing more, and it still serves the old ones, as while another node joins. */
+    private boolean receivesSameWrites(ClusterView before) {
+        return !before.isAlone()
+                && view.writeRings().containsAll(before.writeRings())
+                && view.writeRings().stream()
+                        .allMatch(ring -> before.writeRings().contains(ring)
+                                || before.pending().includesShare(self, ring));
     }
 
     private boolean mayOwnMore(ClusterView before) {

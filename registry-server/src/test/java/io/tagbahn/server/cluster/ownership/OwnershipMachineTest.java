@@ -12,12 +12,14 @@ import io.tagbahn.server.cluster.ownership.OwnershipEffect.CancelTransfer;
 import io.tagbahn.server.cluster.ownership.OwnershipEffect.StartTransfer;
 import io.tagbahn.server.cluster.ownership.OwnershipEffect.UpdateStore;
 import io.tagbahn.server.cluster.view.ClusterMember;
+import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.NodeStage;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.ring.RingMember;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -105,6 +107,43 @@ class OwnershipMachineTest {
         pass(Duration.ofSeconds(1));
 
         assertThat(all(Announce.class)).containsExactly(new Announce(NodeStage.FILLED));
+    }
+
+    @Test
+    void joinOfAnotherNodeUpdatesTheStoreOnlyWhenTheShareShrinks() {
+        start("abcd");
+        finishTransfer();
+
+        for (String letters : List.of("abcdE", "abcde")) {
+            see(letters);
+            assertThat(all(UpdateStore.class)).hasSize(1);
+            assertThat(written(last(UpdateStore.class).view()))
+                    .isEqualTo(written(machine.state().view()));
+        }
+        pass(CONFIG.settle().multipliedBy(2));
+
+        assertThat(all(UpdateStore.class)).hasSize(2);
+        assertThat(written(last(UpdateStore.class).view())).isEqualTo(owned());
+    }
+
+    @Test
+    void storeFollowsTheShareThroughRandomChanges() {
+        SplittableRandom random = new SplittableRandom(80);
+        List<String> memberships =
+                List.of("a", "aB", "ab", "abc", "abcD", "abcd", "abcdE", "abdE", "abcde", "acde", "abcdEF");
+        start("a");
+        for (int change = 0; change < 200; change++) {
+            see(memberships.get(random.nextInt(memberships.size())));
+            pass(CONFIG.settle().multipliedBy(random.nextInt(3)));
+
+            ClusterView ofStore = last(UpdateStore.class).view();
+            assertThat(written(ofStore)).isEqualTo(written(machine.state().view()));
+            assertThat(ofStore.isAlone()).isEqualTo(machine.state().view().isAlone());
+        }
+    }
+
+    private static List<String> written(ClusterView view) {
+        return ENTRIES.stream().filter(view::ownsForWrites).toList();
     }
 
     @Test
