@@ -149,12 +149,20 @@ final class ReplicaMerge {
         PostingDiff diff = state.postingDiff(known, entries);
         checkLimits(copy.id(), known, diff);
         mergeOverride(copy.id(), copy.override(), now);
+        RecordFingerprint fingerprint = merged(known, order, copy.fingerprint());
+        if (known != null
+                && order == Order.SAME
+                && diff.isEmpty()
+                && fingerprint.equals(known.fingerprint())
+                && !copy.verdict().supersedes(known.verdict())) {
+            state.confirm(known); // a state transfer gets the same postings from their homes and their owners
+            return applied(copy.generation());
+        }
         if (known != null && order == Order.NEWER) {
             // The local record is outdated; another home will send the new one.
             state.dropRecord(known);
         }
-        StoredInstance stored =
-                state.upsert(known, copy.instance(), merged(known, order, copy.fingerprint()), copy.verdict(), now);
+        StoredInstance stored = state.upsert(known, copy.instance(), fingerprint, copy.verdict(), now);
         state.postOnly(stored, diff);
         stored.generation(copy.generation());
         stored.origin(copy.origin());
