@@ -9,9 +9,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -19,7 +17,7 @@ import java.util.stream.Stream;
  *
  * @param hashes if present, only the hosts or terms whose text has one of these hash codes are told apart
  */
-public record Grouping(Kind kind, Optional<Set<Integer>> hashes) {
+public record Grouping(Kind kind, Optional<HashCodes> hashes) {
 
     public static final Grouping BY_SERVICE = new Grouping(Kind.SERVICE, Optional.empty());
     public static final Grouping BY_TAGS = new Grouping(Kind.TAGS, Optional.empty());
@@ -27,7 +25,10 @@ public record Grouping(Kind kind, Optional<Set<Integer>> hashes) {
     /** What the instances of a group share besides their service. The constants are sent by name. */
     public enum Kind {
         SERVICE,
-        /** Their host. The instances on other hosts than the given ones are not counted. */
+        /**
+         * Their host. The instances on other hosts than the given ones are not counted. The groups only tell whether a host has one service
+         * or several, so a home may stop counting for a hash code that has two groups.
+         */
         HOST,
         /** All their tags. */
         TAGS,
@@ -36,7 +37,7 @@ public record Grouping(Kind kind, Optional<Set<Integer>> hashes) {
     }
 
     public Grouping {
-        hashes = hashes.filter(all -> all.size() <= RecordFilter.HASHES_MAX).map(RecordFilter::copyOf);
+        hashes = hashes.filter(all -> all.size() <= RecordFilter.HASHES_MAX);
     }
 
     public static Grouping byHost(Collection<Host> hosts) {
@@ -51,15 +52,15 @@ public record Grouping(Kind kind, Optional<Set<Integer>> hashes) {
     private static Grouping of(Kind kind, Stream<String> texts) {
         return new Grouping(
                 kind,
-                Optional.of(texts.map(String::hashCode)
+                Optional.of(new HashCodes(texts.map(String::hashCode)
                         .distinct()
                         .limit(RecordFilter.HASHES_MAX + 1)
-                        .collect(Collectors.toSet())));
+                        .toList())));
     }
 
-    /** Returns false if the instance is in no group. */
-    public boolean counts(Instance stored) {
-        return kind != Kind.HOST || includes(stored.host().toString());
+    /** Returns false if the instances on a host with this {@linkplain RecordHashes#ofHost hash code} are in no group. */
+    public boolean counts(int hostHash) {
+        return kind != Kind.HOST || includes(hostHash);
     }
 
     /** @param keys the store keys of the instance's service name and tags */
@@ -106,6 +107,10 @@ public record Grouping(Kind kind, Optional<Set<Integer>> hashes) {
     }
 
     private boolean includes(String text) {
-        return hashes.isEmpty() || hashes.get().contains(text.hashCode());
+        return includes(text.hashCode());
+    }
+
+    private boolean includes(int hash) {
+        return hashes.isEmpty() || hashes.get().contains(hash);
     }
 }

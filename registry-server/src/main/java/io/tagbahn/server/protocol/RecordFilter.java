@@ -5,11 +5,8 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.StoreKeys;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
@@ -23,65 +20,31 @@ import java.util.Set;
  * @param classes the C of a statement {@code S a C}
  * @param terms the subject, predicate or object of any statement
  */
-public record RecordFilter(
-        Set<Integer> ids, Set<Integer> services, Set<Integer> entries, Set<Integer> classes, Set<Integer> terms) {
+public record RecordFilter(HashCodes ids, HashCodes services, HashCodes entries, HashCodes classes, HashCodes terms) {
 
     /** Beyond this number of hashes, a request selects all records. */
     public static final int HASHES_MAX = 50_000;
-
-    public RecordFilter {
-        ids = copyOf(ids);
-        services = copyOf(services);
-        entries = copyOf(entries);
-        classes = copyOf(classes);
-        terms = copyOf(terms);
-    }
-
-    /** Unlike {@link Set#copyOf}, this stays fast for the close hash codes of numbered names. */
-    static Set<Integer> copyOf(Collection<Integer> hashes) {
-        return Collections.unmodifiableSet(new HashSet<>(hashes));
-    }
 
     public boolean selectsNothing() {
         return ids.isEmpty() && services.isEmpty() && entries.isEmpty() && classes.isEmpty() && terms.isEmpty();
     }
 
-    /** @param keys the store keys of the instance's service name and tags */
-    public boolean selects(Instance stored, List<String> keys) {
-        if ((!ids.isEmpty() && ids.contains(stored.id().value().hashCode()))
-                || (!services.isEmpty()
-                        && services.contains(hashOfService(stored.serviceName().value())))) {
-            return true;
-        }
-        if (!entries.isEmpty()) {
-            for (String key : keys) {
-                if (entries.contains(key.hashCode())) {
-                    return true;
-                }
-            }
-        }
-        if (!classes.isEmpty() || !terms.isEmpty()) {
-            int start = StatementText.start(stored);
-            for (String key : keys) {
-                if (StatementText.isStatement(key, start) && selectsStatement(key, start)) {
-                    return true;
-                }
+    /**
+     * @param keys the store keys of the instance's service name and tags
+     * @param hashes the {@link RecordHashes} of both
+     */
+    public boolean selects(Instance stored, List<String> keys, int[] hashes) {
+        return RecordHashes.meet(hashes, this) || (!terms.isEmpty() && hasTerm(keys, StatementText.start(stored)));
+    }
+
+    private boolean hasTerm(List<String> keys, int start) {
+        for (String key : keys) {
+            if (StatementText.isStatement(key, start)
+                    && StatementText.termsOf(key, start).stream().anyMatch(term -> terms.contains(term.hashCode()))) {
+                return true;
             }
         }
         return false;
-    }
-
-    private boolean selectsStatement(String key, int start) {
-        Optional<String> type = StatementText.classOf(key, start);
-        if (type.isPresent() && classes.contains(type.get().hashCode())) {
-            return true;
-        }
-        return !terms.isEmpty()
-                && StatementText.termsOf(key, start).stream().anyMatch(term -> terms.contains(term.hashCode()));
-    }
-
-    private static int hashOfService(String name) {
-        return name.toLowerCase(Locale.ROOT).hashCode();
     }
 
     /** Collects conditions from plain texts. Not thread-safe. */
@@ -104,7 +67,7 @@ public record RecordFilter(
 
         /** Adds the services that have this name in any letter case. */
         public void addService(String name) {
-            add(services, hashOfService(name));
+            add(services, RecordHashes.ofService(name));
         }
 
         public void addEntry(String entry) {
@@ -146,7 +109,12 @@ public record RecordFilter(
         public Optional<RecordFilter> build() {
             return selectsAll
                     ? Optional.empty()
-                    : Optional.of(new RecordFilter(ids, services, entries, classes, terms));
+                    : Optional.of(new RecordFilter(
+                            new HashCodes(ids),
+                            new HashCodes(services),
+                            new HashCodes(entries),
+                            new HashCodes(classes),
+                            new HashCodes(terms)));
         }
     }
 }

@@ -27,7 +27,7 @@ final class StatementText {
     /** Returns C if the statement is {@code S a C}. */
     static Optional<String> classOf(String statement, int start) {
         int subjectEnd = statement.indexOf('>', start);
-        return statement.startsWith(TYPE_INFIX, subjectEnd)
+        return statement.startsWith(TYPE_INFIX, subjectEnd) && statement.endsWith(">")
                 ? Optional.of(statement.substring(subjectEnd + TYPE_INFIX.length(), statement.length() - 1))
                 : Optional.empty();
     }

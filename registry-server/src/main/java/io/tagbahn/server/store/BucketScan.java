@@ -4,17 +4,22 @@ package io.tagbahn.server.store;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.server.protocol.RecordHashes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Reads the instances of one namespace or of all, bucket by bucket. Other namespaces add nothing to its cost. Writer only. */
 public final class BucketScan {
+    /** Selects records before their snapshots are taken. */
+    public interface RecordTest {
+        /** @param hashes the {@link RecordHashes}, which are the cheapest to read and must not be changed */
+        boolean test(Instance instance, List<String> entries, int[] hashes);
+    }
 
     private final StoreState state;
     private final InstanceTable instances;
@@ -40,23 +45,14 @@ public final class BucketScan {
         visit(instances.sorted(namespace, bucket), after, now, visitor);
     }
 
-    /**
-     * Visits snapshots of a bucket's records in no particular order.
-     *
-     * @param isWanted tests an instance and its entries, which costs less than a snapshot
-     */
-    public void forEachRecord(
-            int bucket, BiPredicate<Instance, List<String>> isWanted, Now now, Consumer<InstanceSnapshot> visitor) {
+    /** Visits snapshots of a bucket's records in no particular order. */
+    public void forEachRecord(int bucket, RecordTest isWanted, Now now, Consumer<InstanceSnapshot> visitor) {
         records(bucket, isWanted).forEach(stored -> visitor.accept(state.snapshot(stored, now)));
     }
 
     /** Like {@link #forEachRecord}, but sorted by id, and only until the visitor returns false. */
     public void visitRecords(
-            int bucket,
-            Optional<InstanceId> after,
-            BiPredicate<Instance, List<String>> isWanted,
-            Now now,
-            Predicate<InstanceSnapshot> visitor) {
+            int bucket, Optional<InstanceId> after, RecordTest isWanted, Now now, Predicate<InstanceSnapshot> visitor) {
         List<StoredInstance> records = records(bucket, isWanted);
         records.sort(Comparator.comparing(StoredInstance::id));
         visit(records, after, now, visitor);
@@ -72,10 +68,10 @@ public final class BucketScan {
         }
     }
 
-    private List<StoredInstance> records(int bucket, BiPredicate<Instance, List<String>> isWanted) {
+    private List<StoredInstance> records(int bucket, RecordTest isWanted) {
         List<StoredInstance> records = new ArrayList<>();
         for (StoredInstance stored : instances.in(namespace, bucket)) {
-            if (stored.isHome() && isWanted.test(stored.instance(), Arrays.asList(stored.entries()))) {
+            if (stored.isHome() && isWanted.test(stored.instance(), Arrays.asList(stored.entries()), stored.hashes())) {
                 records.add(stored);
             }
         }

@@ -349,7 +349,7 @@ final class StoreState {
     /** Posts an instance under the entries that another node sent, without changing the record. */
     void postOnly(StoredInstance stored, PostingDiff entries) {
         markChanged(stored);
-        stored.entries(stored.isHome() ? stored.entries() : new String[0], post(stored, entries));
+        stored.entries(stored.isHome() ? stored.entries() : StoredInstance.NONE, post(stored, entries));
     }
 
     /** Posts an instance under the entries that this node now owns. The record stays the same, so it is not saved again. */
@@ -417,7 +417,7 @@ final class StoreState {
             checked.update(stored);
             stored.clearEnding();
             stored.leaseMillis(0);
-            stored.entries(new String[0], stored.posted());
+            stored.entries(StoredInstance.NONE, stored.posted());
         }
     }
 
@@ -462,7 +462,7 @@ final class StoreState {
         imported.remove(stored.instance());
         dropRecord(stored);
         postings.remove(Arrays.asList(stored.posted()), stored);
-        stored.entries(new String[0], new String[0]);
+        stored.entries(StoredInstance.NONE, StoredInstance.NONE);
         instances.remove(stored.id());
         instanceLimit.add(StoreKeys.namespace(stored.id()), -1);
         instanceCount = instances.size();

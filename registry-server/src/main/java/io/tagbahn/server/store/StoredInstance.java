@@ -8,6 +8,8 @@ import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.RecordFingerprint;
+import io.tagbahn.server.protocol.RecordHashes;
+import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoredInstance implements Posting {
 
-    private static final String[] NONE = {};
+    static final String[] NONE = {};
+    private static final int[] NO_HASHES = {};
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     /** The view that readers get; null while the instance is unavailable. */
@@ -37,6 +40,9 @@ final class StoredInstance implements Posting {
      * they are equal.
      */
     private String[] posted = NONE;
+
+    /** The {@link RecordHashes} of the instance and its entries; empty if it has no entries. */
+    private int[] hashes = NO_HASHES;
 
     private boolean home;
     /** Whether the lease has lapsed here, and the other homes have yet to confirm that. */
@@ -116,6 +122,7 @@ final class StoredInstance implements Posting {
         if (!instance.equals(newInstance)) {
             imported.replace(instance, newInstance);
             instance = newInstance; // only if it differs, or the view and the slot would retain two equal copies
+            rehash();
         }
         InstanceView present = view;
         if (instance.status().stricter(override.status()) != InstanceStatus.UP || verdict.failing()) {
@@ -154,8 +161,20 @@ final class StoredInstance implements Posting {
     }
 
     void entries(String[] newEntries, String[] newPosted) {
+        boolean changed = !Arrays.equals(entries, newEntries);
         entries = newEntries;
         posted = newPosted;
+        if (changed) {
+            rehash();
+        }
+    }
+
+    int[] hashes() {
+        return hashes;
+    }
+
+    private void rehash() {
+        hashes = entries.length == 0 ? NO_HASHES : RecordHashes.of(instance, Arrays.asList(entries));
     }
 
     /** Returns whether this node has the full record and its lease, rather than only postings. */

@@ -39,6 +39,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -112,8 +113,11 @@ final class ListingSimulationTest {
         ServiceCensus.Groups byTags = await(cluster, census.count(Grouping.BY_TAGS));
         ServiceCensus.Groups byTerms = await(cluster, census.count(Grouping.byTerms(Stream.of("urn:Shop", "test"))));
 
-        assertThat(byHost.byService(group -> group.host().isPresent()).byService())
-                .isEqualTo(counts);
+        assertThat(byHost.byService(group -> group.host().isPresent())
+                        .byService()
+                        .keySet())
+                .hasSizeGreaterThan(1)
+                .isSubsetOf(counts.keySet());
         assertThat(elsewhere.counts()).isEmpty();
         assertThat(byTags.byService(group -> group.tags().equals(List.of(IS_SHOP, "prod")))
                         .byService())
@@ -141,9 +145,56 @@ final class ListingSimulationTest {
                 .hasSize(wanted);
         if (old.isEmpty()) {
             assertThat(records).hasSize(wanted);
+            assertThat(byHost.counts()).hasSizeLessThan(counts.size() / 10);
         }
         if (nodes == 1) {
             assertThat(coordinator.stats().recordsListed() - listedBefore).isEqualTo(wanted);
+        }
+    }
+
+    @Test
+    void scansFollowAnInstanceToItsNewHostAndTags() {
+        SimulatedCluster cluster = new SimulatedCluster(1, 2);
+        cluster.startAll(5);
+        fill(cluster, Namespace.DEFAULT, new SplittableRandom(1));
+        Cluster coordinator = cluster.node("n0").cluster;
+        List<Host> hosts =
+                Stream.of("10.0.0.1", "10.0.0.2", "10.0.0.3").map(Host::parse).toList();
+        InstanceId id = new InstanceId("moving");
+        RecordFilter.Builder banks = new RecordFilter.Builder(Namespace.DEFAULT);
+        banks.addClass("urn:Bank");
+
+        // Each version changes either the host or the class.
+        for (int version = 0; version < 4; version++) {
+            Host host = hosts.get(1 + version / 2);
+            boolean isBank = version == 1 || version == 2;
+            Change record = new Change.RecordCopy(
+                    Instance.of(new ServiceName("moving"), HostPort.parse(host + ":80"))
+                            .withId(id),
+                    List.of(isBank ? IS_SHOP.replace("Shop", "Bank") : IS_SHOP, "moving"),
+                    version + 1,
+                    LEASE_MILLIS,
+                    LEASE_MILLIS,
+                    OperatorOverride.NONE,
+                    0);
+            coordinator
+                    .view()
+                    .homes(id)
+                    .forEach(home -> cluster.node(home).store.apply(record, cluster.now()));
+
+            ServiceCensus.Groups byHost = await(
+                    cluster,
+                    coordinator
+                            .census(Namespace.DEFAULT, deadline(cluster))
+                            .count(Grouping.byHost(List.of(hosts.get(0), host))));
+            RecordList found = await(
+                    cluster,
+                    coordinator.select(Namespace.DEFAULT, banks.build(), ScanCursor.START, 1_000, deadline(cluster)));
+
+            assertThat(byHost.byService(group -> group.host().equals(Optional.of(host)))
+                            .byService())
+                    .containsOnlyKeys("moving");
+            assertThat(found.records()).extracting(Change::id).isEqualTo(isBank ? List.of(id) : List.of());
         }
     }
 

@@ -9,6 +9,8 @@ import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.ServicesByAddress;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.protocol.Grouping;
+import io.tagbahn.server.protocol.InstanceGroup;
+import io.tagbahn.server.protocol.RecordHashes;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 
 /** Names callers after the services at their addresses. The homes count the instances at these addresses, so no records are sent. */
 public record CallerNames(Map<Namespace, ServicesByAddress> byNamespace, long nowMillis) {
@@ -53,16 +56,24 @@ public record CallerNames(Map<Namespace, ServicesByAddress> byNamespace, long no
         return cluster.census(namespace, deadlineNanos)
                 .count(Grouping.byHost(hosts))
                 .thenApplyAsync(
-                        groups -> {
-                            ServicesByAddress services = new ServicesByAddress();
-                            groups.counts()
-                                    .keySet()
-                                    .forEach(group -> services.add(group.host().orElseThrow(), group.service()));
-                            return groups.degradedReason() == DegradedReason.INCOMPLETE
-                                    ? Optional.empty()
-                                    : Optional.of(services);
-                        },
+                        groups -> groups.degradedReason() == DegradedReason.INCOMPLETE
+                                ? Optional.empty()
+                                : Optional.of(soleServices(groups.counts().keySet())),
                         executor);
+    }
+
+    /** The groups of a hash code are complete only if there is one; see {@link Grouping.Kind#HOST}. */
+    private static ServicesByAddress soleServices(Set<InstanceGroup> groups) {
+        ServicesByAddress services = new ServicesByAddress();
+        groups.stream()
+                .collect(Collectors.groupingBy(
+                        group -> RecordHashes.ofHost(group.host().orElseThrow())))
+                .values()
+                .stream()
+                .filter(alike -> alike.size() == 1)
+                .flatMap(List::stream)
+                .forEach(group -> services.add(group.host().orElseThrow(), group.service()));
+        return services;
     }
 
     /** Returns a row's caller. One without a name gets that of the service at its address. */

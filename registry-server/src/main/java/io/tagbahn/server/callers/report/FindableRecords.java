@@ -21,6 +21,7 @@ import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.inference.MeaningSince;
 import io.tagbahn.server.inference.ResolvedTerm;
 import io.tagbahn.server.protocol.RecordFilter;
+import io.tagbahn.server.protocol.RecordHashes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -51,11 +52,9 @@ final class FindableRecords {
     static boolean selects(Optional<RecordFilter> filter, Instance instance, List<String> tags) {
         List<String> entries = new ArrayList<>(tags);
         entries.add(instance.serviceName().value());
-        return filter.isEmpty()
-                || filter.get()
-                        .selects(
-                                StoreKeys.stored(instance.namespace(), instance),
-                                StoreKeys.keys(instance.namespace(), entries));
+        Instance stored = StoreKeys.stored(instance.namespace(), instance);
+        List<String> keys = StoreKeys.keys(instance.namespace(), entries);
+        return filter.isEmpty() || filter.get().selects(stored, keys, RecordHashes.of(stored, keys));
     }
 
     /** Returns empty if all records are needed. */

@@ -12,6 +12,7 @@ import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.GroupCount;
 import io.tagbahn.server.protocol.Grouping;
 import io.tagbahn.server.protocol.InstanceGroup;
+import io.tagbahn.server.protocol.RecordHashes;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.Now;
@@ -19,6 +20,7 @@ import io.tagbahn.server.store.RegistrationStore;
 import io.tagbahn.server.store.Utf8;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +42,11 @@ public final class BucketCounter implements LocalStore.BucketVisitor {
     private final int firstBucket;
     private final int bytesMax;
     private final Map<InstanceGroup, GroupCount> groups = new HashMap<>();
+
+    /** The hash codes of the hosts that have a group, and of those that have several. */
+    private final Set<Integer> seenHosts = new HashSet<>();
+
+    private final Set<Integer> sharedHosts = new HashSet<>();
     private long bytes;
     private OptionalInt nextBucket = OptionalInt.empty();
 
@@ -81,18 +88,31 @@ public final class BucketCounter implements LocalStore.BucketVisitor {
 
     @Override
     public void visit(RegistrationStore store, int bucket, Now now) {
-        if (bucket < firstBucket || nextBucket.isPresent()) {
+        if (bucket < firstBucket || nextBucket.isPresent() || areAllHostsShared()) {
             return;
         }
         if (bytes >= bytesMax) {
             nextBucket = OptionalInt.of(bucket);
             return;
         }
-        store.scan(namespace).forEachRecord(bucket, (instance, entries) -> isCountedHere(instance), now, this::count);
+        store.scan(namespace)
+                .forEachRecord(
+                        bucket,
+                        (instance, entries, hashes) -> isCountedHere(instance, RecordHashes.host(hashes)),
+                        now,
+                        this::count);
     }
 
-    private boolean isCountedHere(Instance instance) {
-        return grouping.counts(instance)
+    private boolean areAllHostsShared() {
+        return grouping.kind() == Grouping.Kind.HOST
+                && grouping.hashes()
+                        .filter(hosts -> hosts.size() == sharedHosts.size())
+                        .isPresent();
+    }
+
+    private boolean isCountedHere(Instance instance, int hostHash) {
+        return grouping.counts(hostHash)
+                && !sharedHosts.contains(hostHash)
                 && (among.size() == 1 || FirstHomes.isFirst(view.self(), instance.id(), view, among));
     }
 
@@ -108,6 +128,11 @@ public final class BucketCounter implements LocalStore.BucketVisitor {
                 GroupCount::plus);
         if (groups.size() > known) {
             bytes += bytesOf(group);
+            group.host().map(RecordHashes::ofHost).ifPresent(hash -> {
+                if (!seenHosts.add(hash)) {
+                    sharedHosts.add(hash);
+                }
+            });
         }
     }
 

@@ -84,9 +84,9 @@ public final class RecordPage {
         return new CopyPage(node, records, Optional.empty());
     }
 
-    private boolean isWanted(Instance instance, List<String> entries) {
+    private boolean isWanted(Instance instance, List<String> entries, int[] hashes) {
         return (selector.service().isEmpty() || selector.service().get().equals(instance.serviceName()))
-                && (filter.isEmpty() || filter.get().selects(instance, entries));
+                && (filter.isEmpty() || filter.get().selects(instance, entries, hashes));
     }
 
     private boolean take(InstanceSnapshot stored) {

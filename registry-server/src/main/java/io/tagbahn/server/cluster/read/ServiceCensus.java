@@ -15,6 +15,7 @@ import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.GroupCount;
 import io.tagbahn.server.protocol.Grouping;
 import io.tagbahn.server.protocol.InstanceGroup;
+import io.tagbahn.server.protocol.RecordHashes;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
 import java.util.HashMap;
@@ -75,7 +76,8 @@ public final class ServiceCensus {
     }
 
     private CompletionStage<Share> count(Replica replica, Set<String> among, Grouping grouping) {
-        Predicate<Change.RecordCopy> counted = record -> grouping.counts(record.instance());
+        Predicate<Change.RecordCopy> counted =
+                record -> grouping.counts(RecordHashes.ofHost(record.instance().host()));
         return countThere(
                         bucket -> replica.countServices(namespace, grouping, bucket, among, deadlineNanos),
                         0,

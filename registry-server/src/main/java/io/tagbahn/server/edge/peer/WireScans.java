@@ -7,6 +7,7 @@ import io.tagbahn.model.ServiceSummary;
 import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.GroupCount;
 import io.tagbahn.server.protocol.Grouping;
+import io.tagbahn.server.protocol.HashCodes;
 import io.tagbahn.server.protocol.InstanceGroup;
 import io.tagbahn.server.protocol.RecordFilter;
 import io.tagbahn.thrift.peer.Caller;
@@ -14,7 +15,6 @@ import io.tagbahn.thrift.peer.ServiceCounts;
 import io.tagbahn.wire.WireInventory;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,21 +28,21 @@ final class WireScans {
 
     static io.tagbahn.thrift.peer.RecordFilter toWire(RecordFilter filter) {
         return new io.tagbahn.thrift.peer.RecordFilter(
-                List.copyOf(filter.ids()),
-                List.copyOf(filter.services()),
-                List.copyOf(filter.entries()),
-                List.copyOf(filter.classes()),
-                List.copyOf(filter.terms()));
+                filter.ids().toList(),
+                filter.services().toList(),
+                filter.entries().toList(),
+                filter.classes().toList(),
+                filter.terms().toList());
     }
 
     static Optional<RecordFilter> filter(Caller request) {
         return Optional.ofNullable(request.getFilter())
                 .map(wire -> new RecordFilter(
-                        new HashSet<>(wire.getIds()),
-                        new HashSet<>(wire.getServices()),
-                        new HashSet<>(wire.getEntries()),
-                        new HashSet<>(wire.getClasses()),
-                        new HashSet<>(wire.getTerms())));
+                        new HashCodes(wire.getIds()),
+                        new HashCodes(wire.getServices()),
+                        new HashCodes(wire.getEntries()),
+                        new HashCodes(wire.getClasses()),
+                        new HashCodes(wire.getTerms())));
     }
 
     /** Returns empty for counts by service, which every release understands. */
@@ -51,7 +51,7 @@ final class WireScans {
             return Optional.empty();
         }
         var wire = new io.tagbahn.thrift.peer.Grouping(grouping.kind().name());
-        grouping.hashes().map(List::copyOf).ifPresent(wire::setHashes);
+        grouping.hashes().map(HashCodes::toList).ifPresent(wire::setHashes);
         return Optional.of(wire);
     }
 
@@ -62,7 +62,7 @@ final class WireScans {
                         .filter(kind -> kind.name().equals(wire.getKind()))
                         .findFirst()
                         .map(kind -> new Grouping(
-                                kind, Optional.ofNullable(wire.getHashes()).map(HashSet::new))))
+                                kind, Optional.ofNullable(wire.getHashes()).map(HashCodes::new))))
                 .orElse(Grouping.BY_SERVICE);
     }
 

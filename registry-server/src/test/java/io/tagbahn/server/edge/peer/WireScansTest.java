@@ -11,6 +11,7 @@ import io.tagbahn.model.RegistryFault;
 import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.GroupCount;
 import io.tagbahn.server.protocol.Grouping;
+import io.tagbahn.server.protocol.HashCodes;
 import io.tagbahn.server.protocol.InstanceGroup;
 import io.tagbahn.server.protocol.RecordFilter;
 import io.tagbahn.server.protocol.ReplicaStatus;
@@ -32,7 +33,12 @@ final class WireScansTest {
 
     @Test
     void filtersAndGroupingsSurviveTheWire() {
-        RecordFilter filter = new RecordFilter(Set.of(1), Set.of(2), Set.of(3), Set.of(4), Set.of(5, -6));
+        RecordFilter filter = new RecordFilter(
+                new HashCodes(Set.of(1)),
+                new HashCodes(Set.of(2)),
+                new HashCodes(Set.of(3)),
+                new HashCodes(Set.of(4)),
+                new HashCodes(Set.of(5, -6)));
         assertThat(WireScans.filter(new Caller().setFilter(WireScans.toWire(filter))))
                 .contains(filter);
         assertThat(WireScans.filter(new Caller())).isEmpty();
