@@ -2,6 +2,7 @@
 package io.tagbahn.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.HealthCheck;
@@ -15,6 +16,7 @@ import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.StoreKeys;
@@ -38,6 +40,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -150,6 +153,28 @@ final class ListingSimulationTest {
         if (nodes == 1) {
             assertThat(coordinator.stats().recordsListed() - listedBefore).isEqualTo(wanted);
         }
+    }
+
+    @Test
+    void joiningHomeAloneCannotSayThatAnInstanceIsNotRegistered() {
+        SimulatedCluster cluster = new SimulatedCluster(1, 3);
+        cluster.startAll(5);
+        IntStream.range(0, 100).forEach(i -> store(cluster, "s", Integer.toString(i), LEASE_MILLIS));
+        Cluster coordinator = cluster.node("n0").cluster;
+        cluster.start(5);
+        assertThat(cluster.runUntil(() -> coordinator.view().isJoining("n5"), Duration.ofSeconds(10)))
+                .isTrue();
+        InstanceId id = IntStream.range(0, 100)
+                .mapToObj(i -> new InstanceId("s" + i))
+                .filter(each -> coordinator.view().homes(each).contains("n5"))
+                .filter(each -> !coordinator.view().homes(each).contains("n0"))
+                .findFirst()
+                .orElseThrow();
+
+        coordinator.view().homes(id).stream().filter(home -> !home.equals("n5")).forEach(cluster::kill);
+
+        assertThatThrownBy(() -> await(cluster, coordinator.record(id, deadline(cluster))))
+                .hasCauseInstanceOf(NotReady.class);
     }
 
     @Test

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -204,24 +205,27 @@ public final class RecordReader {
     /**
      * Reads an instance's record from all its homes and returns the newest, or empty if there is none.
      *
-     * @return fails with {@link NotReady} if no home is reachable
+     * @return fails with {@link NotReady} if no home is reachable, except for joining ones that may not have the record yet
      */
     public CompletionStage<Optional<Change.RecordCopy>> of(InstanceId id, long deadlineNanos) {
         ClusterView view = ownership.view();
-        List<CompletionStage<CopyPage>> calls = new ArrayList<>();
+        Map<String, CompletionStage<CopyPage>> calls = new LinkedHashMap<>();
         for (String home : view.homes(id)) {
-            peers.get(home, view).ifPresent(replica -> calls.add(replica.copiesOf(home, List.of(id), deadlineNanos)));
+            peers.get(home, view)
+                    .ifPresent(replica -> calls.put(home, replica.copiesOf(home, List.of(id), deadlineNanos)));
         }
-        return Futures.all(calls).thenApply(done -> {
+        return Futures.all(List.copyOf(calls.values())).thenApply(done -> {
             Optional<Change.RecordCopy> newest = Optional.empty();
             long goneUpTo = 0;
-            int silent = 0;
-            for (CompletionStage<CopyPage> stage : calls) {
-                CompletableFuture<CopyPage> response = stage.toCompletableFuture();
+            boolean anySilent = false;
+            boolean anyServing = false;
+            for (Map.Entry<String, CompletionStage<CopyPage>> call : calls.entrySet()) {
+                CompletableFuture<CopyPage> response = call.getValue().toCompletableFuture();
                 if (response.isCompletedExceptionally()) {
-                    silent++;
+                    anySilent = true;
                     continue;
                 }
+                anyServing |= !view.isJoining(call.getKey());
                 for (Change change : response.join().changes()) {
                     if (change instanceof Change.RecordCopy record) {
                         newest = Optional.of(
@@ -233,7 +237,7 @@ public final class RecordReader {
             }
             long gone = goneUpTo;
             Optional<Change.RecordCopy> present = newest.filter(record -> record.generation() > gone);
-            if (present.isEmpty() && gone == 0 && silent > 0 && silent == calls.size()) {
+            if (present.isEmpty() && gone == 0 && anySilent && !anyServing) {
                 throw new NotReady(
                         "no home of instance " + id + " could be reached", Optional.of(Duration.ofSeconds(1)));
             }
