@@ -252,7 +252,8 @@ final class CallerReport {
         List<CallerRow> rows = firstRows(lines.values());
         List<String> incomplete = new ArrayList<>(recorded.incomplete());
         if (scanned == DegradedReason.INCOMPLETE) {
-            incomplete.add("Some registrations may be missing, because nodes are unreachable or still joining.");
+            incomplete.add(
+                    "Some registrations may be missing, because nodes are unreachable, joining or recovering from a restart.");
         }
         if (!uncertain.isEmpty()) {
             incomplete.add(uncertainty(uncertain));

@@ -168,7 +168,7 @@ public final class AllNamespaces {
                         analysis.addGap("Some registrations could not be read in time.");
                     } else if (reason == DegradedReason.INCOMPLETE) {
                         analysis.addGap(
-                                "Some registrations may be missing, because nodes are unreachable or still joining.");
+                                "Some registrations may be missing, because nodes are unreachable, joining or recovering from a restart.");
                     }
                     return analysis;
                 });
