@@ -347,11 +347,6 @@ public final class Cluster implements AutoCloseable {
                 .select(namespace, InstanceSelector.ALL, filter, from, limit, deadlineNanos);
     }
 
-    /** Returns true if the lease of an instance may come from a checkpoint, without a heartbeat since. */
-    public boolean isRestored(InstanceId id) {
-        return context.local().restored().all().includes(id);
-    }
-
     /** Reads instances from all their homes. */
     public CompletionStage<RecordBatch> newestRecords(List<InstanceId> ids, long deadlineNanos) {
         return RecordBatch.read(ids, view(), peers, context.readDeadline(deadlineNanos));

@@ -33,6 +33,7 @@ import java.util.Optional;
  * @param overriddenBy who set the override, if that is known
  * @param overriddenAt when the override was set, if that is known
  * @param operatorWeight the weight override, which may not be set
+ * @param restored whether the lease comes from a checkpoint, and has had no heartbeat since
  */
 public record RegistrationView(
         Instance instance,
@@ -45,7 +46,8 @@ public record RegistrationView(
         HealthVerdict health,
         Optional<String> overriddenBy,
         Optional<Instant> overriddenAt,
-        WeightOverride operatorWeight) {
+        WeightOverride operatorWeight,
+        boolean restored) {
 
     public RegistrationView {
         tags = List.copyOf(tags);
@@ -72,7 +74,8 @@ public record RegistrationView(
                 health,
                 Optional.empty(),
                 Optional.empty(),
-                WeightOverride.NONE);
+                WeightOverride.NONE,
+                false);
     }
 
     /** Returns a record as its users know it, without store keys. */
@@ -95,7 +98,8 @@ public record RegistrationView(
                 record.verdict(),
                 Optional.of(override.author()).filter(author -> overridden && !author.isEmpty()),
                 overridden ? Authors.timeOf(override.version()) : Optional.empty(),
-                record.override().weight().appliesTo(instance) ? override.weight() : WeightOverride.NONE);
+                record.override().weight().appliesTo(instance) ? override.weight() : WeightOverride.NONE,
+                record.restored());
     }
 
     /** Returns a copy that uses the given list of equal tags, so that views can share strings. */
@@ -115,7 +119,8 @@ public record RegistrationView(
                 health,
                 overriddenBy,
                 overriddenAt,
-                operatorWeight);
+                operatorWeight,
+                restored);
     }
 
     /** Returns the registration as it would be if nothing kept calls from it. */
@@ -199,13 +204,9 @@ public record RegistrationView(
                 && lease.minus(remaining).compareTo(ImportMetadata.trust(instance)) > 0;
     }
 
-    /**
-     * Returns false if the process may have gone: its lease is overdue, or only a checkpoint or a silent importer vouches for it.
-     *
-     * @param isRestored whether the lease comes from a checkpoint, and has had no heartbeat since
-     */
-    public boolean isConfirmed(boolean isRestored) {
-        return persistent() || !(isRestored || remaining.isZero() || hasSilentImporter());
+    /** Returns false if the process may have gone: its lease is overdue, or only a checkpoint or a silent importer vouches for it. */
+    public boolean isConfirmed() {
+        return persistent() || !(restored || remaining.isZero() || hasSilentImporter());
     }
 
     /** Like {@link #effective}, with the mark that lookups add to an unconfirmed copy. */

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.node.disk.TokenInbox;
+import io.tagbahn.server.protocol.RestoredLeases;
 import io.tagbahn.thrift.LeaseRef;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -176,6 +177,21 @@ class CheckpointTest {
         assertThat(ids("")).containsExactlyInAnyOrder("renewed", "late-heartbeat");
         assertThat(renews("late-heartbeat", late)).isTrue();
         eventually(() -> mark().equals("NONE"));
+    }
+
+    @Test
+    void renewedLeaseMakesADrainSafeAmongManyRestoredOnes() {
+        IntStream.rangeClosed(0, RestoredLeases.IDS_MAX).forEach(i -> register("cards-" + i));
+        long renewed = register("renewed");
+        awaitSaved("renewed");
+        node.kill();
+        start();
+        eventually(() -> web.get("/v1/services/cards/instances").status() == 200);
+        String drain = "/v1/instances/cards-0/status?ifSafe=true&allowIncomplete=true";
+
+        assertThat(web.put(drain, "{'status': 'draining'}").status()).isEqualTo(409);
+        assertThat(renews("renewed", renewed)).isTrue();
+        assertThat(web.put(drain, "{'status': 'draining'}").status()).isEqualTo(204);
     }
 
     @Test

@@ -3,10 +3,8 @@ package io.tagbahn.server.callers.report;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceChange;
-import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Origin.Family;
-import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.RecordedQuery;
@@ -38,7 +36,6 @@ final class WithdrawalReplay {
      */
     record Loss(RecordedLookup row, List<Group> used, List<Group> kept) {}
 
-    private final CallerRecord record;
     private final InstanceChange.Action action;
     private final CallerReplay before;
     private final CallerReplay after;
@@ -47,7 +44,6 @@ final class WithdrawalReplay {
     private final Map<Group, Set<Family>> families = new HashMap<>();
 
     WithdrawalReplay(CallerRecord record, Closure closure, List<RecordedLookup> rows, InstanceChange.Action action) {
-        this.record = record;
         this.action = action;
         this.before = new CallerReplay(record, closure, rows);
         this.after = new CallerReplay(record, closure, rows);
@@ -75,15 +71,11 @@ final class WithdrawalReplay {
         return counts;
     }
 
-    private Standing standing(RegistrationView registration) {
+    private static Standing standing(RegistrationView registration) {
         if (registration.status() != InstanceStatus.UP) {
             return Standing.UNAVAILABLE;
         }
-        Instance instance = registration.instance();
-        InstanceId key = StoreKeys.key(instance.namespace(), instance.id());
-        return registration.isConfirmed(record.sources().cluster().get().isRestored(key))
-                ? Standing.AVAILABLE
-                : Standing.UNCONFIRMED;
+        return registration.isConfirmed() ? Standing.AVAILABLE : Standing.UNCONFIRMED;
     }
 
     private void noteFamily(Group group, Instance instance) {
