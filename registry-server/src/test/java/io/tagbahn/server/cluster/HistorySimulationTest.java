@@ -207,6 +207,13 @@ class HistorySimulationTest {
         assertThat(HistoryScenario.random(1534).violations()).isEmpty();
     }
 
+    /** In this seed, an instance deregisters just after its expiry has been saved, and then all nodes lose power. */
+    @Tag("slow")
+    @Test
+    void deregistrationThatCancelsAnExpirySurvivesAPowerCut() {
+        assertThat(HistoryScenario.random(1932).violations()).isEmpty();
+    }
+
     /** A former home keeps a record for which it no longer gets heartbeats. */
     @Tag("slow")
     @ParameterizedTest(name = "seed {0}")

@@ -18,11 +18,13 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -48,7 +50,7 @@ public final class LeaseEventLog implements DepartureListener {
     /** The estimated heap size of an event without its texts. */
     private static final int EVENT_BYTES = 256;
 
-    /** The shortest time between two writes in the background. */
+    /** The shortest time between two writes in the background, unless a deregistration cancels an expiry. */
     private static final Duration SAVE_INTERVAL = Duration.ofSeconds(1);
 
     private record PartitionKey(Namespace namespace, boolean holdsDenials) {}
@@ -60,6 +62,9 @@ public final class LeaseEventLog implements DepartureListener {
     private static final class Partition {
         /** Oldest first. An event replaces the one with the same subject. */
         private final Map<Object, Logged> bySubject = new LinkedHashMap<>();
+
+        /** The instances whose expiry is logged, and that have not deregistered since. */
+        private final Set<InstanceId> expired = new HashSet<>();
 
         private long bytes;
 
@@ -173,9 +178,16 @@ public final class LeaseEventLog implements DepartureListener {
         partition.bySubject.put(subject, logged);
         partition.bytes += logged.bytes();
         bytes += logged.bytes();
+        if (event instanceof LeaseEvent.Expired) {
+            partition.expired.add(event.id());
+        }
+        boolean cancelsExpiry = event instanceof LeaseEvent.Deregistered && partition.expired.remove(event.id());
         while (bytes > BYTES_MAX) {
             Partition largest = Collections.max(partitions.values(), Comparator.comparingLong(each -> each.bytes));
             remove(largest, largest.oldest().getKey());
+        }
+        if (cancelsExpiry) {
+            save(); // the expiry may be on disk already, and would raise an alert after a crash
         }
     }
 
@@ -184,6 +196,9 @@ public final class LeaseEventLog implements DepartureListener {
         if (removed != null) {
             partition.bytes -= removed.bytes();
             bytes -= removed.bytes();
+            if (removed.event() instanceof LeaseEvent.Expired) {
+                partition.expired.remove(removed.event().id());
+            }
         }
     }
 
