@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 /** Reads the instances of one namespace or of all, bucket by bucket. Other namespaces add nothing to its cost. Writer only. */
 public final class BucketScan {
     /** Selects records before their snapshots are taken. */
-    public interface RecordTest {
+    public interface RecordPredicate {
         /** @param hashes the {@link RecordHashes}, which are the cheapest to read and must not be changed */
         boolean test(Instance instance, List<String> entries, int[] hashes);
     }
@@ -46,13 +46,17 @@ public final class BucketScan {
     }
 
     /** Visits snapshots of a bucket's records in no particular order. */
-    public void forEachRecord(int bucket, RecordTest isWanted, Now now, Consumer<InstanceSnapshot> visitor) {
+    public void forEachRecord(int bucket, RecordPredicate isWanted, Now now, Consumer<InstanceSnapshot> visitor) {
         records(bucket, isWanted).forEach(stored -> visitor.accept(state.snapshot(stored, now)));
     }
 
     /** Like {@link #forEachRecord}, but sorted by id, and only until the visitor returns false. */
     public void visitRecords(
-            int bucket, Optional<InstanceId> after, RecordTest isWanted, Now now, Predicate<InstanceSnapshot> visitor) {
+            int bucket,
+            Optional<InstanceId> after,
+            RecordPredicate isWanted,
+            Now now,
+            Predicate<InstanceSnapshot> visitor) {
         List<StoredInstance> records = records(bucket, isWanted);
         records.sort(Comparator.comparing(StoredInstance::id));
         visit(records, after, now, visitor);
@@ -68,7 +72,7 @@ public final class BucketScan {
         }
     }
 
-    private List<StoredInstance> records(int bucket, RecordTest isWanted) {
+    private List<StoredInstance> records(int bucket, RecordPredicate isWanted) {
         List<StoredInstance> records = new ArrayList<>();
         for (StoredInstance stored : instances.in(namespace, bucket)) {
             if (stored.isHome() && isWanted.test(stored.instance(), Arrays.asList(stored.entries()), stored.hashes())) {
