@@ -148,7 +148,11 @@ public record RegistrationView(
                         remaining,
                         operatorStatus,
                         operatorReason,
-                        health);
+                        health,
+                        Optional.empty(),
+                        Optional.empty(),
+                        WeightOverride.NONE,
+                        restored);
     }
 
     /** Returns true if the registration has no lease and lasts until it is deregistered. */
