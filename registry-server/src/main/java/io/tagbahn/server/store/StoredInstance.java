@@ -169,8 +169,9 @@ final class StoredInstance implements Posting {
         }
     }
 
+    /** Returns valid hashes even if another node has sent a record without entries. */
     int[] hashes() {
-        return hashes;
+        return hashes.length == 0 ? RecordHashes.of(instance, Arrays.asList(entries)) : hashes;
     }
 
     private void rehash() {

@@ -178,6 +178,21 @@ final class ListingSimulationTest {
     }
 
     @Test
+    void copyWithoutEntriesDoesNotBreakACount() {
+        SimulatedCluster cluster = new SimulatedCluster(1, 1);
+        cluster.startAll(1);
+        SimulatedNode node = cluster.node("n0");
+        Instance instance = Instance.of(new ServiceName("cards"), HostPort.parse("10.0.0.1:80"));
+        node.store.apply(
+                new Change.RecordCopy(instance, List.of(), 1, LEASE_MILLIS, LEASE_MILLIS, OperatorOverride.NONE, 0),
+                cluster.now());
+
+        ServiceCensus census = node.cluster.census(Namespace.DEFAULT, deadline(cluster));
+
+        assertThat(await(cluster, census.countAll()).byService()).containsOnlyKeys("cards");
+    }
+
+    @Test
     void scansFollowAnInstanceToItsNewHostAndTags() {
         SimulatedCluster cluster = new SimulatedCluster(1, 2);
         cluster.startAll(5);
