@@ -139,7 +139,7 @@ class CheckpointIT {
     /** Consul's API refuses reads until the node has listed its records. */
     private static List<Integer> overConsul(TestingWeb web, String service) {
         TestingWeb.Answer answer = await().pollDelay(Duration.ZERO)
-                .until(() -> web.get("/v1/health/service/" + service), each -> each.status() != 503);
+                .until(() -> web.get("/v1/health/service/" + service), each -> !each.isRetryable());
         assertThat(answer.header("x-consul-knownleader")).isEqualTo("true");
         return ports(answer.json().findValues("Port"));
     }

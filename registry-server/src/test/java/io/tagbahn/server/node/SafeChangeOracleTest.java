@@ -149,7 +149,7 @@ final class SafeChangeOracleTest {
         return await().atMost(PATIENCE)
                 .pollDelay(Duration.ZERO)
                 .pollInSameThread()
-                .until(() -> web.send(request), answer -> answer.status() != 503 && answer.status() != 429);
+                .until(() -> web.send(request), answer -> !answer.isRetryable());
     }
 
     private void put(String path, String body) {

@@ -214,11 +214,9 @@ class SmallHeapReadsIT {
                         head -> head.statusCode() == 500
                                 ? HttpResponse.BodySubscribers.ofString(StandardCharsets.UTF_8)
                                 : HttpResponse.BodySubscribers.replacing(""));
-        // As Consul does, its API refuses with 500 where the others use 503. Only the text tells that from an internal
-        // error.
         if (response.statusCode() == 500
                 && path.startsWith("/v1/health/")
-                && !response.body().contains("see the node's log")) {
+                && TestingWeb.isRetryable(500, response.body())) {
             System.out.println(path + " was refused: " + response.body());
             return 503;
         }

@@ -44,6 +44,10 @@ final class TestingWeb {
             return response.statusCode();
         }
 
+        boolean isRetryable() {
+            return TestingWeb.isRetryable(status(), response.body());
+        }
+
         String header(String name) {
             return response.headers().firstValue(name).orElse("");
         }
@@ -70,6 +74,14 @@ final class TestingWeb {
             String type = json().path("type").asText();
             return type.substring(type.lastIndexOf(':') + 1);
         }
+    }
+
+    /**
+     * Returns true if the node was overloaded or not ready. As Consul does, its API refuses with 500 where the others use 503.
+     * Only the text tells that from an internal error.
+     */
+    static boolean isRetryable(int status, String body) {
+        return status == 429 || status == 503 || (status == 500 && !body.contains("see the node's log"));
     }
 
     static String encoded(String text) {
