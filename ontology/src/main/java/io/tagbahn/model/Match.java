@@ -29,6 +29,9 @@ public record Match(String tag, Degree degree, int distance, List<String> explan
     /** The N-Triples comment that ends an explanation step if it is a tag that a reasoner read as a fact. */
     public static final String TAG = " # tag";
 
+    /** Replaces {@link #TAG} for a fact that the matching host did not itself register. */
+    public static final String FOREIGN_TAG = " # tag of another host";
+
     public Match {
         if (distance < 0) {
             throw new IllegalArgumentException("distance must be at least 0, got " + distance);

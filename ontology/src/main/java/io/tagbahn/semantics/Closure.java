@@ -7,6 +7,8 @@ import io.tagbahn.model.Match;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagWarning;
+import io.tagbahn.semantics.description.Facts;
+import io.tagbahn.semantics.description.OwnedIri;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -51,6 +53,7 @@ public final class Closure {
     private final List<String> names;
     private final Set<String> mentioned;
     private final List<Axiom> axioms;
+    private final Reasoning.Derivation derivation;
     private final Set<Axiom> derived;
     private final Optional<TagFacts> facts;
     private final Hierarchy terms;
@@ -73,13 +76,14 @@ public final class Closure {
     private Closure(
             Collection<Ontology> ontologies,
             OntologyScope scope,
-            List<Axiom> derived,
+            Reasoning.Derivation derived,
             List<Axiom> ofTags,
             Optional<TagFacts> facts,
             ConceptHistory history) {
         this.facts = facts;
         this.history = history;
-        this.derived = new HashSet<>(derived);
+        this.derivation = derived;
+        this.derived = new HashSet<>(derived.axioms());
         this.nodes = new HashMap<>();
         this.names = new ArrayList<>();
         this.mentioned = new HashSet<>();
@@ -87,7 +91,7 @@ public final class Closure {
         this.ranges = new HashMap<>();
         List<Ontology> ordered = byIri(ontologies);
         List<String> allWarnings = new ArrayList<>();
-        List<Axiom> allAxioms = new ArrayList<>(derived);
+        List<Axiom> allAxioms = new ArrayList<>(derived.axioms());
         allAxioms.addAll(ofTags);
         Set<Iri> seen = new HashSet<>();
         Set<String> shared = new HashSet<>();
@@ -147,6 +151,7 @@ public final class Closure {
         this.names = other.names;
         this.mentioned = other.mentioned;
         this.axioms = other.axioms;
+        this.derivation = other.derivation;
         this.derived = other.derived;
         this.facts = other.facts;
         this.terms = other.terms;
@@ -251,13 +256,14 @@ public final class Closure {
      */
     @Internal
     public static Closure of(Collection<Ontology> ontologies, OntologyScope scope, ConceptHistory history) {
-        Closure closure = new Closure(ontologies, scope, List.of(), List.of(), Optional.empty(), history);
+        Closure closure =
+                new Closure(ontologies, scope, Reasoning.Derivation.NONE, List.of(), Optional.empty(), history);
         closure.suggester(); // now, so that no request to a node waits for it
         return closure;
     }
 
     /** Adds the axioms that a reasoner derived from the ontologies. They do not change the {@link #version}. */
-    static Closure withDerived(Collection<Ontology> ontologies, OntologyScope scope, List<Axiom> derived) {
+    static Closure withDerived(Collection<Ontology> ontologies, OntologyScope scope, Reasoning.Derivation derived) {
         return new Closure(ontologies, scope, derived, List.of(), Optional.empty(), new ConceptHistory());
     }
 
@@ -265,10 +271,14 @@ public final class Closure {
     static Closure withFacts(
             Collection<Ontology> ontologies,
             OntologyScope scope,
-            List<Axiom> derived,
+            Reasoning.Derivation derived,
             List<Axiom> types,
             TagFacts facts) {
         return new Closure(ontologies, scope, derived, types, Optional.of(facts), new ConceptHistory());
+    }
+
+    Reasoning.Derivation derivation() {
+        return derivation;
     }
 
     /** Returns the tags that a reasoner has read, or empty if it reads only ontologies. */
@@ -311,11 +321,7 @@ public final class Closure {
         if (hasOntologies && tag instanceof Iri iri) {
             addUnknown(iri, unknown);
         } else if (hasOntologies && tag instanceof Statement statement) {
-            addUnknown(statement.subject(), unknown);
-            addUnknown(statement.predicate(), unknown);
-            if (statement.object() instanceof Iri object) {
-                addUnknown(object, unknown);
-            }
+            Facts.writtenTerms(statement).forEach(term -> addUnknown(term, unknown));
         }
         return unknown;
     }
@@ -381,10 +387,13 @@ public final class Closure {
         if (tag instanceof Iri iri) {
             warnAbout(tag, iri, found);
         } else if (tag instanceof Statement statement) {
-            warnAbout(tag, statement.subject(), found);
-            warnAbout(tag, statement.predicate(), found);
-            if (statement.object() instanceof Iri object) {
-                warnAbout(tag, object, found);
+            // A description is full of links and undeclared properties, which are no mistakes.
+            boolean mayBeUnknown = OwnedIri.isOwned(statement.subject())
+                    && !statement.predicate().equals(Statement.RDF_TYPE);
+            for (Iri term : Facts.writtenTerms(statement)) {
+                if (!mayBeUnknown || knows(term) || probablyMeant(term).isPresent()) {
+                    warnAbout(tag, term, found);
+                }
             }
             found.addAll(DomainRangeCheck.of(this, statement));
         } else {

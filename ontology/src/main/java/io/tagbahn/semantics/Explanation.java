@@ -8,6 +8,7 @@ import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.Term;
+import io.tagbahn.semantics.description.DescriptionText;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -43,7 +44,10 @@ final class Explanation {
             }
             shape.object().ifPresent(requested -> explanation.term(requested, object));
         }
-        closure.facts().ifPresent(explanation::appendFacts);
+        if (closure.facts().isPresent()) {
+            explanation.appendFacts(closure.facts().get());
+            explanation.axioms.replaceAll(DescriptionText::withOriginalNames);
+        }
         return explanation.axioms;
     }
 

@@ -5,11 +5,17 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.Literal;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
-import io.tagbahn.model.Term;
+import io.tagbahn.semantics.description.Facts;
+import io.tagbahn.semantics.description.OwnedIri;
+import io.tagbahn.semantics.description.WholeDescriptions;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.jena.datatypes.BaseDatatype;
 import org.apache.jena.datatypes.RDFDatatype;
 import org.apache.jena.datatypes.TypeMapper;
@@ -24,56 +30,77 @@ final class FactInput {
     /** Memory of a tag's triple with its own terms and its index entries, in the facts of a {@link ReasoningBudget}. */
     private static final int TAG_FACTS = 2;
 
+    /** The datatype of a literal that Jena cannot create, such as a duration that overflows its fields. */
+    private static final String UNREADABLE = "urn:tagbahn:reasoning:unreadable";
+
     private final Collection<String> spellings;
     private final List<String> accepted = new ArrayList<>();
     private final List<String> illTyped = new ArrayList<>();
     private final List<Axiom> types = new ArrayList<>();
+    private final Predicate<String> readsPredicate;
+    private List<String> incomplete = List.of();
 
-    FactInput(Collection<String> spellings) {
+    FactInput(Collection<String> spellings, Predicate<String> readsPredicate) {
         this.spellings = spellings;
+        this.readsPredicate = readsPredicate;
+    }
+
+    static String predicateOf(String spelling) {
+        int start = spelling.indexOf('>') + "> <".length();
+        return spelling.substring(start, spelling.indexOf('>', start));
     }
 
     /** @param predicates those of the triples that the reasoner needs */
     void addTo(Graph data, List<Node> predicates, ReasoningBudget budget) {
         budget.charge((long) TAG_FACTS * spellings.size());
         // Sorted, so that the conclusions do not depend on the order of the registrations.
-        for (String spelling : spellings.stream().sorted().toList()) {
-            budget.charge(spelling.length() / ReasoningBudget.FACT_BYTES);
-            Statement fact = (Statement) Tag.parse(spelling);
-            Optional<Node> object = nodeOf(fact.object());
-            if (object.isEmpty()) {
-                illTyped.add(spelling);
-                continue;
-            }
-            accepted.add(spelling);
-            if (fact.predicate().equals(Statement.RDF_TYPE)
-                    && fact.object() instanceof Iri type
-                    && !type.equals(fact.subject())) {
-                types.add(new Axiom(AxiomKind.TYPE, fact.subject().value(), type.value()));
-            }
-            Node predicate = Vocabulary.node(fact.predicate().value());
-            if (predicates.contains(Node.ANY) || predicates.contains(predicate)) {
-                data.add(Triple.create(Vocabulary.node(fact.subject().value()), predicate, object.get()));
+        WholeDescriptions whole =
+                new WholeDescriptions(spellings.stream().sorted().distinct().toList());
+        incomplete = List.copyOf(whole.diagnostics());
+        Map<Iri, Node> nodes = new HashMap<>();
+        Function<Iri, Node> shared = iri -> nodes.computeIfAbsent(iri, key -> Vocabulary.node(key.value()));
+        for (String spelling : whole.facts()) {
+            if (readsPredicate.test(predicateOf(spelling))) {
+                budget.charge(spelling.length() / ReasoningBudget.FACT_BYTES);
+                accept(spelling, shared)
+                        .filter(triple -> predicates.contains(Node.ANY) || predicates.contains(triple.getPredicate()))
+                        .ifPresent(data::add);
             }
         }
     }
 
-    /** Returns empty for an ill-typed literal, NaN and infinity, because Jena ends the whole run when a rule compares one. */
-    private static Optional<Node> nodeOf(Term term) {
-        if (!(term instanceof Literal literal)) {
-            return Optional.of(Vocabulary.node(((Iri) term).value()));
+    private Optional<Triple> accept(String spelling, Function<Iri, Node> nodes) {
+        Statement fact = (Statement) Tag.parse(spelling);
+        Node object = fact.object() instanceof Literal literal ? nodeOf(literal) : nodes.apply((Iri) fact.object());
+        // A description keeps such a fact, or else a rule about its absence would select the provider.
+        if (object.isLiteral() && !isComparable(object) && !OwnedIri.isOwned(fact.subject())) {
+            illTyped.add(spelling);
+            return Optional.empty();
         }
+        accepted.add(spelling);
+        Node subject = nodes.apply(fact.subject());
+        boolean isType = Facts.isType(fact.predicate());
+        if (isType && !object.equals(subject) && !Vocabulary.isReserved(object.getURI())) {
+            types.add(new Axiom(AxiomKind.TYPE, subject.getURI(), object.getURI()));
+        }
+        return Optional.of(Triple.create(subject, nodes.apply(isType ? Statement.RDF_TYPE : fact.predicate()), object));
+    }
+
+    private static Node nodeOf(Literal literal) {
         try {
-            Node node = literal.language()
+            return literal.language()
                     .map(language -> NodeFactory.createLiteralLang(literal.lexical(), language))
                     .orElseGet(() -> NodeFactory.createLiteralDT(
                             literal.lexical(), datatype(literal.datatype().value())));
-            return node.getLiteral().isWellFormed() && !isNonFinite(node.getLiteralValue())
-                    ? Optional.of(node)
-                    : Optional.empty();
         } catch (RuntimeException e) {
-            return Optional.empty(); // such as a duration that overflows Jena's fields
+            return NodeFactory.createLiteralDT(literal.lexical(), new BaseDatatype(UNREADABLE));
         }
+    }
+
+    private static boolean isComparable(Node literal) {
+        return !literal.getLiteralDatatypeURI().equals(UNREADABLE)
+                && literal.getLiteral().isWellFormed()
+                && !isNonFinite(literal.getLiteralValue());
     }
 
     private static boolean isNonFinite(Object value) {
@@ -89,7 +116,11 @@ final class FactInput {
     }
 
     TagFacts accepted() {
-        return new TagFacts(accepted);
+        return new TagFacts(accepted, incomplete);
+    }
+
+    List<String> incomplete() {
+        return incomplete;
     }
 
     List<String> illTyped() {

@@ -102,7 +102,14 @@ final class IndexSearch {
             shape.subject().ifPresent(term -> warnAbout(term, diagnostics));
             shape.predicate().ifPresent(term -> warnAbout(term, diagnostics));
             shape.object().ifPresent(term -> warnAbout(term, diagnostics));
+            shape.predicate()
+                    .filter(term -> closure.derivation().concludedPredicates().contains(term.value()))
+                    .ifPresent(term -> diagnostics.add("a rule concludes statements with " + term
+                            + ", but a pattern matches only registered tags; let a rule conclude a type, as in"
+                            + " (?provider rdf:type :concept), and ask for that concept"));
         }
+        diagnostics.addAll(closure.derivation().diagnostics());
+        closure.facts().ifPresent(facts -> diagnostics.addAll(facts.incomplete()));
         return diagnostics;
     }
 

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 /** The triples of one document. This is the only class that runs Jena's parsers, and it lets them fetch nothing. */
 final class RdfDocument {
 
+    /** Starts the warning about a triple with a malformed term. */
+    static final String IGNORED_TRIPLE = "ignored a triple that matching does not use, because ";
+
     private static final int PREFIXES_MAX = 1_000;
     private static final int LOCATED_MAX = 5;
 
@@ -266,8 +269,7 @@ final class RdfDocument {
                     }
                     warnings.add(
                             "triples with a malformed term",
-                            "ignored a triple that matching does not use, because " + defect
-                                    + located.getOrDefault(defect, ""));
+                            IGNORED_TRIPLE + defect + located.getOrDefault(defect, ""));
                     return false;
                 }
             }

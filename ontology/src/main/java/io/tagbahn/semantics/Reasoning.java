@@ -4,6 +4,8 @@ package io.tagbahn.semantics;
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
+import io.tagbahn.semantics.rules.RuleTerms;
+import io.tagbahn.semantics.rules.StandardRules;
 import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,8 +15,14 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.rdf.model.Model;
@@ -24,7 +32,6 @@ import org.apache.jena.reasoner.rulesys.GenericRuleReasoner;
 import org.apache.jena.reasoner.rulesys.OWLMicroReasoner;
 import org.apache.jena.reasoner.rulesys.OWLMicroReasonerFactory;
 import org.apache.jena.reasoner.rulesys.RDFSRuleReasonerFactory;
-import org.apache.jena.reasoner.rulesys.Rule;
 import org.apache.jena.sparql.graph.GraphFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,33 +65,7 @@ public final class Reasoning {
     private static final Logger log = LoggerFactory.getLogger(Reasoning.class);
 
     private static final int CLASSES_LOGGED_MAX = 10;
-
-    /**
-     * OWL Micro classifies individuals but not classes, and tags mostly name classes. OWL Mini does both, but is too slow
-     * for ontologies of realistic size. The restriction rules follow the scm rules of OWL 2 RL.
-     */
-    private static final String CLASSIFICATION = """
-            @prefix t: <urn:tagbahn:reasoning:>
-            [(?i owl:intersectionOf ?list) -> (?list t:in owl:intersectionOf)]
-            [(?list t:in owl:intersectionOf) (?list rdf:rest ?rest) -> (?rest t:in owl:intersectionOf)]
-            [(?list t:in owl:intersectionOf) (?list rdf:rest rdf:nil) (?list rdf:first ?d) (?c rdfs:subClassOf ?d)
-                -> (?c t:underAll ?list)]
-            [(?c t:underAll ?rest) (?list rdf:rest ?rest) (?list rdf:first ?d) (?c rdfs:subClassOf ?d)
-                -> (?c t:underAll ?list)]
-            [(?i owl:intersectionOf ?list) (?c t:underAll ?list) -> (?c rdfs:subClassOf ?i)]
-
-            [(?r owl:onProperty ?p) -> (?r t:within ?p)]
-            [(?r owl:onProperty ?p) (?p rdfs:subPropertyOf ?q) -> (?r t:within ?q)]
-            [(?r owl:someValuesFrom ?c) -> (?r t:some ?c)]
-            [(?r owl:hasValue ?v) (?v rdf:type ?c) -> (?r t:some ?c)]
-            [(?r t:some ?c) (?c rdfs:subClassOf ?d) -> (?r t:some ?d)]
-            [(?s owl:someValuesFrom ?c) (?s owl:onProperty ?p) (?r t:some ?c) (?r t:within ?p)
-                -> (?r rdfs:subClassOf ?s)]
-            [(?s owl:hasValue ?v) (?s owl:onProperty ?p) (?r owl:hasValue ?v) (?r t:within ?p)
-                -> (?r rdfs:subClassOf ?s)]
-            [(?r owl:allValuesFrom ?c) (?r owl:onProperty ?p) (?c rdfs:subClassOf ?d) (?s owl:allValuesFrom ?d)
-                (?s owl:onProperty ?p) -> (?r rdfs:subClassOf ?s)]
-            """;
+    private static final int ONTOLOGIES_NAMED_MAX = 3;
 
     private final Optional<RuleSet> rules;
     private final Optional<Graph> model;
@@ -95,12 +76,33 @@ public final class Reasoning {
 
     private final boolean readsTags;
 
+    /** The ontologies that the reasoner does not read. */
+    private final Set<Iri> excluded;
+
+    /**
+     * What a run of the reasoner adds to a closure.
+     *
+     * @param axioms the conclusions that no document states
+     * @param diagnostics what every answer should say about the run
+     * @param concludedPredicates those of the facts that the rules conclude, which no query matches
+     */
+    record Derivation(List<Axiom> axioms, List<String> diagnostics, Set<String> concludedPredicates) {
+
+        static final Derivation NONE = new Derivation(List.of(), List.of(), Set.of());
+    }
+
     private Reasoning(Optional<RuleSet> rules, Optional<Graph> model, boolean isRdfs) {
-        this(rules, model, ReasoningLimits.DEFAULT, isRdfs, /* readsTags= */ false);
+        this(rules, model, ReasoningLimits.DEFAULT, isRdfs, /* readsTags= */ false, Set.of());
     }
 
     private Reasoning(
-            Optional<RuleSet> rules, Optional<Graph> model, ReasoningLimits limits, boolean isRdfs, boolean readsTags) {
+            Optional<RuleSet> rules,
+            Optional<Graph> model,
+            ReasoningLimits limits,
+            boolean isRdfs,
+            boolean readsTags,
+            Set<Iri> excluded) {
+        this.excluded = excluded;
         this.readsTags = readsTags;
         this.isRdfs = isRdfs;
         this.rules = rules;
@@ -176,21 +178,33 @@ public final class Reasoning {
 
     /** Replaces {@link ReasoningLimits#DEFAULT}. */
     public Reasoning withLimits(ReasoningLimits newLimits) {
-        return new Reasoning(rules, model, newLimits, isRdfs, readsTags);
+        return new Reasoning(rules, model, newLimits, isRdfs, readsTags, excluded);
+    }
+
+    /**
+     * Hides one more ontology from the reasoner, such as another team's large one that makes it exceed its limits. The
+     * hierarchy that the ontology states still matches.
+     *
+     * @param ontology the IRI under which it was uploaded
+     */
+    public Reasoning withoutOntology(Iri ontology) {
+        Set<Iri> more = new HashSet<>(excluded);
+        more.add(ontology);
+        return new Reasoning(rules, model, limits, isRdfs, readsTags, Set.copyOf(more));
     }
 
     /**
      * Makes the reasoner also read the statement tags of the client's namespace as facts. It runs again whenever they change.
      *
      * <p>If the reasoner places a term under a concept, the hosts that have that term as a tag, or as the subject of a tag
-     * {@code S a C}, match the concept. Tags whose subject, predicate or class belongs to RDF, RDFS, OWL or SKOS are left out, and so
-     * are those with a literal that is ill-typed, NaN or infinite.
+     * {@code S a C}, match the concept. Tags that state axioms are left out.
      *
-     * <p>A fact is about its subject, whoever registered it, and ends with its last registration. The application thus trusts
-     * everybody who may register in the namespace.
+     * <p>A {@link Description} is read whole or not at all, and its provider is its own. Any other fact is about its subject,
+     * whoever registered it, and ends with its last registration; it is left out if its literal is ill-typed, NaN or infinite.
+     * The application trusts everybody who may register in the namespace.
      */
     public Reasoning withTags() {
-        return new Reasoning(rules, model, limits, isRdfs, /* readsTags= */ true);
+        return new Reasoning(rules, model, limits, isRdfs, /* readsTags= */ true, excluded);
     }
 
     /** Whether the reasoner {@linkplain #withTags reads the tags}. */
@@ -233,9 +247,44 @@ public final class Reasoning {
                     "compile() cannot read tags; pass this reasoning to SemanticIndex.over or SemanticCopy.of");
         }
         List<Ontology> all = documents(ontologies);
-        return rules.isEmpty()
-                ? Closure.of(all, scope)
-                : Closure.withDerived(all, scope, derive(all, scope, new FactInput(List.of()), memory));
+        if (rules.isEmpty()) {
+            return Closure.of(all, scope);
+        }
+        Derivation derivation = derive(all, scope, new FactInput(List.of(), predicate -> false), terms(), memory);
+        derivation.diagnostics().forEach(log::warn);
+        return Closure.withDerived(all, scope, derivation);
+    }
+
+    /**
+     * Returns a digest of everything but the limits, which is the same in every process. It ignores the labels of blank nodes.
+     *
+     * @hidden
+     */
+    @Internal
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
+    public String fingerprint() {
+        List<String> parts = new ArrayList<>(List.of("tags " + readsTags + ", model " + hasModel()));
+        excluded.forEach(ontology -> parts.add("without " + ontology));
+        rules.ifPresent(set -> {
+            parts.add(set.rules().toString());
+            set.hooks().forEach(hook -> parts.add(hook.getClass().getName()));
+        });
+        Stream.concat(model.stream(), rules.map(RuleSet::schema).stream())
+                .flatMap(graph -> graph.stream())
+                .forEach(triple -> parts.add(triple.toString().replaceAll("_:\\S+", "_")));
+        Collections.sort(parts);
+        return OntologyParser.sha256(String.join("\n", parts).getBytes(StandardCharsets.UTF_8));
+    }
+
+    RuleTerms terms() {
+        return RuleTerms.of(rules.map(RuleSet::rules).orElse(List.of()));
+    }
+
+    /** Returns those of the {@link #documents} that the reasoner reads. */
+    List<Ontology> included(List<Ontology> documents) {
+        return documents.stream()
+                .filter(ontology -> !excluded.contains(ontology.iri()))
+                .toList();
     }
 
     /** Returns the ontologies, the model and the reasoner's own schema. */
@@ -250,7 +299,38 @@ public final class Reasoning {
     }
 
     /** Runs the reasoner over the {@link #documents} and the facts, and returns the conclusions that they do not state. */
-    List<Axiom> derive(List<Ontology> all, OntologyScope scope, FactInput facts, MemoryBudget memory) {
+    Derivation derive(
+            List<Ontology> documents, OntologyScope scope, FactInput facts, RuleTerms terms, MemoryBudget memory) {
+        List<Ontology> included = included(documents);
+        List<String> diagnostics = new ArrayList<>();
+        excluded.stream()
+                .filter(iri ->
+                        documents.stream().noneMatch(ontology -> ontology.iri().equals(iri)))
+                .map(iri -> "the reasoner is to leave out the ontology " + iri + ", but there is none with that IRI")
+                .sorted()
+                .forEachOrdered(diagnostics::add);
+        try {
+            List<Axiom> axioms = run(included, scope, facts, memory);
+            return new Derivation(axioms, List.copyOf(diagnostics), terms.concluded());
+        } catch (InvalidArgument e) {
+            throw hasModel() || included.size() < 2
+                    ? e
+                    : new InvalidArgument(e.field(), e.reason() + largest(included));
+        }
+    }
+
+    private static String largest(List<Ontology> ontologies) {
+        return ontologies.stream()
+                .sorted(Comparator.comparingInt(Ontology::triples).reversed())
+                .limit(ONTOLOGIES_NAMED_MAX)
+                .map(ontology -> ontology.iri() + " (" + ontology.triples() + " triples)")
+                .collect(Collectors.joining(
+                        ", ",
+                        "; the largest ontologies are ",
+                        "; leave out one that you do not need with Reasoning.withoutOntology or --without-ontology"));
+    }
+
+    private List<Axiom> run(List<Ontology> all, OntologyScope scope, FactInput facts, MemoryBudget memory) {
         DerivedAxioms derived = ReasoningBudget.run(limits, memory, budget -> {
             boolean axiomsSuffice = isRdfs && ReasonerInput.hasNoAxiomAliases(all);
             List<Node> predicates = axiomsSuffice ? ReasonerInput.AXIOM_PREDICATES : ReasonerInput.ALL_PREDICATES;
@@ -276,8 +356,7 @@ public final class Reasoning {
         }
 
         static Reasoner owl() {
-            return new OWLMicroReasoner(OWLMicroReasonerFactory.theInstance())
-                    .addRules(Rule.parseRules(CLASSIFICATION));
+            return new OWLMicroReasoner(OWLMicroReasonerFactory.theInstance()).addRules(StandardRules.classification());
         }
 
         static Reasoner rules(String name, byte[] document) {

@@ -83,6 +83,10 @@ public final class Reasons {
     }
 
     private static String inRdf(String axiom, UnaryOperator<String> abbreviate) {
+        if (axiom.endsWith(Match.FOREIGN_TAG)) {
+            return abbreviate.apply(axiom.substring(0, axiom.length() - Match.FOREIGN_TAG.length()))
+                    + " (registered by another host)";
+        }
         if (axiom.endsWith(Match.TAG)) {
             return abbreviate.apply(axiom.substring(0, axiom.length() - Match.TAG.length())) + " (a registered tag)";
         }

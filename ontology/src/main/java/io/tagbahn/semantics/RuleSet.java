@@ -2,6 +2,7 @@
 package io.tagbahn.semantics;
 
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.semantics.rules.StandardRules;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,16 +38,6 @@ import org.jspecify.annotations.Nullable;
  */
 record RuleSet(List<Rule> rules, List<RulePreprocessHook> hooks, Graph schema) {
 
-    /** Replaces Jena's transitive closure cache, whose memory is quadratic in the depth and cannot be metered. */
-    private static final String TRANSITIVITY = """
-            [(?a rdfs:subClassOf ?b) (?b rdfs:subClassOf ?c) -> (?a rdfs:subClassOf ?c)]
-            [(?a rdfs:subPropertyOf ?b) (?b rdfs:subPropertyOf ?c) -> (?a rdfs:subPropertyOf ?c)]
-            [(?a rdfs:subClassOf ?b) notFunctor(?b) -> (?a rdfs:subClassOf ?a) (?b rdfs:subClassOf ?b)]
-            [(?a rdfs:subPropertyOf ?b) -> (?a rdfs:subPropertyOf ?a) (?b rdfs:subPropertyOf ?b)]
-            [axiomAlias: (?p rdfs:subPropertyOf rdfs:subClassOf) (?a ?p ?b) -> (?a rdfs:subClassOf ?b)]
-            [axiomAlias: (?p rdfs:subPropertyOf rdfs:subPropertyOf) (?a ?p ?b) -> (?a rdfs:subPropertyOf ?b)]
-            """;
-
     private static final String INFERRED_SCHEMA = "a schema that has a reasoner of its own";
 
     private static final Set<Class<?>> JENA_HOOKS = Set.of(OWLRuleTranslationHook.class, RDFSCMPPreprocessHook.class);
@@ -54,7 +45,7 @@ record RuleSet(List<Rule> rules, List<RulePreprocessHook> hooks, Graph schema) {
     /** @throws InvalidArgument if the reasoner is not rule-based, or one of its rules is not allowed */
     static RuleSet of(Reasoner reasoner) {
         if (reasoner.getClass() == TransitiveReasoner.class) {
-            return new RuleSet(Rule.parseRules(TRANSITIVITY), List.of(), schema((TransitiveReasoner) reasoner));
+            return new RuleSet(StandardRules.transitivity(), List.of(), schema((TransitiveReasoner) reasoner));
         }
         if (!(reasoner instanceof FBRuleReasoner ruleReasoner)) {
             throw unbounded(reasoner.getClass().getName());
@@ -130,7 +121,7 @@ record RuleSet(List<Rule> rules, List<RulePreprocessHook> hooks, Graph schema) {
         } else if (!GenericRuleReasoner.HYBRID.equals(mode)) {
             rules.removeIf(rule -> rule.isBackward() && rule.bodyLength() > 0);
         } else if (Boolean.TRUE.equals(setting(reasoner, "enableTGCCaching"))) {
-            rules.addAll(Rule.parseRules(TRANSITIVITY));
+            rules.addAll(StandardRules.transitivity());
         }
         if (setting(reasoner, "preprocessorHooks") instanceof Collection<?> configured) {
             for (Object hook : configured) {

@@ -7,6 +7,8 @@ import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.Term;
+import io.tagbahn.semantics.description.Facts;
+import io.tagbahn.semantics.description.OwnedIri;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -112,7 +114,7 @@ final class Segment {
             PositionFilter filter = filter(concept.concept(), query.mode(), work);
             scan(filter, concepts, query.mode(), false, tag -> true, scores, work);
             if (query.subjects()) {
-                scan(filter, subjects, query.mode(), true, tag -> true, scores, work);
+                scan(filter, subjects, query.mode(), true, this::advertisesSubject, scores, work);
             } else if (closure.facts().isPresent() && query.mode() != MatchMode.COVER) {
                 // Read as a fact, "S a C" names the provider S, so it matches every concept that S is under.
                 PositionFilter under = filter(concept.concept(), MatchMode.SPECIALISE, work);
@@ -129,6 +131,11 @@ final class Segment {
             matchShape(shape, query.mode(), scores, work);
         }
         return scores.bestFirst();
+    }
+
+    /** Of the nodes that a description mentions, only the provider makes its host match. */
+    private boolean advertisesSubject(int tag) {
+        return OwnedIri.subjectOf(tags[tag]).map(OwnedIri::isProvider).orElse(!tags[tag].contains(Facts.TYPE.value()));
     }
 
     private void scan(

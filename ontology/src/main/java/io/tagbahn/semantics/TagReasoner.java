@@ -3,11 +3,14 @@ package io.tagbahn.semantics;
 
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.model.Iri;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.description.Facts;
+import io.tagbahn.semantics.description.OwnedIri;
+import io.tagbahn.semantics.rules.RuleTerms;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Runs a reasoner over one version of the ontologies, together with the tags of a namespace. Immutable and thread-safe.
@@ -18,18 +21,31 @@ import java.util.List;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class TagReasoner {
 
-    /** @param illTyped the tags that were left out, because their literals are not valid for their datatypes, or are NaN or infinite */
-    public record Conclusions(Closure closure, List<String> illTyped) {}
+    /**
+     * The result of a run. The closure adds the last two lists to the diagnostics of every query.
+     *
+     * @param illTyped the plain tags that were left out, because their literals are not valid for their datatypes, or are NaN or infinite
+     * @param incomplete messages about the descriptions that were left out
+     * @param diagnostics other messages, such as those about builtins that failed on a value
+     */
+    public record Conclusions(
+            Closure closure, List<String> illTyped, List<String> incomplete, List<String> diagnostics) {}
 
     private final Reasoning reasoning;
     private final List<Ontology> ontologies;
     private final Closure stated;
+    private final RuleTerms terms;
+    private final Predicate<String> readsPredicate;
 
     /** Copies the reasoning's model, if it has one. The reasoner does not run yet. */
     public TagReasoner(Reasoning reasoning, Collection<Ontology> ontologies, OntologyScope scope) {
         this.reasoning = reasoning;
         this.ontologies = reasoning.documents(ontologies);
-        this.stated = Closure.withDerived(this.ontologies, scope, List.of());
+        this.stated = Closure.withDerived(this.ontologies, scope, Reasoning.Derivation.NONE);
+        this.terms = reasoning.terms();
+        this.readsPredicate = terms.readUnder(reasoning.included(this.ontologies).stream()
+                .map(Ontology::graph)
+                .toList());
     }
 
     /**
@@ -37,22 +53,18 @@ public final class TagReasoner {
      * the schema.
      */
     public static boolean isFact(Tag tag) {
-        if (!(tag instanceof Statement statement) || isSchemaTerm(statement.subject())) {
-            return false;
-        }
-        return statement.predicate().equals(Statement.RDF_TYPE)
-                ? statement.object() instanceof Iri type && !isSchemaTerm(type)
-                : !isSchemaTerm(statement.predicate());
+        return tag instanceof Statement statement && Facts.isFact(statement);
     }
 
-    private static boolean isSchemaTerm(Iri term) {
-        String iri = term.value();
-        return Vocabulary.isReserved(iri) || iri.startsWith(Vocabulary.SKOS) || isTermOfRules(iri);
-    }
-
-    /** The OWL rules, ours and Jena's, keep what they know about the schema in terms of their own. */
-    private static boolean isTermOfRules(String iri) {
-        return iri.startsWith("urn:tagbahn:reasoning:") || iri.startsWith("urn:x-hp-");
+    /**
+     * Returns whether adding or removing a fact can change the conclusions. Every statement of a description can, because it
+     * decides whether the description is whole.
+     *
+     * @param fact the canonical spelling of a tag that {@linkplain #isFact states a fact}
+     */
+    public boolean reads(String fact) {
+        return readsPredicate.test(FactInput.predicateOf(fact))
+                || OwnedIri.subjectOf(fact).isPresent();
     }
 
     /** Returns the closure of the ontologies alone, without any conclusion of the reasoner. */
@@ -67,12 +79,14 @@ public final class TagReasoner {
      * @throws InvalidArgument if a limit is exceeded or a rule fails
      */
     public Conclusions conclude(Collection<String> facts, MemoryBudget memory) {
-        FactInput input = new FactInput(facts);
+        FactInput input = new FactInput(facts, readsPredicate);
         try {
-            List<Axiom> derived = reasoning.derive(ontologies, stated.scope(), input, memory);
+            Reasoning.Derivation derived = reasoning.derive(ontologies, stated.scope(), input, terms, memory);
             return new Conclusions(
                     Closure.withFacts(ontologies, stated.scope(), derived, input.types(), input.accepted()),
-                    input.illTyped());
+                    input.illTyped(),
+                    input.incomplete(),
+                    derived.diagnostics());
         } catch (InvalidArgument e) {
             throw new InvalidArgument(e.field(), e.reason() + " (tags that state facts: " + facts.size() + ")");
         }

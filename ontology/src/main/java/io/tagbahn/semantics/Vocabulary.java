@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.semantics.description.Facts;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.NodeFactory;
 
 /** The namespaces that matching uses. The terms of rdf, rdfs, owl and xsd are reserved and cannot be redefined. */
 final class Vocabulary {
 
-    static final String RDF = "http://www.w3.org/1999/02/22-rdf-syntax-ns#";
-    static final String RDFS = "http://www.w3.org/2000/01/rdf-schema#";
-    static final String OWL = "http://www.w3.org/2002/07/owl#";
-    static final String XSD = "http://www.w3.org/2001/XMLSchema#";
-    static final String SKOS = "http://www.w3.org/2004/02/skos/core#";
+    static final String RDF = Facts.RDF;
+    static final String RDFS = Facts.RDFS;
+    static final String OWL = Facts.OWL;
+    static final String XSD = Facts.XSD;
+    static final String SKOS = Facts.SKOS;
 
     private Vocabulary() {}
 

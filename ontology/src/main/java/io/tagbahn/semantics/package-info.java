@@ -19,6 +19,9 @@
  *       turns their conclusions into axioms for a closure. {@code TagReasoner} adds the registered tags as facts.
  * </ul>
  *
+ * <p>{@link Description} turns a provider's RDF document into tags, with the package {@code description}. The package {@code
+ * rules} analyses rules. Neither depends on this package.
+ *
  * <p>On a first reading, skip the classes whose names end in {@code Precheck}, {@code Repair}, {@code Cost} or
  * {@code Lint}. They deal with malformed, oversized or mistaken documents.
  *

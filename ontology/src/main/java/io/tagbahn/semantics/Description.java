@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.description.DescriptionEncoder;
+import io.tagbahn.semantics.description.DescriptionText;
+import io.tagbahn.text.BadTextFile;
+import io.tagbahn.text.TextFile;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.jena.graph.Graph;
+import org.apache.jena.graph.Node;
+import org.apache.jena.graph.Triple;
+import org.apache.jena.rdf.model.Model;
+import org.apache.jena.rdf.model.Resource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a provider says about itself in RDF, as tags to register. Immutable and thread-safe.
+ *
+ * <pre>{@code
+ * registry.register(instance, Description.read(Path.of("acme.ttl")).tags());
+ * }</pre>
+ *
+ * <p>The provider is the resource that you name, or else {@code <>}, or else the only resource that no other refers to. It
+ * needs a type, and only its types make the host match a concept.
+ *
+ * <p>A description owns its provider, its blank nodes and its relative IRIs. Their IRIs become the provider's IRI followed
+ * by a digest of the content, so replicas share their tags, and the facts of one version never select another. A reasoner
+ * {@linkplain Reasoning#withTags that reads tags} reads the owned statements all together or not at all. Statements about other
+ * IRIs are shared with the namespace, and axioms are left out.
+ */
+public final class Description {
+
+    /** The maximum size of a document, which is that of an ontology. */
+    public static final int BYTES_MAX = OntologyLimits.DEFAULT.bytesMax();
+
+    /** The maximum number of statements. */
+    public static final int STATEMENTS_MAX = 10_000;
+
+    private static final Logger log = LoggerFactory.getLogger(Description.class);
+
+    private static final OntologyLimits LIMITS =
+            new OntologyLimits(BYTES_MAX, STATEMENTS_MAX, OntologyLimits.DEFAULT.nestingMax());
+
+    private final Iri provider;
+    private final List<Tag> tags;
+    private final List<String> warnings;
+
+    private Description(String name, DescriptionEncoder.Encoded encoded, List<String> parserWarnings) {
+        this.provider = encoded.provider();
+        this.tags = encoded.tags();
+        this.warnings = Stream.concat(
+                        parserWarnings.stream().map(DescriptionEncoder::withoutBase), encoded.warnings().stream())
+                .toList();
+        warnings.forEach(warning -> log.warn("{}: {}", name, warning));
+    }
+
+    /**
+     * Reads a file in any RDF syntax that {@link OntologyReader} reads. Nothing that it refers to is fetched.
+     *
+     * @throws InvalidArgument if the file is unreadable or invalid, or has no single provider with a type. The field is the
+     *     file's name, and the reason of a syntax error starts with its line.
+     * @throws IllegalStateException if Jena is not on the class path
+     */
+    public static Description read(Path file) {
+        return read(file.toString(), bytes(file));
+    }
+
+    /**
+     * Like {@link #read(Path)}, with a given provider.
+     *
+     * @param provider an absolute or relative IRI, or a name with one of the document's prefixes
+     */
+    public static Description read(Path file, String provider) {
+        return read(file.toString(), bytes(file), provider);
+    }
+
+    /**
+     * Like {@link #read(Path)}, for a document in memory.
+     *
+     * @param name identifies the document in messages; its extension suggests the syntax
+     */
+    public static Description read(String name, byte[] document) {
+        return parse(name, document, Optional.empty());
+    }
+
+    /** Like {@link #read(Path, String)}, for a document in memory. */
+    public static Description read(String name, byte[] document, String provider) {
+        return parse(name, document, Optional.of(provider));
+    }
+
+    /**
+     * Takes the current statements of a model. Relative IRIs that a parser has already resolved count as absolute ones.
+     *
+     * @throws InvalidArgument with field {@code model} if it has no single provider with a type, or exceeds a limit
+     */
+    public static Description of(Model model) {
+        return copy(model.getGraph(), Optional.empty());
+    }
+
+    /** Like {@link #of(Model)}, with a given provider. */
+    public static Description of(Model model, Resource provider) {
+        return copy(model.getGraph(), Optional.of(provider.asNode()));
+    }
+
+    private static Description copy(Graph graph, Optional<Node> provider) {
+        Jena.start();
+        // The size of an inference graph leaves out some conclusions.
+        try (Stream<Triple> triples = graph.stream()) {
+            if (triples.limit(STATEMENTS_MAX + 1L).count() > STATEMENTS_MAX) {
+                throw new InvalidArgument("model", "more than " + STATEMENTS_MAX + " triples");
+            }
+            return new Description("model", DescriptionEncoder.encode(graph, provider), VocabularyLint.of(graph));
+        } catch (InvalidArgument e) {
+            throw e.at("model");
+        }
+    }
+
+    private static byte[] bytes(Path file) {
+        try {
+            return TextFile.readBytes(file, BYTES_MAX);
+        } catch (BadTextFile e) {
+            throw new InvalidArgument(file.toString(), e.reason());
+        }
+    }
+
+    private static Description parse(String name, byte[] document, Optional<String> provider) {
+        OntologyReader reader = new OntologyReader(LIMITS).withIri(DescriptionEncoder.BASE);
+        try {
+            Ontology parsed = reader.expecting(SourceFormat.ofFileName(name).orElse(SourceFormat.TURTLE))
+                    .read(document)
+                    .ontology();
+            for (String warning : parsed.warnings()) {
+                // An ontology can do without such a triple, but a rule may depend on any fact.
+                if (warning.startsWith(RdfDocument.IGNORED_TRIPLE)) {
+                    throw new InvalidArgument(
+                            name,
+                            warning.substring(RdfDocument.IGNORED_TRIPLE.length())
+                                    .replaceFirst("(.*) \\((line [^()]*)\\)$", "$2: $1"));
+                }
+            }
+            Optional<Node> named = provider.map(
+                    text -> Vocabulary.node(expand(text.strip(), parsed.notes().prefixes())));
+            return new Description(name, DescriptionEncoder.encode(parsed.graph(), named), parsed.warnings());
+        } catch (InvalidArgument e) {
+            throw new InvalidArgument(name, DescriptionEncoder.withoutBase(e.reason()));
+        }
+    }
+
+    private static String expand(String name, Map<String, String> prefixes) {
+        if (name.startsWith("<") && name.endsWith(">")) {
+            return name.substring(1, name.length() - 1);
+        }
+        int colon = name.indexOf(':');
+        String namespace = colon < 0 || name.startsWith("://", colon) ? null : prefixes.get(name.substring(0, colon));
+        return namespace == null ? name : namespace + name.substring(colon + 1);
+    }
+
+    /** Returns the tags, sorted. The same graph gives the same tags, whatever its syntax, its order or its file's path. */
+    public List<Tag> tags() {
+        return tags;
+    }
+
+    /** Returns the IRI that the provider has in the tags. */
+    public Iri provider() {
+        return provider;
+    }
+
+    /** Returns warnings about shared statements, axioms and likely mistakes. They have already been logged. */
+    public List<String> warnings() {
+        return warnings;
+    }
+
+    /** Two descriptions are equal if their tags are. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Description description && tags.equals(description.tags);
+    }
+
+    @Override
+    public int hashCode() {
+        return provider.hashCode();
+    }
+
+    /** Returns the description as Turtle, with its original names. */
+    @Override
+    public String toString() {
+        return DescriptionText.turtle(tags.stream().map(Tag::spelling).toList(), Map.of())
+                .orElseThrow();
+    }
+}

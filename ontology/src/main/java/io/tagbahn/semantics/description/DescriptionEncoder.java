@@ -1,0 +1,243 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics.description;
+
+import io.tagbahn.annotation.Internal;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.Literal;
+import io.tagbahn.model.Statement;
+import io.tagbahn.model.Tag;
+import io.tagbahn.model.Term;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.apache.jena.graph.Graph;
+import org.apache.jena.graph.Node;
+
+/**
+ * Turns the graph of a description into tags.
+ *
+ * @hidden
+ */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
+public final class DescriptionEncoder {
+
+    /** The base IRI with which a description must be parsed. */
+    public static final Iri BASE = SourceTerms.BASE;
+
+    private static final int CANDIDATES_SHOWN_MAX = 10;
+
+    /** @param provider its generated IRI */
+    public record Encoded(Iri provider, List<Tag> tags, List<String> warnings) {}
+
+    private final Set<Statement> facts = new HashSet<>();
+    private final Set<Statement> axioms = new HashSet<>();
+
+    private DescriptionEncoder(Graph graph) {
+        graph.find().mapWith(SourceTerms::statement).forEach(statement -> {
+            boolean hasClassExpression = Facts.isType(statement.predicate()) && SourceTerms.isBlank(statement.object());
+            (Facts.isFact(statement, SourceTerms::isLocal) && !hasClassExpression ? facts : axioms).add(statement);
+        });
+        dropPartsOfAxioms();
+    }
+
+    /**
+     * @param named the provider, if the user has named it
+     * @throws InvalidArgument if there is no single provider with a type, or a statement does not fit in a tag
+     */
+    public static Encoded encode(Graph graph, Optional<Node> named) {
+        DescriptionEncoder encoder = new DescriptionEncoder(graph);
+        return encoder.encodeFor(named.map(SourceTerms::resource).orElseGet(encoder::findProvider));
+    }
+
+    /** Removes {@link #BASE} from a parser's message. */
+    public static String withoutBase(String message) {
+        return SourceTerms.relative(message);
+    }
+
+    /** Drops the blank nodes that only axioms lead to, such as the list of an intersection. */
+    private void dropPartsOfAxioms() {
+        Map<Term, List<Statement>> bySubject = new HashMap<>();
+        Map<Term, Integer> uses = new HashMap<>();
+        for (Statement fact : facts) {
+            bySubject.computeIfAbsent(fact.subject(), key -> new ArrayList<>()).add(fact);
+            uses.merge(fact.object(), 1, Integer::sum);
+        }
+        Deque<Statement> pending = new ArrayDeque<>(axioms);
+        while (!pending.isEmpty()) {
+            Term object = pending.remove().object();
+            if (SourceTerms.isBlank(object) && uses.getOrDefault(object, 0) == 0) {
+                for (Statement part : bySubject.getOrDefault(object, List.of())) {
+                    facts.remove(part);
+                    axioms.add(part);
+                    uses.merge(part.object(), -1, Integer::sum);
+                    pending.add(part);
+                }
+                bySubject.remove(object);
+            }
+        }
+    }
+
+    private Iri findProvider() {
+        Set<Iri> typed = typedSubjects();
+        Set<Iri> roots = facts.stream().map(Statement::subject).collect(Collectors.toCollection(HashSet::new));
+        // A label does not make a class or an ontology's header a candidate.
+        axioms.stream()
+                .map(Statement::subject)
+                .filter(subject -> !typed.contains(subject))
+                .forEach(roots::remove);
+        if (roots.contains(BASE)) {
+            return BASE;
+        }
+        for (Statement fact : facts) {
+            if (fact.object() instanceof Iri object && !object.equals(fact.subject())) {
+                roots.remove(object);
+            }
+        }
+        if (roots.size() != 1) {
+            throw new InvalidArgument(
+                    "document",
+                    "cannot tell which resource is the provider; name it, or write it as <>"
+                            + candidates(roots.isEmpty() ? typed : roots));
+        }
+        return roots.iterator().next();
+    }
+
+    private Set<Iri> typedSubjects() {
+        return facts.stream()
+                .filter(DescriptionEncoder::namesConcept)
+                .map(Statement::subject)
+                .collect(Collectors.toSet());
+    }
+
+    /** Nobody looks for a type such as {@code owl:NamedIndividual}, and a limited token could not advertise it. */
+    private static boolean namesConcept(Statement fact) {
+        return fact.predicate().equals(Statement.RDF_TYPE) && !Facts.isStandard(((Iri) fact.object()).value());
+    }
+
+    private static String candidates(Set<Iri> nodes) {
+        if (nodes.isEmpty()) {
+            return "; no resource has a type that a caller could ask for";
+        }
+        return "; the candidates are "
+                + nodes.stream()
+                        .map(SourceTerms::shown)
+                        .sorted()
+                        .limit(CANDIDATES_SHOWN_MAX)
+                        .collect(Collectors.joining(", "))
+                + (nodes.size() > CANDIDATES_SHOWN_MAX
+                        ? " and " + (nodes.size() - CANDIDATES_SHOWN_MAX) + " more"
+                        : "");
+    }
+
+    private void requireType(Iri provider) {
+        Set<Iri> typed = typedSubjects();
+        if (!typed.contains(provider)) {
+            String shown = SourceTerms.shown(provider);
+            throw new InvalidArgument(
+                    "document",
+                    facts.stream().anyMatch(fact -> fact.subject().equals(provider))
+                            ? "the provider " + shown + " needs a type; add a statement such as: " + shown
+                                    + " a :payment"
+                            : "states no fact about the provider " + shown + candidates(typed));
+        }
+    }
+
+    private Encoded encodeFor(Iri provider) {
+        requireType(provider);
+        // A blank provider is told from the other blank nodes by its types, which alone keep rdf:type.
+        Set<Statement> statements = facts.stream()
+                .map(fact -> Facts.isType(fact.predicate()) && !(fact.subject().equals(provider) && namesConcept(fact))
+                        ? new Statement(fact.subject(), Facts.TYPE, fact.object())
+                        : fact)
+                .collect(Collectors.toSet());
+        Map<Iri, String> nodes = new HashMap<>();
+        for (Iri blank : BlankNodeOrder.of(statements, SourceTerms::isBlank)) {
+            nodes.put(blank, OwnedIri.blankNode(nodes.size()));
+        }
+        nodes.put(provider, "");
+        boolean isNamed = !SourceTerms.isLocal(provider);
+        String original = isNamed
+                ? provider.value()
+                : OwnedIri.unnamed(SourceTerms.isBlank(provider) ? "" : SourceTerms.relative(provider.value()));
+        String content = statements.stream()
+                .map(statement -> rename(statement, BASE.value(), nodes).spelling())
+                .sorted()
+                .collect(Collectors.joining("\n"));
+        List<Statement> shared = facts.stream()
+                .filter(fact -> !fact.subject().equals(provider) && !SourceTerms.isLocal(fact.subject()))
+                .toList();
+        long owned = statements.stream()
+                .map(Statement::subject)
+                .filter(subject -> subject.equals(provider) || SourceTerms.isLocal(subject))
+                .count();
+        Iri generated =
+                new Iri(OwnedIri.ofProvider(original, BlankNodeOrder.digest(content), (int) owned + (isNamed ? 1 : 0)));
+
+        Map<String, Tag> tags = new TreeMap<>(Tag.SPELLING_ORDER);
+        statements.forEach(statement -> add(rename(statement, generated.value(), nodes), tags));
+        if (isNamed) {
+            add(new Statement(generated, Facts.SPECIALIZATION_OF, provider), tags);
+        }
+        return new Encoded(generated, List.copyOf(tags.values()), warnings(shared));
+    }
+
+    private static Statement rename(Statement statement, String description, Map<Iri, String> nodes) {
+        UnaryOperator<Iri> rename = iri -> {
+            if (nodes.containsKey(iri)) {
+                return new Iri(description + nodes.get(iri));
+            }
+            return SourceTerms.isLocal(iri)
+                    ? new Iri(description + OwnedIri.relativeNode(SourceTerms.relative(iri.value())))
+                    : iri;
+        };
+        Term object = statement.object() instanceof Literal literal
+                ? new Literal(literal.lexical(), rename.apply(literal.datatype()), literal.language())
+                : rename.apply((Iri) statement.object());
+        return new Statement(rename.apply(statement.subject()), rename.apply(statement.predicate()), object);
+    }
+
+    private static void add(Statement tag, Map<String, Tag> tags) {
+        String spelling = tag.spelling();
+        try {
+            tags.put(spelling, Tag.parse(spelling));
+        } catch (InvalidArgument e) {
+            throw new InvalidArgument(
+                    "document",
+                    DescriptionText.withOriginalNames("the statement " + tag.subject() + " " + tag.predicate())
+                            + " becomes a tag, which " + e.reason());
+        }
+    }
+
+    private List<String> warnings(List<Statement> shared) {
+        List<String> warnings = new ArrayList<>();
+        if (!shared.isEmpty()) {
+            warnings.add("statements about other IRIs are shared with every host of the namespace " + example(shared)
+                    + "; to keep them to this description, use a blank node or a relative IRI such as <#plan>");
+        }
+        if (!axioms.isEmpty()) {
+            warnings.add("axioms are left out " + example(axioms) + "; upload them in an ontology");
+        }
+        return warnings;
+    }
+
+    private static String example(Collection<Statement> statements) {
+        String first = Collections.min(statements.stream()
+                .map(statement ->
+                        SourceTerms.shown(statement.subject()) + " " + SourceTerms.shown(statement.predicate()))
+                .toList());
+        return "(" + statements.size() + " in all, such as " + first + " ...)";
+    }
+}

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics.description;
+
+import io.tagbahn.annotation.Internal;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The generated IRI of a node that a description owns.
+ *
+ * <pre>
+ * PROVIDER~dDIGEST-COUNT             the provider
+ * PROVIDER~dDIGEST-COUNT-b0          a blank node
+ * PROVIDER~dDIGEST-COUNT-r%23plan    the relative IRI #plan
+ * </pre>
+ *
+ * <p>Every owned statement thus says how many there are, whichever of them a caller can see. After an IRI that ends with
+ * its host or port, {@code /~h} replaces {@code ~d}.
+ *
+ * @param description the provider's generated IRI, which identifies the description
+ * @param statements the number of tags whose subject the description owns
+ * @param node what follows the provider's generated IRI
+ * @hidden
+ */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
+public record OwnedIri(String description, int statements, String node) {
+
+    /** Stands in for the IRI of a provider that has no absolute one. */
+    private static final String UNNAMED = "urn:tagbahn:provider";
+
+    private static final int DIGEST_CHARS = 20;
+    private static final String BLANK = "-b";
+    private static final String RELATIVE = "-r";
+    private static final Pattern SUFFIX =
+            Pattern.compile("~[dh][0-9a-f]{" + DIGEST_CHARS + "}-([1-9][0-9]{0,5})(|-b[0-9]++|-r[\\w.*%-]*+)");
+    private static final Pattern ENDS_WITH_AUTHORITY = Pattern.compile("[^:]++://[^/?#]*+");
+
+    static String ofProvider(String original, String digest, int statements) {
+        return original + (ENDS_WITH_AUTHORITY.matcher(original).matches() ? "/~h" : "~d")
+                + digest.substring(0, DIGEST_CHARS) + "-" + statements;
+    }
+
+    /** Returns the stand-in for a provider's relative IRI. */
+    static String unnamed(String reference) {
+        return reference.isEmpty() ? UNNAMED : UNNAMED + relativeNode(reference);
+    }
+
+    static String blankNode(int number) {
+        return BLANK + number;
+    }
+
+    static String relativeNode(String reference) {
+        return RELATIVE + URLEncoder.encode(reference, StandardCharsets.UTF_8);
+    }
+
+    /** Returns empty for an IRI that no description has generated. */
+    public static Optional<OwnedIri> parse(String iri) {
+        if (iri.indexOf('~') < 0) {
+            return Optional.empty();
+        }
+        Matcher suffix = SUFFIX.matcher(iri).region(iri.lastIndexOf('~'), iri.length());
+        return suffix.matches() && suffix.start() > 0
+                ? Optional.of(new OwnedIri(
+                        iri.substring(0, suffix.end(1)), Integer.parseInt(suffix.group(1)), suffix.group(2)))
+                : Optional.empty();
+    }
+
+    public static boolean isOwned(Iri iri) {
+        return parse(iri.value()).isPresent();
+    }
+
+    /** Returns the subject of a tag in canonical spelling, if a description owns it. */
+    public static Optional<OwnedIri> subjectOf(String tag) {
+        int end = tag.startsWith("<") && tag.indexOf('~') >= 0 ? tag.indexOf('>') : -1;
+        return end < 0 ? Optional.empty() : parse(tag.substring(1, end));
+    }
+
+    /** Returns the description that owns a tag in canonical spelling. */
+    public static Optional<String> descriptionOf(String tag) {
+        return subjectOf(tag).map(OwnedIri::description);
+    }
+
+    public boolean isProvider() {
+        return node.isEmpty();
+    }
+
+    boolean isBlank() {
+        return node.startsWith(BLANK);
+    }
+
+    /** Returns the IRI from which the provider's was generated. */
+    public String originalProvider() {
+        int mark = description.lastIndexOf('~');
+        return description.substring(0, description.charAt(mark + 1) == 'h' ? mark - 1 : mark);
+    }
+
+    /** Returns the node's original name, as a Turtle term. */
+    String original() {
+        if (!isProvider()) {
+            return isBlank() ? "_:" + node.substring(1) : reference(node);
+        }
+        String provider = originalProvider();
+        if (provider.startsWith(UNNAMED + RELATIVE)) {
+            return reference(provider.substring(UNNAMED.length()));
+        }
+        return provider.equals(UNNAMED) ? "<>" : "<" + provider + ">";
+    }
+
+    private static String reference(String relativeNode) {
+        String encoded = relativeNode.substring(RELATIVE.length());
+        try {
+            String decoded = URLDecoder.decode(encoded, StandardCharsets.UTF_8);
+            new Iri(UNNAMED + decoded);
+            return "<" + decoded + ">";
+        } catch (IllegalArgumentException | InvalidArgument e) {
+            return "<" + encoded + ">"; // a hand-made tag, which could hide control characters
+        }
+    }
+}

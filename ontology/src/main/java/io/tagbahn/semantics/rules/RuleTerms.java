@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics.rules;
+
+import io.tagbahn.annotation.Internal;
+import io.tagbahn.model.Statement;
+import io.tagbahn.semantics.description.Facts;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.jena.graph.Graph;
+import org.apache.jena.graph.Node;
+import org.apache.jena.graph.NodeFactory;
+import org.apache.jena.graph.Triple;
+import org.apache.jena.reasoner.TriplePattern;
+import org.apache.jena.reasoner.rulesys.Builtin;
+import org.apache.jena.reasoner.rulesys.ClauseEntry;
+import org.apache.jena.reasoner.rulesys.Functor;
+import org.apache.jena.reasoner.rulesys.Rule;
+import org.apache.jena.reasoner.rulesys.builtins.BaseBuiltin;
+
+/**
+ * The predicates that rules read and conclude. If in doubt, a predicate counts as read. Immutable once constructed.
+ *
+ * @hidden
+ */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
+public final class RuleTerms {
+
+    private static final String TYPE = Statement.RDF_TYPE.value();
+
+    /** Jena's builtins that search the graph for the predicate in their second argument. The others read only lists. */
+    private static final Set<String> SEARCHING_BUILTINS = Set.of("noValue", "countLiteralValues");
+
+    /** The axioms through which the standard rules carry a property's values into other conclusions. */
+    private static final List<String> PROPERTY_AXIOMS = List.of(
+            Facts.RDFS + "subPropertyOf",
+            Facts.OWL + "equivalentProperty",
+            Facts.OWL + "inverseOf",
+            Facts.OWL + "sameAs",
+            Facts.OWL + "onProperty");
+
+    private final Set<String> read =
+            new HashSet<>(Set.of(TYPE, Facts.TYPE.value(), Facts.RDF + "first", Facts.RDF + "rest"));
+    private final Set<String> concluded = new HashSet<>();
+    private final boolean hasStandardRules;
+    private boolean readsAll;
+    private boolean definesProperties;
+
+    private RuleTerms(List<Rule> rules, boolean hasStandardRules) {
+        this.hasStandardRules = hasStandardRules;
+        rules.forEach(this::scan);
+    }
+
+    public static RuleTerms of(List<Rule> rules) {
+        RuleTerms terms = new RuleTerms(rules, /* hasStandardRules= */ false);
+        // The standard rules have variables as predicates, but only the ontologies bind them.
+        return terms.readsAll ? new RuleTerms(StandardRules.others(rules), /* hasStandardRules= */ true) : terms;
+    }
+
+    private void scan(Rule rule) {
+        for (ClauseEntry clause : rule.getBody()) {
+            if (clause instanceof TriplePattern pattern) {
+                noteRead(pattern.getPredicate());
+            } else if (clause instanceof Functor call) {
+                scan(call);
+            }
+        }
+        for (ClauseEntry clause : rule.getHead()) {
+            if (clause instanceof TriplePattern pattern) {
+                noteConcluded(pattern.getPredicate(), pattern.getObject());
+            } else if (clause instanceof Rule nested) {
+                scan(nested);
+            } else if (clause instanceof Functor call) {
+                scan(call);
+                definesProperties |= call.getName().startsWith("listMap");
+            }
+        }
+    }
+
+    private void scan(Functor call) {
+        Builtin builtin = call.getImplementor();
+        readsAll |= !builtin.getClass().getPackageName().equals(BaseBuiltin.class.getPackageName());
+        if (SEARCHING_BUILTINS.contains(builtin.getName()) && call.getArgLength() > 1) {
+            noteRead(call.getArgs()[1]);
+        }
+    }
+
+    private void noteRead(Node predicate) {
+        if (predicate.isURI()) {
+            read.add(predicate.getURI());
+        } else {
+            readsAll = true;
+        }
+    }
+
+    private void noteConcluded(Node predicate, Node object) {
+        boolean placesTerm = predicate.hasURI(TYPE) || predicate.hasURI(Facts.RDFS + "subClassOf");
+        Node term = placesTerm ? object : predicate;
+        if (!term.isURI() || Facts.isSchemaTerm(term.getURI())) {
+            definesProperties = true;
+        } else if (!placesTerm) {
+            concluded.add(predicate.getURI());
+        }
+    }
+
+    /** Returns the predicates of the facts, as opposed to types and axioms, that the user's rules conclude. */
+    public Set<String> concluded() {
+        return Collections.unmodifiableSet(concluded);
+    }
+
+    /** Returns a thread-safe test of whether facts with a predicate can affect the conclusions under these ontologies. */
+    public Predicate<String> readUnder(List<Graph> ontologies) {
+        if (!hasStandardRules) {
+            return read::contains;
+        }
+        Set<String> defined = ontologies.stream()
+                .flatMap(RuleTerms::definedProperties)
+                .filter(Node::isURI)
+                .map(Node::getURI)
+                .collect(Collectors.toSet());
+        // With an alias of a term such as rdfs:subPropertyOf, a fact can define any property.
+        if (readsAll || definesProperties || !Collections.disjoint(defined, PROPERTY_AXIOMS)) {
+            return predicate -> true;
+        }
+        // RDFS itself makes the last two subproperties of others.
+        return predicate -> read.contains(predicate)
+                || defined.contains(predicate)
+                || predicate.equals(Facts.RDFS + "isDefinedBy")
+                || predicate.startsWith(Facts.RDF + "_");
+    }
+
+    private static Stream<Node> definedProperties(Graph ontology) {
+        Stream<Triple> related = PROPERTY_AXIOMS.stream()
+                .flatMap(axiom -> ontology.stream(Node.ANY, NodeFactory.createURI(axiom), Node.ANY));
+        Stream<Triple> functional = Stream.of("FunctionalProperty", "InverseFunctionalProperty")
+                .flatMap(type -> ontology.stream(
+                        Node.ANY, NodeFactory.createURI(TYPE), NodeFactory.createURI(Facts.OWL + type)));
+        return Stream.concat(related, functional).flatMap(axiom -> Stream.of(axiom.getSubject(), axiom.getObject()));
+    }
+}
