@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,10 +58,21 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
     private @Nullable Map<String, Boolean> changedDuringRun;
 
     public NamespaceTags(ClientContext client, OntologySource ontologies, Executor thread) {
-        this(client, ontologies, thread, new ReasonerPace(client.nanos().getAsLong()));
+        this(
+                client,
+                ontologies,
+                thread,
+                ReasonerRuns.newWorker(),
+                new ReasonerPace(client.nanos().getAsLong()));
     }
 
-    private NamespaceTags(ClientContext client, OntologySource ontologies, Executor thread, ReasonerPace pace) {
+    /** @param worker runs the reasoner, and is shut down by {@link #close} */
+    NamespaceTags(
+            ClientContext client,
+            OntologySource ontologies,
+            Executor thread,
+            ExecutorService worker,
+            ReasonerPace pace) {
         this.client = client.withoutFallback();
         this.ontologies = ontologies;
         this.thread = thread;
@@ -68,14 +80,14 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
         // A recorded listing would make this client look as if it depended on every service.
         this.entries = new CatalogMirror(
                 this.client.unrecorded().polling(), client.config().inference(), this);
-        this.runs = new ReasonerRuns(client, thread, pace, this);
+        this.runs = new ReasonerRuns(client, thread, worker, pace, this);
         this.notifyTask = new CoalescingTask(thread, client.timer(), () -> listener.ifPresent(Listener::statusChanged));
         this.index = TagIndex.empty(Closure.empty()).withNames(entries::contains);
     }
 
     /** Returns the tags of another namespace, which has its own facts and conclusions. Thread-safe. */
     NamespaceTags inNamespace(Namespace namespace) {
-        return new NamespaceTags(client.inNamespace(namespace), ontologies, thread, pace);
+        return new NamespaceTags(client.inNamespace(namespace), ontologies, thread, ReasonerRuns.newWorker(), pace);
     }
 
     /** Returns the view of the client that reads only this namespace. Thread-safe. */

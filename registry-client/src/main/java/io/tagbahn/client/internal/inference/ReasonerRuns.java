@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -59,9 +60,7 @@ final class ReasonerRuns {
     private final CoalescingTask startTask;
     private final Runnable closeAction = this::close;
 
-    /** Runs the reasoner. Its queue holds one task, because runs do not overlap. */
-    private final ThreadPoolExecutor worker = new ThreadPoolExecutor(
-            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.daemon("tagbahn-client-facts"));
+    private final ExecutorService worker;
 
     private final Set<String> facts = new HashSet<>();
     private Set<String> factsRead = Set.of();
@@ -78,12 +77,19 @@ final class ReasonerRuns {
      */
     private volatile long runToRepeat = -1;
 
-    ReasonerRuns(ClientContext client, Executor thread, ReasonerPace pace, Target target) {
+    ReasonerRuns(ClientContext client, Executor thread, ExecutorService worker, ReasonerPace pace, Target target) {
         this.client = client;
         this.thread = thread;
+        this.worker = worker;
         this.pace = pace;
         this.target = target;
         this.startTask = new CoalescingTask(thread, client.timer(), this::start);
+    }
+
+    /** Creates the executor on which the reasoner runs. Its queue holds one task, because runs do not overlap. */
+    static ExecutorService newWorker() {
+        return new ThreadPoolExecutor(
+                0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.daemon("tagbahn-client-facts"));
     }
 
     /** Sets the reasoner for the current ontologies. No run starts before the first call. */
