@@ -31,7 +31,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** A simulated node whose data changes with every call. */
-final class ChangingNode implements SemanticNode {
+public class ChangingNode implements SemanticNode {
 
     private final SteppedTimer timer;
     /** The arrival time of each call. */
@@ -49,7 +49,7 @@ final class ChangingNode implements SemanticNode {
     Duration answersAfter = Duration.ZERO;
     Optional<RegistryException> failure = Optional.empty();
 
-    ChangingNode(SteppedTimer timer) {
+    public ChangingNode(SteppedTimer timer) {
         this.timer = timer;
     }
 

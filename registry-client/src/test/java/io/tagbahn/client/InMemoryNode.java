@@ -37,7 +37,7 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /** A node on a link that can be slow, lossy, cut or hung, in virtual time. */
-public final class InMemoryNode implements RegistryNode {
+public class InMemoryNode implements RegistryNode {
 
     private final HostPort address;
     private final InMemoryRegistry registry;

@@ -10,51 +10,51 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Payment providers that describe themselves by facts. */
-final class TestShop {
+public final class TestShop {
 
-    static final String NS = "https://shop.example/ns#";
-    static final MatchQuery PAYMENT = MatchQuery.parse(NS + "payment");
-    static final MatchQuery FAST_PAYMENT = MatchQuery.parse(NS + "fast-payment");
+    public static final String NS = "https://shop.example/ns#";
+    public static final MatchQuery PAYMENT = MatchQuery.parse(NS + "payment");
+    public static final MatchQuery FAST_PAYMENT = MatchQuery.parse(NS + "fast-payment");
 
-    static final String FAST_RULE =
+    public static final String FAST_RULE =
             "[fast: (?method :settlementDays ?days) le(?days, 2) -> (?method rdfs:subClassOf :fast-payment)]\n";
 
     /** Never ends once any subject has {@link #ENDLESS_TEXT} as its {@code :text}. */
-    static final String ENDLESS_RULE = "[(?a :text ?t) regex(?t, '(.*a){30}b') -> (?a :n 0)]\n";
+    public static final String ENDLESS_RULE = "[(?a :text ?t) regex(?t, '(.*a){30}b') -> (?a :n 0)]\n";
 
-    static final String ENDLESS_TEXT = "\"" + "a".repeat(60) + "\"";
+    public static final String ENDLESS_TEXT = "\"" + "a".repeat(60) + "\"";
 
     private TestShop() {}
 
-    static byte[] utf8(String body) {
+    public static byte[] utf8(String body) {
         return ("@prefix : <" + NS
                         + "> .\n@prefix rdfs: <http://www.w3.org/2000/01/rdf-schema#> .\n@prefix owl: <http://www.w3.org/2002/07/owl#> .\n"
                         + body)
                 .getBytes(StandardCharsets.UTF_8);
     }
 
-    static OntologyFile ontology(String more) {
+    public static OntologyFile ontology(String more) {
         return new OntologyFile(
                 new Iri("https://shop.example/ns"),
                 RdfFormat.TURTLE,
                 utf8(":card rdfs:subClassOf :payment . :fast-payment a owl:Class . " + more));
     }
 
-    static Reasoning rules(String more) {
+    public static Reasoning rules(String more) {
         return Reasoning.rules("fast.rules", utf8(FAST_RULE + more));
     }
 
     /** Expands the terms {@code :name}, and a number at the end. */
-    static String fact(String text) {
+    public static String fact(String text) {
         return text.replaceAll("(?<!\\S):([\\w-]+)", "<" + NS + "$1>")
                 .replaceAll(" (\\d+)$", " \"$1\"^^<http://www.w3.org/2001/XMLSchema#integer>");
     }
 
-    static String[] provider(String name, int settlementDays) {
+    public static String[] provider(String name, int settlementDays) {
         return new String[] {fact(":" + name + " a :payment"), fact(":" + name + " :settlementDays " + settlementDays)};
     }
 
-    static List<Integer> ports(SemanticAnswer answer) {
+    public static List<Integer> ports(SemanticAnswer answer) {
         return answer.instances().stream().map(Instance::port).sorted().toList();
     }
 }

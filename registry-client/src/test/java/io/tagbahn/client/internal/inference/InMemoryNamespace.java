@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference;
+
+import io.tagbahn.client.ChangingNode;
+import io.tagbahn.client.InMemoryNode;
+import io.tagbahn.client.InMemoryRegistry;
+import io.tagbahn.client.SimulatedClient;
+import io.tagbahn.client.SteppedTimer;
+import io.tagbahn.client.internal.transport.InventoryNode;
+import io.tagbahn.client.internal.transport.SemanticNode;
+import io.tagbahn.client.internal.transport.WatchUpdate;
+import io.tagbahn.client.internal.transport.WatchedTarget;
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.CallerList;
+import io.tagbahn.model.CallersQuery;
+import io.tagbahn.model.CatalogPage;
+import io.tagbahn.model.ChangeVerdict;
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceChange;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceSelector;
+import io.tagbahn.model.InstancesPage;
+import io.tagbahn.model.ListedInstance;
+import io.tagbahn.model.ListedOverride;
+import io.tagbahn.model.Page;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.ServicesPage;
+import io.tagbahn.model.ServicesQuery;
+import io.tagbahn.model.Tag;
+import io.tagbahn.model.TagPeers;
+import io.tagbahn.semantics.Lookup;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A node in virtual time that serves the tags, hosts and records of one namespace. A test can hold tags back, as a cluster does
+ * whose tags have different homes.
+ */
+final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
+
+    private static final Duration LATENCY = Duration.ofMillis(10);
+
+    /** The tags that are in their hosts' records, but have not reached the catalog. */
+    final Set<String> delayed = new HashSet<>();
+
+    /** Whether the node cannot reach the owners of the records, and so lists none. */
+    boolean lacksRecords;
+
+    private final SteppedTimer timer;
+    private final Map<Integer, ListedInstance> records = new TreeMap<>();
+
+    /** The entries at each position of the catalog. */
+    private final List<Set<String>> positions = new ArrayList<>();
+
+    InMemoryNamespace(SteppedTimer timer) {
+        super(1, new InMemoryRegistry(timer), timer, new SplittableRandom(1));
+        this.timer = timer;
+    }
+
+    void register(int port, String... tags) {
+        List<String> spellings =
+                Stream.of(tags).map(tag -> Tag.parse(tag).spelling()).toList();
+        records.put(
+                port, new ListedInstance(SimulatedClient.instance("pay", port), spellings, false, Optional.empty()));
+    }
+
+    void remove(int port) {
+        records.remove(port);
+    }
+
+    private <T> CompletionStage<T> respond(Supplier<T> response) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        timer.after(
+                LATENCY,
+                () -> rejection.ifPresentOrElse(result::completeExceptionally, () -> result.complete(response.get())));
+        return result;
+    }
+
+    @Override
+    public CompletionStage<TagPeers> tagDiscover(List<String> tags, CallContext context) {
+        return respond(() -> {
+            Map<String, List<Instance>> found = new HashMap<>();
+            for (ListedInstance host : records.values()) {
+                host.tags().stream()
+                        .filter(tags::contains)
+                        .forEach(tag -> found.computeIfAbsent(tag, first -> new ArrayList<>())
+                                .add(host.instance()));
+            }
+            return new TagPeers(found, false);
+        });
+    }
+
+    @Override
+    public SemanticNode semantics() {
+        return new ChangingNode(timer) {
+            @Override
+            public CompletionStage<WatchUpdate> watch(
+                    WatchedTarget target,
+                    Optional<String> token,
+                    boolean takesDelta,
+                    Duration wait,
+                    CallContext context) {
+                return tagDiscover(((WatchedTarget.Tags) target).tags(), context)
+                        .thenApply(peers -> new WatchUpdate(
+                                "w", Optional.of(peers), Optional.empty(), Optional.empty(), Optional.empty()));
+            }
+
+            @Override
+            public CompletionStage<CatalogPage> catalog(Optional<String> token, Duration wait, CallContext context) {
+                return respond(() -> changesSince(token, context.token().orElse("")));
+            }
+        };
+    }
+
+    /** @param accessToken may read only the entries that contain its text */
+    private CatalogPage changesSince(Optional<String> position, String accessToken) {
+        Set<String> before = position.map(Integer::parseInt).map(positions::get).orElse(Set.of());
+        Set<String> now = records.values().stream()
+                .flatMap(host -> host.tags().stream())
+                .filter(tag -> !delayed.contains(tag))
+                .collect(Collectors.toSet());
+        positions.add(now);
+        return new CatalogPage(
+                now.stream()
+                        .filter(tag -> tag.contains(accessToken) && !before.contains(tag))
+                        .toList(),
+                before.stream()
+                        .filter(tag -> tag.contains(accessToken) && !now.contains(tag))
+                        .toList(),
+                String.valueOf(positions.size() - 1),
+                false,
+                position.isEmpty());
+    }
+
+    @Override
+    public InventoryNode inventory() {
+        return this;
+    }
+
+    @Override
+    public CompletionStage<InstancesPage> find(List<InstanceId> ids, CallContext context) {
+        return respond(() -> new InstancesPage(
+                records.values().stream()
+                        .filter(host ->
+                                !lacksRecords && ids.contains(host.instance().id()))
+                        .toList(),
+                Optional.empty(),
+                DegradedReason.assumed(lacksRecords)));
+    }
+
+    @Override
+    public CompletionStage<List<InstanceId>> withdrawn(List<InstanceId> ids, CallContext context) {
+        return respond(List::of);
+    }
+
+    @Override
+    public CompletionStage<ServicesPage> services(ServicesQuery query, CallContext context) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletionStage<InstancesPage> instances(
+            InstanceSelector selector, Optional<String> cursor, CallContext context) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletionStage<Page<List<ListedOverride>>> overrides(
+            Optional<ServiceName> service, Optional<String> cursor, CallContext context) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletionStage<CallerList> callers(CallersQuery query, CallContext context) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletionStage<List<String>> explain(Lookup lookup, Optional<ServiceName> service, CallContext context) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletionStage<ChangeVerdict> change(InstanceChange change, CallContext context) {
+        throw new UnsupportedOperationException();
+    }
+}

@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference;
+
+import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.SemanticAnswer;
+import io.tagbahn.client.SimulatedClient;
+import io.tagbahn.client.SteppedTimer;
+import io.tagbahn.client.TokenSource;
+import io.tagbahn.client.internal.cache.DiscoveryCache;
+import io.tagbahn.client.internal.cache.Retainer;
+import io.tagbahn.client.internal.transport.ClientCounters;
+import io.tagbahn.client.internal.transport.LookupQuery;
+import io.tagbahn.client.internal.transport.NodePicker;
+import io.tagbahn.client.internal.transport.PollingContext;
+import io.tagbahn.client.internal.transport.RegistryCalls;
+import io.tagbahn.client.internal.transport.RestartDetector;
+import io.tagbahn.client.internal.watches.ClientContext;
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.Reasoning;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** The inference of one client over an {@link InMemoryNamespace}. The real reasoner runs, but on the test's thread and in virtual time. */
+final class SimulatedInference implements ClientContext {
+
+    final SteppedTimer timer = new SteppedTimer();
+    final InMemoryNamespace node = new InMemoryNamespace(timer);
+    final NamespaceTags tags;
+
+    /** How long each run of the reasoner takes. */
+    Duration runTime = Duration.ofMillis(100);
+
+    int runsStarted;
+    TokenSource token = TokenSource.NONE;
+
+    private final RegistryClientConfig config = RegistryClientConfig.defaults().withFallback(false);
+    private final PollingContext polling;
+    private final OntologySource ontologies;
+
+    SimulatedInference(Reasoning reasoning) {
+        SplittableRandom random = new SplittableRandom(1);
+        NodePicker picker = new NodePicker(
+                Map.of(node.address(), 0), address -> node, Duration.ZERO, Duration.ofSeconds(1), timer, random);
+        RegistryCalls calls = new RegistryCalls(
+                picker,
+                config.call(),
+                timeout -> SimulatedClient.contextsOf(config.withToken(token)).next(timeout),
+                new RestartDetector(picker, config.kept().refillTime(), timer),
+                timer,
+                timer,
+                random,
+                new ClientCounters());
+        polling = new PollingContext(calls, timer, timer, random, () -> false);
+        ontologies = new OntologySource.Fixed(List.of(), reasoning.withTags());
+        ExecutorService worker = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new SynchronousQueue<>()) {
+            @Override
+            public void execute(Runnable run) {
+                runsStarted++;
+                timer.after(runTime, run);
+            }
+        };
+        tags = new NamespaceTags(this, ontologies, timer, worker, new ReasonerPace(timer.getAsLong()));
+    }
+
+    /** Follows a query as a copy does, and returns once it has a result or has failed. */
+    LiveQuery follow(MatchQuery query) {
+        List<LiveQuery> queries = new ArrayList<>();
+        Runnable refresh = () -> queries.forEach(LiveQuery::refreshSoon);
+        RegistryCopy data = new RegistryCopy(this, ontologies, tags, changed -> refresh.run(), refresh);
+        LiveQuery live =
+                new LiveQuery(this, query, data, newCache(), new QueryReports(this, ontologies), tags.thread());
+        queries.add(live);
+        await(CompletableFuture.allOf(data.start(), live.loaded()));
+        return live;
+    }
+
+    RegistryIndex newIndex() {
+        return new RegistryIndex(this, ontologies, tags, newCache());
+    }
+
+    <T> T await(CompletableFuture<T> result) {
+        timer.runUntil(Duration.ofMinutes(1), result::isDone);
+        return result.join();
+    }
+
+    /** Advances the time, and runs a check every 10 ms. */
+    void throughout(Duration time, Runnable check) {
+        for (long millis = 0; millis < time.toMillis(); millis += 10) {
+            timer.run(Duration.ofMillis(10));
+            check.run();
+        }
+    }
+
+    static SemanticAnswer answer(LiveQuery live) {
+        return live.answer(Optional.empty()).orElseThrow();
+    }
+
+    @Override
+    public RegistryClientConfig config() {
+        return config;
+    }
+
+    @Override
+    public RegistryCalls calls() {
+        return polling.calls();
+    }
+
+    @Override
+    public Scheduler timer() {
+        return timer;
+    }
+
+    @Override
+    public LongSupplier nanos() {
+        return timer;
+    }
+
+    @Override
+    public PollingContext polling() {
+        return polling;
+    }
+
+    @Override
+    public Executor inference() {
+        return timer;
+    }
+
+    @Override
+    public ClientContext inNamespace(Namespace namespace) {
+        return this;
+    }
+
+    @Override
+    public ClientContext withoutFallback() {
+        return this;
+    }
+
+    @Override
+    public ClientContext unrecorded() {
+        return this;
+    }
+
+    @Override
+    public <A> Optional<DiscoveryCache.CachedResult<A>> cached(LookupQuery<A> query) {
+        return Optional.empty();
+    }
+
+    @Override
+    public <A> Retainer<A> retainer(LookupQuery<A> query) {
+        return newCache().retainer(query);
+    }
+
+    @Override
+    public DiscoveryCache newCache() {
+        return new DiscoveryCache(polling, config.kept(), calls().counters());
+    }
+
+    @Override
+    public void addCloseAction(Runnable action) {}
+
+    @Override
+    public void removeCloseAction(Runnable action) {}
+
+    @Override
+    public boolean isClosed() {
+        return false;
+    }
+}
