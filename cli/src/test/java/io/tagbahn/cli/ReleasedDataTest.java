@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A data directory and a client cache file that a release wrote (with tests/compatibility/record-data) open without loss. */
 @ParameterizedClass
-@ValueSource(strings = {"4b4e41d", "37a0be0", "f1ad5ac", "46d2cf7b", "d340ca40", "f9fd6a50"})
+@ValueSource(strings = {"4b4e41d", "37a0be0", "f1ad5ac", "46d2cf7b", "d340ca40", "f9fd6a50", "74aad88b"})
 final class ReleasedDataTest {
 
     private static final String SHOP = "http://example.org/shop";
@@ -59,7 +59,8 @@ final class ReleasedDataTest {
             "f1ad5ac", "f6f727bb207ce5f14ed4b9cf174bd652",
             "46d2cf7b", "4536eef7dce13bc2322693392a4e690e",
             "d340ca40", "4536eef7dce13bc2322693392a4e690e",
-            "f9fd6a50", "4536eef7dce13bc2322693392a4e690e");
+            "f9fd6a50", "4536eef7dce13bc2322693392a4e690e",
+            "74aad88b", "4536eef7dce13bc2322693392a4e690e");
 
     private final Path fixture;
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The files that the commands of a release read or wrote keep their meaning. */
 @ParameterizedClass
-@ValueSource(strings = {"37a0be0", "f1ad5ac", "46d2cf7b", "d340ca40", "f9fd6a50"})
+@ValueSource(strings = {"37a0be0", "f1ad5ac", "46d2cf7b", "d340ca40", "f9fd6a50", "74aad88b"})
 @SuppressWarnings("NullAway.Init") // start() sets the node
 final class ReleasedFilesTest {
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The namespaces, token rules, imported copies, check results and voters that a release stored open without loss. */
 @ParameterizedClass
-@ValueSource(strings = {"f1ad5ac", "46d2cf7b", "d340ca40", "f9fd6a50"})
+@ValueSource(strings = {"f1ad5ac", "46d2cf7b", "d340ca40", "f9fd6a50", "74aad88b"})
 final class ReleasedNamespacesTest {
 
     private final Path fixture;

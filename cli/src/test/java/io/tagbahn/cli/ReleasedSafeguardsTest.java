@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The history of concepts and the end mark of an export, as a release wrote them, still take effect. */
 @ParameterizedClass
-@ValueSource(strings = {"46d2cf7b", "d340ca40", "f9fd6a50"})
+@ValueSource(strings = {"46d2cf7b", "d340ca40", "f9fd6a50", "74aad88b"})
 final class ReleasedSafeguardsTest {
 
     private final Path fixture;

@@ -14,15 +14,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The weight overrides that a release stored still apply. */
+/** The weight overrides that a release stored still apply, and keep their services. */
 @ParameterizedClass
-@ValueSource(strings = "f9fd6a50")
+@ValueSource(strings = {"f9fd6a50", "74aad88b"})
 final class ReleasedWeightsTest {
 
     private final Path fixture;
+    private final boolean storedServices;
 
     ReleasedWeightsTest(String release) {
         fixture = Released.file(release);
+        storedServices = !release.equals("f9fd6a50");
     }
 
     @Test
@@ -49,6 +51,11 @@ final class ReleasedWeightsTest {
                 .contains("größer, \"soon\"");
         assertThat(describe(node, "cards-2")).containsPattern("Weight: +5\\b").contains("new disk");
 
+        if (storedServices) {
+            // The instance's lease has ended, so only its overrides know its service.
+            assertThat(succeed(node, "overrides --namespace prod"))
+                    .containsPattern("refunds-1 +refunds +out-of-service +3 ");
+        }
         // The canary's lease has ended. Its override applies again when it registers.
         succeed(node, "register --namespace prod --name canary --id canary-1 --address 192.0.2.50:8080 --once");
         assertThat(describe(node, "canary-1")).containsPattern("Weight: +0\\b").contains("rollback");

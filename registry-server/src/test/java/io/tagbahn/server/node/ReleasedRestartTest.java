@@ -30,7 +30,7 @@ final class ReleasedRestartTest {
     private static final Path FIXTURES = Path.of("../cli/src/test/resources/io/tagbahn/cli/released");
 
     @ParameterizedTest
-    @ValueSource(strings = {"d340ca40", "f9fd6a50"})
+    @ValueSource(strings = {"d340ca40", "f9fd6a50", "74aad88b"})
     void singleNodeKeepsItsLeasesAndCallers(String release, @TempDir Path folder) throws IOException {
         Path fixture = FIXTURES.resolve(release);
         JsonNode recorded =
