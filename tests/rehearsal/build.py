@@ -8,7 +8,7 @@ from pathlib import Path
 
 from machine import HERE, ROOT, SMALL_JVM, run, write
 
-PREVIOUS_RELEASE = "f9fd6a50"
+PREVIOUS_RELEASE = "74aad88b"
 
 
 def programs(launcher: Path) -> None:
