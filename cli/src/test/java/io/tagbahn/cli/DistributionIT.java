@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import io.tagbahn.model.HostPort;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -139,7 +143,7 @@ final class DistributionIT {
                 assertThat(port.exitCode()).isEqualTo(3);
                 assertThat(port.err())
                         .contains(address)
-                        .contains("Address already in use")
+                        .contains(catchThrowable(() -> new ServerSocket(HostPort.parse(address).port(), 1, InetAddress.getLoopbackAddress()).close()).getMessage())
                         .contains("--listen");
             }
             try (Stream<Path> states = Files.list(folder.resolve("state").resolve("tagbahn"))) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
@@ -201,9 +203,12 @@ final class QueryCommandsTest {
     }
 
     @Test
-    void brokenPipeIsNotAnErrorButAFullDiskIs() {
-        assertThat(runInto("Broken pipe").exitCode()).isZero();
-        assertThat(runInto("Broken pipe").err()).isEmpty();
+    void brokenPipeIsNotAnErrorButAFullDiskIs() throws IOException {
+Pipe pipe = Pipe.open();
+pipe.source().close();
+try (OutputStream unread = Channels.newOutputStream(pipe.sink())) {
+assertThat(runInto(unread)).isEqualTo(new Outcome(0, "", ""));
+}
         assertThat(runInto("No space left on device").exitCode()).isEqualTo(3);
         assertThat(runInto("No space left on device").err())
                 .contains("standard output")
@@ -212,13 +217,16 @@ final class QueryCommandsTest {
     }
 
     private static Outcome runInto(String failure) {
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
-        OutputStream broken = new OutputStream() {
+return runInto(new OutputStream() {
             @Override
             public void write(int b) throws IOException {
                 throw new IOException(failure);
             }
-        };
+        });
+}
+
+private static Outcome runInto(OutputStream broken) {
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
         Environment environment = new Environment(
                 InputStream.nullInputStream(),
                 new Output(broken),

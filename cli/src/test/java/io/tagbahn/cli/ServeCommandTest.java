@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
+import java.nio.file.FileSystemException;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -218,7 +221,8 @@ final class ServeCommandTest {
         Path data = Files.createFile(folder.resolve("file")).resolve("data");
         Outcome outcome = serve("--listen", "127.0.0.1:0", "--data-dir", data.toString());
         assertThat(outcome.exitCode()).isEqualTo(3);
-        assertThat(outcome.err()).isEqualTo("tagbahn: data directory " + data + ": not a directory\n");
+        String notADirectory = catchThrowableOfType(FileSystemException.class, () -> Files.createDirectory(data)).getReason();
+assertThat(outcome.err()).isEqualToIgnoringCase("tagbahn: data directory " + data + ": " + notADirectory + "\n");
     }
 
     @Test
@@ -270,7 +274,7 @@ final class ServeCommandTest {
             assertThat(outcome.out()).isEmpty();
             assertThat(outcome.err())
                     .contains(":" + taken.getLocalPort())
-                    .contains("Address already in use")
+                    .contains(catchThrowable(() -> new ServerSocket(taken.getLocalPort(), 1, taken.getInetAddress()).close()).getMessage())
                     .contains("--listen HOST:PORT");
         }
     }

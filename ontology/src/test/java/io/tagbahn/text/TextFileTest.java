@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.text;
 
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +11,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -73,7 +75,8 @@ final class TextFileTest {
     void unreadableFileIsNamedWithTheCause(@TempDir Path folder) {
         assertThatThrownBy(() -> TextFile.read(folder.resolve("absent"), 10))
                 .hasMessage(folder.resolve("absent") + ": no such file or directory");
-        assertThatThrownBy(() -> TextFile.read(folder, 10)).hasMessage(folder + ": is a directory");
+        String isADirectory = catchThrowable(() -> Files.readAllBytes(folder)).getMessage();
+assertThatThrownBy(() -> TextFile.read(folder, 10)).message().isEqualToIgnoringCase(folder + ": " + isADirectory);
         assertThatThrownBy(() -> TextFile.read(Path.of("https://shop.example/ns.ttl"), 10))
                 .hasMessageEndingWith("ns.ttl: expected a file, not a URL; download it first");
     }

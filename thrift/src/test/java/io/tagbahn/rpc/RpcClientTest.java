@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.rpc;
 
+import io.tagbahn.net.SystemError;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -120,7 +121,7 @@ class RpcClientTest {
                 assertThatThrownBy(() -> owners(client, "x", LONG).join())
                         .cause()
                         .isInstanceOf(Unreachable.class)
-                        .hasMessageContaining("refused");
+                        .hasMessageContaining(SystemError.connectionRefused().message());
             }
             assertThat(client.callsPending()).isZero();
         }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli.console;
 
+import io.tagbahn.net.SystemError;
 import java.io.IOException;
-import java.util.Locale;
 
 /** A write to standard output failed. */
 public final class OutputFailure extends RuntimeException {
@@ -13,8 +13,7 @@ public final class OutputFailure extends RuntimeException {
 
     OutputFailure(IOException cause) {
         super("cannot write to standard output: " + cause.getMessage(), cause, false, false);
-        this.brokenPipe =
-                String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT).contains("broken pipe");
+        this.brokenPipe = SystemError.brokenPipe().matches(cause);
     }
 
     /** Returns true if the reader closed the pipe, as {@code head} does. That is not an error. */

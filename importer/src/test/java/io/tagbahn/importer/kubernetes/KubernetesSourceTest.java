@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.importer.kubernetes;
 
+import io.tagbahn.net.SystemError;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -306,7 +307,7 @@ final class KubernetesSourceTest {
 
         start(config(at("http", server.port()), ""), PATIENT, "shop");
 
-        awaitFailure("Connection refused; check the address, and that the API server is running");
+        awaitFailure(SystemError.connectionRefused().message() + "; check the address, and that the API server is running");
     }
 
     @ParameterizedTest

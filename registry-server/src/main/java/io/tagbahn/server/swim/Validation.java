@@ -4,6 +4,7 @@ package io.tagbahn.server.swim;
 import io.tagbahn.model.InvalidArgument;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Locale;
 
 /** Validates settings and the fields of node records. */
 final class Validation {
@@ -36,7 +37,8 @@ final class Validation {
         while (i < text.length()) {
             int c = text.codePointAt(i);
             if (Character.getType(c) == Character.CONTROL || Character.getType(c) == Character.SURROGATE) {
-                throw new InvalidArgument(field, String.format("must not contain U+%04X (at offset %d)", c, i));
+                throw new InvalidArgument(
+                        field, String.format(Locale.ROOT, "must not contain U+%04X (at offset %d)", c, i));
             }
             i += Character.charCount(c);
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import io.tagbahn.net.SystemError;
 import static io.tagbahn.server.node.TestingCaller.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -226,7 +227,7 @@ final class GossipTest {
                         OutputStream out = socket.getOutputStream()) {
                     out.write(bytes);
                 } catch (IOException closedOnUs) {
-                    assertThat(closedOnUs).as("seed %d", seed).hasMessageMatching("(?i).*(reset|broken pipe).*");
+                    assertThat(closedOnUs).as("seed %d", seed).matches(error -> SystemError.connectionReset().matches(error) || SystemError.brokenPipe().matches(error));
                 }
             }
             await().atMost(Duration.ofSeconds(10))

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import io.tagbahn.net.SystemError;
 import static io.tagbahn.server.node.TestingCaller.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -202,7 +203,7 @@ final class HostileMembersTest {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.getOutputStream().write(bytes);
         } catch (IOException closedOnUs) {
-            assertThat(closedOnUs).hasMessageMatching("(?i).*(reset|broken pipe).*");
+            assertThat(closedOnUs).matches(error -> SystemError.connectionReset().matches(error) || SystemError.brokenPipe().matches(error));
         }
     }
 

@@ -32,7 +32,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,10 +53,7 @@ public final class NettyProber implements Prober, AutoCloseable {
     private static final int LOOKUP_IDLE_SECONDS = 10;
     private static final int READ_BYTES_MAX = 4 << 10;
 
-    /** The messages of glibc, musl and the JDK's hosts file for a name that is known not to exist. */
-    private static final Pattern NO_SUCH_NAME =
-            Pattern.compile("Name or service not known|No address associated|Name does not resolve|in hosts file");
-
+    private final ConnectFailures failures = new ConnectFailures();
     private final ProbeTargets targets;
     private final int inFlightMax;
     private final AtomicInteger inFlight = new AtomicInteger();
@@ -147,18 +143,10 @@ public final class NettyProber implements Prober, AutoCloseable {
                 connect(found, probe);
             }
         } catch (UnknownHostException e) {
-            probe.result.complete(unresolved(e));
+            probe.result.complete(ConnectFailures.unresolved(e));
         } catch (RejectedExecutionException e) {
             probe.result.complete(ProbeResult.unknown("node is shutting down"));
         }
-    }
-
-    /** The JDK tells a name that does not exist from a resolver that does not respond only in the message. */
-    private static ProbeResult unresolved(UnknownHostException error) {
-        String reason = "host name does not resolve";
-        return NO_SUCH_NAME.matcher(String.valueOf(error.getMessage())).find()
-                ? ProbeResult.failed(reason)
-                : ProbeResult.unreachable(reason);
     }
 
     private void connect(List<InetAddress> addresses, ProbeInFlight probe) {
@@ -201,7 +189,7 @@ public final class NettyProber implements Prober, AutoCloseable {
                     if (connected.isSuccess()) {
                         probe.connected();
                     } else {
-                        probe.notConnected(connected.cause());
+                        probe.result.complete(failures.notConnected(probe, connected.cause()));
                     }
                 });
     }

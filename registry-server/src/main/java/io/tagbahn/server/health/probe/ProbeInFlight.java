@@ -11,8 +11,6 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.server.health.ProbeResult;
 import io.tagbahn.server.protocol.ProbeOptions;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.NoRouteToHostException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Optional;
@@ -134,24 +132,6 @@ final class ProbeInFlight {
             return;
         }
         failed(cause instanceof IOException ? "connection lost" : "malformed response");
-    }
-
-    /** Handles a failed connection attempt. The result is unknown if the cause may be local. */
-    void notConnected(Throwable error) {
-        String message = String.valueOf(error.getMessage());
-        if (error instanceof NoRouteToHostException) {
-            result.complete(ProbeResult.unreachable("no route to host"));
-        } else if (message.contains("unreachable")) {
-            result.complete(ProbeResult.unreachable("network unreachable"));
-        } else if (message.contains("timed out")) {
-            result.complete(timedOut());
-        } else if (error instanceof ConnectException) {
-            failed("connection refused");
-        } else if (message.contains("reset")) {
-            failed("connection reset");
-        } else {
-            result.complete(ProbeResult.unknown("cannot connect: " + message));
-        }
     }
 
     /** Closes the channel as soon as the probe has a result. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.health.probe;
 
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.ssl.ApplicationProtocolConfig;
@@ -281,9 +282,9 @@ class NettyProberTest {
 
     @Test
     void nameThatDoesNotResolveFailsAndOnlyAnAnswerProvesTheNetwork() throws Exception {
+String noSuchName = catchThrowable(() -> InetAddress.getAllByName("gone..invalid")).getMessage();
         NettyProber.Resolver resolver = name -> {
-            throw new UnknownHostException(name + ": "
-                    + (name.equals("gone") ? "Name or service not known" : "Temporary failure in name resolution"));
+            throw new UnknownHostException(name + ": " + (name.equals("gone") ? noSuchName : "Temporary failure in name resolution"));
         };
         try (NettyProber unresolved = new NettyProber(HERE, 8, resolver)) {
             assertThat(found(unresolved, instance(new HealthProbe.Tcp(), "gone", 80)))
