@@ -216,7 +216,7 @@ class SmallHeapReadsIT {
                                 : HttpResponse.BodySubscribers.replacing(""));
         if (response.statusCode() == 500
                 && path.startsWith("/v1/health/")
-                && TestingWeb.isRetryable(500, response.body())) {
+                && TestingWeb.isRetryable(response)) {
             System.out.println(path + " was refused: " + response.body());
             return 503;
         }

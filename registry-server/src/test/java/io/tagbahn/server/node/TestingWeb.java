@@ -45,7 +45,7 @@ final class TestingWeb {
         }
 
         boolean isRetryable() {
-            return TestingWeb.isRetryable(status(), response.body());
+            return TestingWeb.isRetryable(response);
         }
 
         String header(String name) {
@@ -76,12 +76,9 @@ final class TestingWeb {
         }
     }
 
-    /**
-     * Returns true if the node was overloaded or not ready. As Consul does, its API refuses with 500 where the others use 503.
-     * Only the text tells that from an internal error.
-     */
-    static boolean isRetryable(int status, String body) {
-        return status == 429 || status == 503 || (status == 500 && !body.contains("see the node's log"));
+    /** Returns true if the node asks for a retry. Consul's API refuses with 500, so the status alone does not tell. */
+    static boolean isRetryable(HttpResponse<?> response) {
+        return response.headers().firstValue("retry-after").isPresent();
     }
 
     static String encoded(String text) {
