@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.architecture;
 
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.bench.process.Jvm;
@@ -19,17 +21,16 @@ import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Lints the repository's files. */
+/** Lints the files that Git tracks. */
+@Tag("slow")
 final class RepositoryTest {
 
     private static final Path ROOT = root();
-    private static final Set<String> NOT_OURS =
-            Set.of("target", ".git", "node_modules", ".idea", ".vscode", "__pycache__", ".mvn");
     private static final Set<String> TEXT =
             Set.of("java", "md", "xml", "thrift", "py", "js", "mjs", "sh", "yml", "yaml", "html", "css", "properties");
     private static final Set<String> DATA = Set.of("ttl", "nt", "owl", "rdf", "jsonld", "tsv");
 
-    private final List<Path> files = files();
+    private final List<Path> files = trackedFiles();
 
     @Test
     void everyJavaFileNamesItsLicence() {
@@ -158,30 +159,16 @@ final class RepositoryTest {
         }
     }
 
-    private static List<Path> files() {
-        List<Path> found = new ArrayList<>();
+    private static List<Path> trackedFiles() {
         try {
-            Files.walkFileTree(ROOT, new SimpleFileVisitor<>() {
-                @Override
-                public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
-                    return NOT_OURS.contains(folder.getFileName().toString())
-                            ? FileVisitResult.SKIP_SUBTREE
-                            : FileVisitResult.CONTINUE;
-                }
-
-                @Override
-                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                    if (attributes.isRegularFile()) {
-                        found.add(file);
-                    }
-                    return FileVisitResult.CONTINUE;
-                }
-            });
+            Process git = new ProcessBuilder("git", "ls-files", "-z", "--", ":!.mvn").directory(ROOT.toFile()).start();
+            String names = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            List<Path> found = Stream.of(names.split("\0")).map(ROOT::resolve).filter(Files::isRegularFile).toList();
+            assertThat(found).as("the files that Git tracks in " + ROOT).hasSizeGreaterThan(50);
+            return found;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        assertThat(found).as("files below " + ROOT).hasSizeGreaterThan(50);
-        return found;
     }
 
     private static Path root() {
