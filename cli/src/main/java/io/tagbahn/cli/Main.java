@@ -57,8 +57,8 @@ public final class Main {
         AtomicInteger exitCode = new AtomicInteger(ExitCode.UNAVAILABLE);
         Thread stopper = new Thread(() -> stopGracefully(stop, ended, exitCode), "tagbahn-stop");
         Runtime.getRuntime().addShutdownHook(stopper);
-        int result = new Tagbahn(
-                        new Environment(System.in, out, err, System.getenv(), System::nanoTime, stop, stopBlocking))
+        int result = new Tagbahn(new Environment(
+                        System.in, out, err, System.getenv(), System::nanoTime, stop, stopBlocking, Duration.ZERO))
                 .run(args);
         stdout.drain(OUTPUT_PATIENCE);
         exitCode.set(result == ExitCode.DONE ? syncOutput(err) : result);

@@ -1,24 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.architecture;
 
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.bench.process.Jvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lints the files that Git tracks. */
@@ -161,9 +157,14 @@ final class RepositoryTest {
 
     private static List<Path> trackedFiles() {
         try {
-            Process git = new ProcessBuilder("git", "ls-files", "-z", "--", ":!.mvn").directory(ROOT.toFile()).start();
+            Process git = new ProcessBuilder("git", "ls-files", "-z", "--", ":!.mvn")
+                    .directory(ROOT.toFile())
+                    .start();
             String names = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            List<Path> found = Stream.of(names.split("\0")).map(ROOT::resolve).filter(Files::isRegularFile).toList();
+            List<Path> found = Stream.of(names.split("\0"))
+                    .map(ROOT::resolve)
+                    .filter(Files::isRegularFile)
+                    .toList();
             assertThat(found).as("the files that Git tracks in " + ROOT).hasSizeGreaterThan(50);
             return found;
         } catch (IOException e) {

@@ -10,7 +10,6 @@ import io.tagbahn.cli.command.RegistryOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,8 +36,7 @@ final class AdministrationTest {
                 .out()
                 .strip();
         node = TestingNode.start(data, Map.of("access.mode", "tokens"));
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> run(root, "token list").exitCode() == 0);
+        await().until(() -> run(root, "token list").exitCode() == 0);
         String taxonomy = "ontology: https://shop.example/ns\nprefix: shop\nconcepts:\n  payment: {}\n  shipping: {}\n";
         succeed(root, "ontology put " + Files.writeString(folder.resolve("shop.yaml"), taxonomy));
         succeed(root, "namespace create prod");

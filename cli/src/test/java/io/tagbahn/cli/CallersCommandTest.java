@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
-import static io.tagbahn.cli.TestingShop.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,6 +11,7 @@ import com.google.gson.JsonParser;
 import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.TestClients;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,7 +54,7 @@ final class CallersCommandTest {
     }
 
     private static RegistryClientConfig config(String namespace) {
-        return RegistryClientConfig.defaults()
+        return TestClients.config()
                 .withRegistries(shop.node().address())
                 .withToken(shop.root())
                 .withNamespace(namespace);
@@ -158,8 +158,7 @@ final class CallersCommandTest {
         CompletableFuture<Outcome> watching =
                 CompletableFuture.supplyAsync(() -> watch.run("watch", "cards"), task -> new Thread(task).start());
         try {
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(callers("cards -n scripts")).containsExactly("cli", "nightly"));
+            await().untilAsserted(() -> assertThat(callers("cards -n scripts")).containsExactly("cli", "nightly"));
         } finally {
             watch.stop().raise();
             watching.join();
@@ -170,7 +169,7 @@ final class CallersCommandTest {
     void anImporterNamesItselfAtItsSource(@TempDir Path folder) {
         try (TestingNode source = TestingNode.start(folder)) {
             createNamespace("copies");
-            await().atMost(PATIENCE).until(() -> TestingRun.at(source, "node").exitCode() == 0);
+            await().until(() -> TestingRun.at(source, "node").exitCode() == 0);
 
             shop.succeed("import --from tagbahn " + source.address() + " --name eu --into copies");
 
@@ -272,10 +271,8 @@ final class CallersCommandTest {
 
         assertThat(refused.exitCode()).isEqualTo(2);
         assertThat(refused.err()).contains("checkout in preview asks for cards");
-        await().atMost(PATIENCE)
-                .until(() -> run("deregister cards-1 --if-safe --callers-since 1ms -n base")
-                                .exitCode()
-                        == 0);
+        await().until(() ->
+                run("deregister cards-1 --if-safe --callers-since 1ms -n base").exitCode() == 0);
     }
 
     @Test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.xbill.DNS.Record.newRecord;
@@ -21,7 +22,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -99,8 +99,6 @@ final class CanTakeCallsTest {
         shop = new TestingShop(
                 folder,
                 Map.of(
-                        "admission.mode",
-                        "observe",
                         "access.anonymous",
                         "read",
                         "dns.listen",
@@ -124,7 +122,7 @@ final class CanTakeCallsTest {
                 - {match: {prefix: /service/NAME}, to: {service: NAME}}
                 """);
         router = shop.route(shop.root(), "routes:\n" + routes).http();
-        client = shop.client(shop.root(), TestingShop.PATIENCE);
+        client = shop.client(shop.root(), PATIENCE);
         copy = SemanticCopy.of(client);
     }
 
@@ -239,7 +237,7 @@ final class CanTakeCallsTest {
     /** Returns the first list of a new watch, which the router, Spring and gRPC also use. */
     private static List<Integer> watchedPorts(String service) throws Exception {
         try (InstanceWatch watch = InstanceWatch.of(client, CallTarget.named(service), InstanceWatch.Listener.NONE)) {
-            return watch.first().toCompletableFuture().get(TestingShop.PATIENCE.toSeconds(), TimeUnit.SECONDS).stream()
+            return watch.first().toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS).stream()
                     .map(Instance::port)
                     .toList();
         }
@@ -310,7 +308,6 @@ final class CanTakeCallsTest {
 
     private static void assertAllAnswer(String service, Map<String, Interface> interfaces) {
         interfaces.forEach((name, each) -> await(name)
-                .pollDelay(Duration.ZERO)
                 .ignoreExceptions()
                 .untilAsserted(
                         () -> assertThat(each.ask(service).toString()).containsPattern("\\b" + healthyPort() + "\\b")));

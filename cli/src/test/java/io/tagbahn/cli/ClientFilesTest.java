@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.client.RegistryClient;
-import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.client.TlsConfig;
 import io.tagbahn.client.TokenSource;
 import io.tagbahn.testsupport.IssuedCertificate;
@@ -24,8 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The Java client, while its token and certificate are being replaced. */
 final class ClientFilesTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-
     @Test
     void unusableFilesAreLoggedOnceAndTheirLastGoodVersionsStayInUse(@TempDir Path folder) throws Exception {
         IssuedCertificate root = IssuedCertificate.authority("root");
@@ -37,7 +35,7 @@ final class ClientFilesTest {
                 "tls.cert", server.toString(), "tls.key", server.toString(), "tls.client-ca", authority.toString()));
         try (LoggedWarnings warnings = new LoggedWarnings("io.tagbahn.client");
                 TestingNode node = TestingNode.start(folder.resolve("data"), settings);
-                RegistryClient registry = RegistryClient.connect(RegistryClientConfig.defaults()
+                RegistryClient registry = RegistryClient.connect(TestClients.config()
                         .withRegistries(node.address())
                         .withToken(TokenSource.file(token))
                         .withTls(new TlsConfig(
@@ -47,8 +45,7 @@ final class ClientFilesTest {
                     .write(folder.resolve("renewed.pem"));
             Files.move(renewed, certificate, StandardCopyOption.ATOMIC_MOVE);
             Files.delete(token);
-            await().atMost(PATIENCE)
-                    .during(Duration.ofMillis(2_500))
+            await().during(Duration.ofMillis(2_500))
                     .ignoreExceptions()
                     .until(() -> registry.members().size() == 1);
 
@@ -56,8 +53,7 @@ final class ClientFilesTest {
             settings.put("node.listen", node.address());
             node.kill();
             try (TestingNode restarted = TestingNode.start(folder.resolve("data"), settings)) {
-                await().atMost(PATIENCE)
-                        .ignoreExceptions()
+                await().ignoreExceptions()
                         .until(() -> registry.members().get(0).id().equals(restarted.id()));
             }
 

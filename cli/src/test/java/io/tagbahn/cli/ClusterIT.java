@@ -6,12 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import io.tagbahn.cli.TestingRun.Outcome;
+import io.tagbahn.testsupport.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,7 +21,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class ClusterIT {
 
-    private static final Duration WAIT_MAX = Duration.ofSeconds(60);
     private static final int PORT_STEP = 10;
 
     @TempDir
@@ -73,11 +72,10 @@ final class ClusterIT {
 
             String[] victim = nodes.get(1).split(" ", -1);
             ProcessHandle.of(Long.parseLong(victim[2])).orElseThrow().destroyForcibly();
-            await().atMost(WAIT_MAX).until(() -> cluster.err().contains("node node-2 (pid " + victim[2] + ")"));
-            await().atMost(WAIT_MAX)
-                    .until(() -> TestingRun.of("members", "--registry", addresses.get(0))
-                            .out()
-                            .contains("DEAD"));
+            await().until(() -> cluster.err().contains("node node-2 (pid " + victim[2] + ")"));
+            await().until(() -> TestingRun.of("members", "--registry", addresses.get(0))
+                    .out()
+                    .contains("DEAD"));
             for (String address : List.of(addresses.get(0), addresses.get(2))) {
                 assertThat(TestingRun.of("names", "--registry", address).out()).isEqualTo("books\nurn:x\n");
             }
@@ -141,10 +139,9 @@ final class ClusterIT {
             ProcessHandle.of(Long.parseLong(victim.split(" ", -1)[2]))
                     .orElseThrow()
                     .destroyForcibly();
-            await().atMost(WAIT_MAX)
-                    .until(() -> TestingRun.of("members", "--registry", addresses.get(0))
-                            .out()
-                            .contains("DEAD"));
+            await().until(() -> TestingRun.of("members", "--registry", addresses.get(0))
+                    .out()
+                    .contains("DEAD"));
             rotate("step 3 of 3");
             awaitKeys(4, 1);
             try (TestingProcess plain = TestingProcess.start(
@@ -164,10 +161,8 @@ final class ClusterIT {
                 assertThat(plain.err()).contains("cluster.keys-dir");
                 back.awaitLine("ready ");
                 for (String address : addresses) {
-                    await().atMost(WAIT_MAX)
-                            .until(() -> TestingRun.of("names", "--registry", address)
-                                    .out()
-                                    .equals("books\nurn:x\n"));
+                    await().until(() ->
+                            TestingRun.of("names", "--registry", address).out().equals("books\nurn:x\n"));
                 }
                 assertThat(back.terminate().exitCode()).isZero();
             }
@@ -185,7 +180,7 @@ final class ClusterIT {
     private void awaitKeys(int times, int known) {
         for (String node : List.of("node-1", "node-3")) {
             Path log = folder.resolve("nodes").resolve(node).resolve("node.log");
-            await().alias(node).atMost(WAIT_MAX).until(() -> {
+            await().alias(node).until(() -> {
                 List<String> told = Files.readAllLines(log).stream()
                         .filter(line -> line.contains("the keys in"))
                         .toList();

@@ -12,7 +12,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +90,7 @@ final class DamagedDirectoryTest {
             change(node, 2);
             succeed(node, "token", "revoke", token);
             succeed(node, "deregister", "--id", "db-1");
-            await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(data.resolve("cluster-id")));
+            await().until(() -> Files.exists(data.resolve("cluster-id")));
             whole = contents(node);
             copy(data, fixtures.resolve("crashed"));
         }
@@ -282,15 +281,14 @@ final class DamagedDirectoryTest {
             Map<String, String> seeds = Map.of("cluster.seeds", first.address());
             String registrations = succeed(first, "export").out();
             try (TestingNode second = TestingNode.start(data, seeds)) {
-                await().atMost(Duration.ofMinutes(1))
-                        .until(() -> TestingRun.at(second, "export").out().equals(registrations)
-                                && Files.exists(data.resolve(LOG))
-                                && Files.exists(data.resolve("peers")));
+                await().until(() -> TestingRun.at(second, "export").out().equals(registrations)
+                        && Files.exists(data.resolve(LOG))
+                        && Files.exists(data.resolve("peers")));
             }
             Files.delete(data.resolve(LOG));
             TestingNode again = TestingNode.start(data, seeds);
             try (again) {
-                await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(data.resolve(LOG)));
+                await().until(() -> Files.exists(data.resolve(LOG)));
             }
         }
         assertThat(warnings).anyMatch(line -> line.contains(LOG + " is missing"));
@@ -340,9 +338,8 @@ final class DamagedDirectoryTest {
             succeed(node, "register", "--persistent", "--name", "late", "--address", "10.0.0.2:80");
             succeed(node, "token", "create", "--scope", "read");
             List<String> others = List.of(ontology, "node-id", "cluster-id", "incarnation", "audit.log");
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> Stream.concat(DATA.stream(), others.stream())
-                            .allMatch(name -> Files.exists(data.resolve(name))));
+            await().until(() ->
+                    Stream.concat(DATA.stream(), others.stream()).allMatch(name -> Files.exists(data.resolve(name))));
             assertThatThrownBy(() -> TestingNode.start(data).close()).hasMessageContaining("in use by another node");
             before = contents(node);
             copy(data, folder.resolve("crashed"));

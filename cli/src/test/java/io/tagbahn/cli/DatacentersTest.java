@@ -10,6 +10,7 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticCopy;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.client.TlsConfig;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.Degradable;
@@ -89,13 +90,11 @@ final class DatacentersTest {
                         files.key().toString()));
         usClient = RegistryClient.connect(patient(us));
         euClient = RegistryClient.connect(patient(eu).withToken(token).withTls(TlsConfig.trusting(files.authority())));
-        await().atMost(Duration.ofMinutes(1))
-                .ignoreExceptions()
-                .until(() -> !euClient.namespaces().list().isEmpty());
+        await().ignoreExceptions().until(() -> !euClient.namespaces().list().isEmpty());
     }
 
     private static RegistryClientConfig patient(TestingNode node) {
-        RegistryClientConfig config = RegistryClientConfig.defaults().withRegistries(node.address());
+        RegistryClientConfig config = TestClients.config().withRegistries(node.address());
         return config.withCall(config.call().withReadTimeout(Duration.ofSeconds(30)))
                 .withConnection(config.connection().withConnectTimeout(Duration.ofSeconds(30)));
     }
@@ -136,9 +135,7 @@ final class DatacentersTest {
     }
 
     private static void eventually(Callable<Boolean> condition) {
-        await().pollInterval(Duration.ofMillis(25))
-                .atMost(Duration.ofMinutes(1))
-                .until(condition);
+        await().pollInterval(Duration.ofMillis(25)).until(condition);
     }
 
     private static RegistryClient created(RegistryClient client, String namespace) {

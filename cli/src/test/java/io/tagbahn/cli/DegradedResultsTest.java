@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.calls.Caller;
 import io.tagbahn.model.DegradedReason;
@@ -37,7 +38,7 @@ class DegradedResultsTest {
     @Test
     void reasonIsReportedAndRemovalsTakeEffect(@TempDir Path folder) {
         try (TestingNode node = TestingNode.start(folder, SETTINGS);
-                RegistryClient client = RegistryClient.connect(node.address());
+                RegistryClient client = TestClients.connect(node.address());
                 Caller cards = Caller.of(client, CallTarget.named("cards"))) {
             client.register("cards", "10.0.0.1:80");
             Registration leaving = client.register("cards", "10.0.0.2:80");

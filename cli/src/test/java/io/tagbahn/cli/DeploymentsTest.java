@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.testsupport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -241,8 +242,7 @@ final class DeploymentsTest {
                         "--token",
                         token.strip()
                     };
-                    await().atMost(Duration.ofMinutes(1))
-                            .until(() -> TestingRun.of(list).exitCode() == 0);
+                    await().until(() -> TestingRun.of(list).exitCode() == 0);
                 }
             }
         }

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import io.tagbahn.model.HostPort;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.tagbahn.model.HostPort;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -143,7 +143,10 @@ final class DistributionIT {
                 assertThat(port.exitCode()).isEqualTo(3);
                 assertThat(port.err())
                         .contains(address)
-                        .contains(catchThrowable(() -> new ServerSocket(HostPort.parse(address).port(), 1, InetAddress.getLoopbackAddress()).close()).getMessage())
+                        .contains(catchThrowable(() -> new ServerSocket(
+                                                HostPort.parse(address).port(), 1, InetAddress.getLoopbackAddress())
+                                        .close())
+                                .getMessage())
                         .contains("--listen");
             }
             try (Stream<Path> states = Files.list(folder.resolve("state").resolve("tagbahn"))) {

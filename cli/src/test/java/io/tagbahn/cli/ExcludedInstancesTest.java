@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
-import static io.tagbahn.cli.TestingShop.PATIENCE;
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -111,8 +111,7 @@ final class ExcludedInstancesTest {
 
         String router = shop.route(shop.root(), "routes: [{to: {query: {all: [payment], not: [canary]}}}]")
                 .http();
-        await().atMost(PATIENCE)
-                .until(() -> shop.get(router).startsWith("200") && watchResults.get() >= clients.size());
+        await().until(() -> shop.get(router).startsWith("200") && watchResults.get() >= clients.size());
         readers.add(repeat(() ->
                 check("a lookup", clients.get(lookups.get() % clients.size()).query(QUERY), lookups)));
         readers.add(repeat(() -> {
@@ -123,9 +122,8 @@ final class ExcludedInstancesTest {
 
         churn(clients, backend(202));
 
-        await().atMost(PATIENCE)
-                .until(() -> (lookups.get() > 0 && routed.get() > 0)
-                        || readers.stream().anyMatch(Future::isDone));
+        await().until(() ->
+                (lookups.get() > 0 && routed.get() > 0) || readers.stream().anyMatch(Future::isDone));
         stopped.set(true);
         for (Future<?> reader : readers) {
             reader.get();

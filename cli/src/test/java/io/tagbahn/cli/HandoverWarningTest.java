@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,9 +22,7 @@ final class HandoverWarningTest {
                     folder.resolve("leaving"),
                     Map.of("cluster.seeds", staying.address(), "cluster.handover", handover))) {
                 Path voters = folder.resolve("leaving/voters");
-                await().atMost(Duration.ofMinutes(1))
-                        .ignoreExceptions()
-                        .until(() -> Files.readString(voters).contains(leaving.id()));
+                await().ignoreExceptions().until(() -> Files.readString(voters).contains(leaving.id()));
             }
 
             assertThat(warnings.containing("cluster.handover")).hasSize(count);

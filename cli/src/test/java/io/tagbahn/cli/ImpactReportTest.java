@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
-import static io.tagbahn.cli.TestingShop.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -97,7 +96,7 @@ final class ImpactReportTest {
 
     private static InstanceWatch watch(RegistryClient client, CallTarget target) {
         InstanceWatch watch = InstanceWatch.trustingEmptyLists(client, target, InstanceWatch.Listener.NONE);
-        await().atMost(PATIENCE).until(() -> watch.instances().isPresent());
+        await().until(() -> watch.instances().isPresent());
         return watch;
     }
 

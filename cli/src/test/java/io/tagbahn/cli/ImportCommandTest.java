@@ -185,9 +185,7 @@ final class ImportCommandTest {
     }
 
     private static void eventually(Callable<Boolean> condition) {
-        await().pollInterval(Duration.ofMillis(10))
-                .atMost(Duration.ofMinutes(1))
-                .until(condition);
+        await().pollInterval(Duration.ofMillis(10)).until(condition);
     }
 
     @Test

@@ -11,7 +11,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,9 +32,8 @@ final class InventoryCommandsTest {
                     "--name=pay --id=p2 --address=127.0.0.1:" + closed.getLocalPort()
                             + " --check=tcp --check-interval=500ms --check-down=1");
             TestingRun.at(node, "set-status", "--id=c1", "draining", "--reason=kernel update");
-            await().atMost(Duration.ofSeconds(60))
-                    .until(() ->
-                            TestingRun.at(node, "instances", "--status=failing").exitCode() == 0);
+            await().until(() ->
+                    TestingRun.at(node, "instances", "--status=failing").exitCode() == 0);
 
             assertThat(TestingRun.at(node, "services").out()).isEqualTo("""
                     SERVICE  HEALTH   INSTANCES  UP  FAILING  DRAINING  OUT-OF-SERVICE

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -8,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.client.CallConfig;
 import io.tagbahn.client.RegistryClient;
-import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.client.TlsConfig;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.net.Pem;
@@ -44,7 +45,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("new-jdk")
 final class JoinWithCertificatesTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String REFUSED = "answers but refuses this node";
 
     private static IssuedCertificate root;
@@ -98,8 +98,7 @@ final class JoinWithCertificatesTest {
         }
 
         void awaitMembership() {
-            await().atMost(PATIENCE)
-                    .until(() -> run.out().startsWith("ready") && Files.exists(folder.resolve("joining/peers")));
+            await().until(() -> run.out().startsWith("ready") && Files.exists(folder.resolve("joining/peers")));
         }
 
         @Override
@@ -125,7 +124,7 @@ final class JoinWithCertificatesTest {
             assertThatThrownBy(() -> requestNamespace("PUT", seed, member, memberKey))
                     .isInstanceOf(IOException.class);
 
-            await().atMost(PATIENCE).ignoreExceptions().until(() -> countMembers(seed, client, client) == 2);
+            await().ignoreExceptions().until(() -> countMembers(seed, client, client) == 2);
             assertThat(requestNamespace("DELETE", seed, client, client)).isEqualTo(404);
         }
     }
@@ -136,7 +135,7 @@ final class JoinWithCertificatesTest {
         try (LoggedWarnings warnings = new LoggedWarnings("io.tagbahn.server");
                 TestingNode seed = TestingNode.start(folder.resolve("seed"), mutualTls(serverOnly, Map.of()));
                 JoiningNode node = new JoiningNode(seed.address(), mutualTls(certificate, Map.of()))) {
-            await().atMost(PATIENCE).until(() -> !warnings.containing(REFUSED).isEmpty());
+            await().until(() -> !warnings.containing(REFUSED).isEmpty());
 
             root.issue("node", Usage.ANY).write(certificate);
 
@@ -158,7 +157,7 @@ final class JoinWithCertificatesTest {
         try (LoggedWarnings warnings = new LoggedWarnings("io.tagbahn.server");
                 TestingNode seed = TestingNode.start(folder.resolve("seed"), settings);
                 JoiningNode node = new JoiningNode(seed.address(), withKeys(foreign))) {
-            await().atMost(PATIENCE).until(() -> !warnings.containing(REFUSED).isEmpty());
+            await().until(() -> !warnings.containing(REFUSED).isEmpty());
 
             for (String name : List.of("gossip.keys", "ca.pem", "node.pem", "node.key")) {
                 Files.copy(keys.resolve(name), foreign.resolve(name), StandardCopyOption.REPLACE_EXISTING);
@@ -173,7 +172,7 @@ final class JoinWithCertificatesTest {
         try (LoggedWarnings warnings = new LoggedWarnings("io.tagbahn.server");
                 TestingNode seed = TestingNode.start(folder.resolve("seed"), Map.of("http.listen", "127.0.0.1:0"));
                 JoiningNode node = new JoiningNode("127.0.0.1:" + seed.httpPort(), Map.of())) {
-            await().atMost(PATIENCE).until(() -> !warnings.containing(REFUSED).isEmpty());
+            await().until(() -> !warnings.containing(REFUSED).isEmpty());
 
             assertThat(warnings.containing(REFUSED)).singleElement().asString().contains("HTTP port");
             assertThat(node.run.out()).isEmpty();
@@ -182,7 +181,7 @@ final class JoinWithCertificatesTest {
 
     private static int countMembers(TestingNode node, Path certificate, Path key) {
         TlsConfig tls = new TlsConfig(Optional.of(authority), Optional.of(certificate), Optional.of(key));
-        try (RegistryClient registry = RegistryClient.connect(RegistryClientConfig.defaults()
+        try (RegistryClient registry = RegistryClient.connect(TestClients.config()
                 .withRegistries(node.address())
                 .withCall(CallConfig.defaults().withReadTimeout(Duration.ofSeconds(3)))
                 .withTls(tls))) {

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.cli.command.NamespaceOption;
 import io.tagbahn.client.RegistryClient;
-import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.calls.InstanceWatch;
 import io.tagbahn.model.Instance;
@@ -18,7 +18,6 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -126,8 +125,7 @@ final class NamespaceCommandsTest {
         succeed(register("queues", "kafka", 1, "--once --ttl 10m"));
         succeed(register("draft", "orders", 2, "--once --ttl 10m --tag kafka"));
 
-        try (RegistryClient client =
-                        RegistryClient.connect(RegistryClientConfig.defaults().withRegistries(node.address()));
+        try (RegistryClient client = TestClients.connect(node.address());
                 InstanceWatch watch = InstanceWatch.of(
                         client, CallTarget.named("kafka").inNamespace("draft"), InstanceWatch.Listener.NONE)) {
             awaitPorts(watch, 1);
@@ -139,10 +137,9 @@ final class NamespaceCommandsTest {
     }
 
     private static void awaitPorts(InstanceWatch watch, Integer... ports) {
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(watch.instances().orElse(List.of()))
-                        .extracting(Instance::port)
-                        .containsExactlyInAnyOrder(ports));
+        await().untilAsserted(() -> assertThat(watch.instances().orElse(List.of()))
+                .extracting(Instance::port)
+                .containsExactlyInAnyOrder(ports));
     }
 
     @Test

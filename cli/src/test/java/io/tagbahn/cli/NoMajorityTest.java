@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.cli.TestingRun.Outcome;
+import io.tagbahn.net.SystemError;
 import io.tagbahn.server.node.Node;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -50,7 +51,7 @@ final class NoMajorityTest {
         try (TestingNode alone = TestingNode.start(folder.resolve("node"), SETTINGS);
                 Socket first = notListening();
                 Socket second = notListening()) {
-            await().atMost(TestingShop.PATIENCE).untilAsserted(() -> {
+            await().untilAsserted(() -> {
                 Outcome status = TestingShop.run(alone, token, "node");
                 assertThat(status.exitCode()).isEqualTo(3);
                 assertThat(status.err()).contains("has not met a majority");
@@ -65,7 +66,9 @@ final class NoMajorityTest {
             for (int run = 0; run < 5; run++) { // each run tries the nodes in a random order
                 Outcome services = TestingShop.run(alone, token, "services --timeout 1m --registry " + all);
                 assertThat(services.exitCode()).isEqualTo(3);
-                assertThat(services.err()).contains("has not met a majority").doesNotContain("refused");
+                assertThat(services.err())
+                        .contains("has not met a majority")
+                        .doesNotContain(SystemError.connectionRefused().message());
             }
             assertThat(logged)
                     .anyMatch(line -> line.contains(alone.id() + " has started"))
@@ -80,10 +83,8 @@ final class NoMajorityTest {
             Map<String, String> joining = new HashMap<>(SETTINGS);
             joining.put("cluster.seeds", shop.node().address());
             try (TestingNode peer = TestingNode.start(folder.resolve("peer"), joining)) {
-                await().atMost(TestingShop.PATIENCE)
-                        .untilAsserted(() -> assertThat(folder.resolve("node/voters"))
-                                .content()
-                                .contains(peer.id()));
+                await().untilAsserted(() ->
+                        assertThat(folder.resolve("node/voters")).content().contains(peer.id()));
                 shop.node().kill();
                 peer.kill();
             }

@@ -86,8 +86,7 @@ final class OrdinaryFilesTest {
         CompletableFuture<Outcome> outcome = CompletableFuture.supplyAsync(
                 () -> run.run("route", "--registry", node.address(), "--listen", "127.0.0.1:0", "--routes", file),
                 task -> new Thread(task).start());
-        await().atMost(Duration.ofSeconds(60))
-                .pollInterval(Duration.ofMillis(10))
+        await().pollInterval(Duration.ofMillis(10))
                 .until(() -> outcome.isDone() || run.out().contains("ready"));
         run.stop().raise();
         return outcome.join();

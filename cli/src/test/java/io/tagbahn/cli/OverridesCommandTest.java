@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -27,7 +28,7 @@ final class OverridesCommandTest {
 
     @BeforeEach
     void start() {
-        shop = new TestingShop(folder, Map.of("admission.mode", "observe", "limits.operator-statuses", "3"));
+        shop = new TestingShop(folder, Map.of("limits.operator-statuses", "3"));
     }
 
     @AfterEach
@@ -168,7 +169,7 @@ final class OverridesCommandTest {
 
     @Test
     void overrideOfAnEarlierReleaseHasAServiceOnlyIfItsIdOrReasonShowsOne() {
-        shop.client(shop.root(), TestingShop.PATIENCE)
+        shop.client(shop.root(), PATIENCE)
                 .backup()
                 .importAdminState(new AdminState(
                         List.of(),
@@ -191,13 +192,11 @@ final class OverridesCommandTest {
     @Test
     void longListingComesInPages() {
         shop.close();
-        shop = new TestingShop(folder.resolve("large"), Map.of("admission.mode", "observe"));
+        shop = new TestingShop(folder.resolve("large"), Map.of());
         List<AdminState.OverriddenWeight> weights = IntStream.rangeClosed(1_000, 2_000)
                 .mapToObj(i -> new AdminState.OverriddenWeight(new InstanceId("pod-" + i), 0, ""))
                 .toList();
-        shop.client(shop.root(), TestingShop.PATIENCE)
-                .backup()
-                .importAdminState(new AdminState(List.of(), List.of(), weights));
+        shop.client(shop.root(), PATIENCE).backup().importAdminState(new AdminState(List.of(), List.of(), weights));
 
         assertThat(shop.succeed("overrides --json").json().getAsJsonArray())
                 .hasSize(1_001)

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
-import java.nio.channels.Channels;
-import java.nio.channels.Pipe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
@@ -22,6 +20,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -204,11 +204,11 @@ final class QueryCommandsTest {
 
     @Test
     void brokenPipeIsNotAnErrorButAFullDiskIs() throws IOException {
-Pipe pipe = Pipe.open();
-pipe.source().close();
-try (OutputStream unread = Channels.newOutputStream(pipe.sink())) {
-assertThat(runInto(unread)).isEqualTo(new Outcome(0, "", ""));
-}
+        Pipe pipe = Pipe.open();
+        pipe.source().close();
+        try (OutputStream unread = Channels.newOutputStream(pipe.sink())) {
+            assertThat(runInto(unread)).isEqualTo(new Outcome(0, "", ""));
+        }
         assertThat(runInto("No space left on device").exitCode()).isEqualTo(3);
         assertThat(runInto("No space left on device").err())
                 .contains("standard output")
@@ -217,15 +217,15 @@ assertThat(runInto(unread)).isEqualTo(new Outcome(0, "", ""));
     }
 
     private static Outcome runInto(String failure) {
-return runInto(new OutputStream() {
+        return runInto(new OutputStream() {
             @Override
             public void write(int b) throws IOException {
                 throw new IOException(failure);
             }
         });
-}
+    }
 
-private static Outcome runInto(OutputStream broken) {
+    private static Outcome runInto(OutputStream broken) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Environment environment = new Environment(
                 InputStream.nullInputStream(),

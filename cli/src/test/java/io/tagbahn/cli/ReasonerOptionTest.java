@@ -9,6 +9,7 @@ import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.cli.command.CaseStudy;
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.TestClients;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +45,7 @@ final class ReasonerOptionTest {
     @BeforeAll
     static void startNode() {
         node = TestingNode.start(folder.resolve("data"));
-        client = RegistryClient.connect(node.address());
+        client = TestClients.connect(node.address());
         client.ontologies().put(CaseStudy.ontology());
         CaseStudy.load().entries().forEach(client::register);
         client.register("games", "172.17.0.14:8080", "<%1$sJogo> <%1$stemUmGenero> <%1$sTerror>".formatted(OBRAS));

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.gson.JsonObject;
 import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.cli.command.RegistryOptions;
+import io.tagbahn.testsupport.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

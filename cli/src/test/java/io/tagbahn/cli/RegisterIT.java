@@ -42,7 +42,7 @@ final class RegisterIT {
                         "-c",
                         script)) {
             register.awaitLine("started ");
-            await().atMost(Duration.ofMinutes(1)).until(() -> register.err().contains("registered web"));
+            await().until(() -> register.err().contains("registered web"));
             register.signal("USR1");
             register.awaitLine("reloading ");
             assertThat(TestingRun.at(node, "discover", "web").exitCode()).isZero();

@@ -10,6 +10,7 @@ import io.tagbahn.client.KeptConfig;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.SemanticAnswer;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Member;
@@ -30,7 +31,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -103,7 +103,7 @@ final class ReleasedDataTest {
         Path cache = Files.copy(fixture.resolve("client-cache.bin"), folder.resolve("cache"));
         try (Socket notListening = new Socket()) {
             notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            RegistryClientConfig config = RegistryClientConfig.defaults()
+            RegistryClientConfig config = TestClients.config()
                     .withRegistries("127.0.0.1:" + notListening.getLocalPort())
                     .withKept(KeptConfig.defaults().withFile(cache));
             try (RegistryClient client = RegistryClient.connect(config)) {
@@ -221,7 +221,7 @@ final class ReleasedDataTest {
     }
 
     private RegistryClient connect(Node node, String token) throws IOException {
-        return RegistryClient.connect(RegistryClientConfig.defaults()
+        return RegistryClient.connect(TestClients.config()
                 .withRegistries(node.advertised().toString())
                 .withToken(token(token)));
     }
@@ -231,6 +231,6 @@ final class ReleasedDataTest {
     }
 
     private static void eventually(ThrowingRunnable assertion) {
-        await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(assertion);
+        await().ignoreExceptions().untilAsserted(assertion);
     }
 }

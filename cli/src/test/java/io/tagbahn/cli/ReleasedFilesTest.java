@@ -13,7 +13,6 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -116,7 +115,7 @@ final class ReleasedFilesTest {
                         "--routes=" + file("routes.yaml")),
                 task -> new Thread(task).start());
         try {
-            await().atMost(Duration.ofMinutes(1)).until(() -> router.out().endsWith("\n") || outcome.isDone());
+            await().until(() -> router.out().endsWith("\n") || outcome.isDone());
             assertThat(router.out()).as(router.err()).matches(ROUTER_READY);
             Matcher ports = ROUTER_READY.matcher(router.out());
             assertThat(ports.matches()).isTrue();

@@ -14,7 +14,6 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -61,9 +60,7 @@ final class ReleasedHttpTest {
                         "read",
                         "cluster.plain",
                         "true"));
-        Awaitility.await()
-                .atMost(Duration.ofMinutes(1))
-                .until(() -> request("GET /v1/tokens", operator, "").status() == 200);
+        Awaitility.await().until(() -> request("GET /v1/tokens", operator, "").status() == 200);
     }
 
     @AfterAll

@@ -2,7 +2,7 @@
 package io.tagbahn.cli;
 
 import io.tagbahn.server.node.Node;
-import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.node.TestNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,16 +52,14 @@ final class ReleasedNodes {
     }
 
     private static Node start(Path data) {
-        return Node.start(NodeConfig.parse(Map.of(
-                "node.data-dir", data.toString(),
-                "node.listen", "127.0.0.1:0",
-                "node.drain", "0s",
-                "cluster.listen", "127.0.0.1:0",
-                "cluster.plain", "true",
-                "http.listen", "127.0.0.1:0",
-                "health.checks", "false",
-                "compat.consul", "true",
-                "access.mode", "tokens")));
+        return TestNodes.start(
+                data,
+                Map.of(
+                        "node.drain", "0s",
+                        "cluster.plain", "true",
+                        "health.checks", "false",
+                        "compat.consul", "true",
+                        "access.mode", "tokens"));
     }
 
     static String token(Path fixture, String name) throws IOException {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
-import static io.tagbahn.cli.TestingShop.PATIENCE;
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -156,9 +156,8 @@ final class RenameUnderLoadTest {
     private void awaitCallsAndRenew(RegistryClient... teams) throws Exception {
         loads.forEach(load -> load.calls().set(0));
         for (Load load : loads) {
-            await().atMost(PATIENCE)
-                    .until(() ->
-                            load.calls().get() >= CALLS_PER_STEP || load.end().isDone());
+            await().until(() ->
+                    load.calls().get() >= CALLS_PER_STEP || load.end().isDone());
             if (load.end().isDone()) {
                 load.end().get();
             }

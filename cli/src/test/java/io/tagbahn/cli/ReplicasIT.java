@@ -12,7 +12,6 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -65,7 +64,7 @@ final class ReplicasIT {
             String address = router.awaitLine("ready http=").split(" ", 2)[0];
             Set<String> reached = new HashSet<>();
 
-            await().atMost(Duration.ofSeconds(60)).ignoreExceptions().until(() -> {
+            await().ignoreExceptions().until(() -> {
                 reached.add(get(address));
                 return reached.size() == 2;
             });

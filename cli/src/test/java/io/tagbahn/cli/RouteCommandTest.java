@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,6 +10,7 @@ import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.ServiceName;
@@ -21,7 +23,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -32,8 +33,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class RouteCommandTest {
-
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir
     private Path folder;
@@ -63,7 +62,7 @@ final class RouteCommandTest {
         backend.start();
         TestingRun run = new TestingRun();
         try (TestingNode node = TestingNode.start(folder.resolve("node"));
-                RegistryClient registry = RegistryClient.connect(node.address())) {
+                RegistryClient registry = TestClients.connect(node.address())) {
             Map.of("orders", "127.0.0.1", "misnamed", "localhost")
                     .forEach((service, host) -> registry.register(
                             Instance.of(
@@ -86,7 +85,7 @@ final class RouteCommandTest {
                             "--upstream-key=" + files.key(),
                             "--upstream-ca=" + files.authority()),
                     task -> new Thread(task).start());
-            await().atMost(PATIENCE).until(() -> run.out().endsWith("\n") || outcome.isDone());
+            await().until(() -> run.out().endsWith("\n") || outcome.isDone());
             assertThat(run.out()).as(run.err()).matches("ready http=127.0.0.1:[0-9]+\n");
             HttpClient client = HttpClient.newBuilder().sslContext(tls).build();
             var request = HttpRequest.newBuilder(URI.create(run.out().strip().replace("ready http=", "https://")))

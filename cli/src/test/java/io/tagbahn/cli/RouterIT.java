@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.TestClients;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -35,7 +36,7 @@ final class RouterIT {
         });
         backend.start();
         try (TestingNode node = TestingNode.start(folder.resolve("node"));
-                RegistryClient registry = RegistryClient.connect(node.address());
+                RegistryClient registry = TestClients.connect(node.address());
                 TestingProcess router = TestingProcess.start(
                         folder,
                         TestingProcess.script(),

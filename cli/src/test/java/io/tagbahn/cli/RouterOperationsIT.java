@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.TestClients;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,7 +21,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class RouterOperationsIT {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     private final Path folder;
@@ -55,22 +55,20 @@ final class RouterOperationsIT {
     @Test
     void accessLogIsReopenedAndForeignHostsCannotNameATarget() throws IOException, InterruptedException {
         Path log = folder.resolve("access.log");
-        try (RegistryClient registry = RegistryClient.connect(node.address());
+        try (RegistryClient registry = TestClients.connect(node.address());
                 TestingProcess router = route("--access-log=" + log, "--to=orders", "--admin=127.0.0.1:0")) {
             registry.register("orders", "127.0.0.1:" + serve(HttpServer.create(ANY_PORT, 0)));
             String[] ports = router.awaitLine("ready http=")
                     .replaceAll("(admin=)?127.0.0.1:", "")
                     .split(" ", -1);
-            await().atMost(PATIENCE)
-                    .until(() -> get(ports[0], "/before", "localhost").contains(" 204 "));
-            await().atMost(PATIENCE).until(() -> Files.readString(log).contains("\"204\""));
+            await().until(() -> get(ports[0], "/before", "localhost").contains(" 204 "));
+            await().until(() -> Files.readString(log).contains("\"204\""));
 
             Path rotated = Files.move(log, folder.resolve("access.log.1"));
             router.signal("USR1");
 
             assertThat(get(ports[0], "/after", "localhost")).contains(" 204 ");
-            await().atMost(PATIENCE)
-                    .until(() -> Files.exists(log) && Files.readString(log).contains("/after"));
+            await().until(() -> Files.exists(log) && Files.readString(log).contains("/after"));
             assertThat(Files.readString(rotated)).contains("/before").doesNotContain("/after");
 
             for (String local :
@@ -93,14 +91,13 @@ final class RouterOperationsIT {
 
     @Test
     void allowedHostsAlsoLimitTheDefaultTarget() throws IOException {
-        try (RegistryClient registry = RegistryClient.connect(node.address());
+        try (RegistryClient registry = TestClients.connect(node.address());
                 TestingProcess router = route("--allowed-host=Shop.Example", "--to=orders")) {
             registry.register("orders", "127.0.0.1:" + serve(HttpServer.create(ANY_PORT, 0)));
             String port = router.awaitLine("ready http=127.0.0.1:");
 
-            await().atMost(PATIENCE)
-                    .until(() -> get(port, "/", "shop.example\r\nTagbahn-Service: orders")
-                            .contains(" 204 "));
+            await().until(() ->
+                    get(port, "/", "shop.example\r\nTagbahn-Service: orders").contains(" 204 "));
             assertThat(get(port, "/", "page.example")).contains(" 421 ", "--allowed-host");
         }
     }
@@ -126,13 +123,13 @@ final class RouterOperationsIT {
                     .isEqualTo(503);
 
             Files.writeString(current.key(), "half a file");
-            await().atMost(PATIENCE).until(() -> router.err().contains("cannot reload the TLS files"));
+            await().until(() -> router.err().contains("cannot reload the TLS files"));
             assertThat(status(url, before)).isEqualTo(503);
 
             Files.write(current.key(), Files.readAllBytes(next.key()));
             Files.write(current.certificate(), Files.readAllBytes(next.certificate()));
             Files.write(current.authority(), Files.readAllBytes(next.authority()));
-            await().atMost(PATIENCE).ignoreExceptions().until(() -> status(url, next.context()) == 204);
+            await().ignoreExceptions().until(() -> status(url, next.context()) == 204);
         }
     }
 

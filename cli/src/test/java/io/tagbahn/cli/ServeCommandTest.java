@@ -1,25 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
-import java.nio.file.FileSystemException;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.client.RegistryClient;
-import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.testsupport.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -221,8 +222,10 @@ final class ServeCommandTest {
         Path data = Files.createFile(folder.resolve("file")).resolve("data");
         Outcome outcome = serve("--listen", "127.0.0.1:0", "--data-dir", data.toString());
         assertThat(outcome.exitCode()).isEqualTo(3);
-        String notADirectory = catchThrowableOfType(FileSystemException.class, () -> Files.createDirectory(data)).getReason();
-assertThat(outcome.err()).isEqualToIgnoringCase("tagbahn: data directory " + data + ": " + notADirectory + "\n");
+        String notADirectory = catchThrowableOfType(FileSystemException.class, () -> Files.createDirectory(data))
+                .getReason();
+        assertThat(outcome.err())
+                .isEqualToIgnoringCase("tagbahn: data directory " + data + ": " + notADirectory + "\n");
     }
 
     @Test
@@ -231,11 +234,10 @@ assertThat(outcome.err()).isEqualToIgnoringCase("tagbahn: data directory " + dat
         CompletableFuture<Outcome> served = CompletableFuture.supplyAsync(
                 () -> node.run("serve", "--listen=127.0.0.1:0", "--data-dir=" + folder, "--set=node.drain=0s"));
         try {
-            await().atMost(Duration.ofMinutes(1)).until(() -> node.out().endsWith("\n"));
+            await().until(() -> node.out().endsWith("\n"));
             String address = node.out().substring("ready ".length()).strip();
             // Not through a second command, which would take over this process's log.
-            try (RegistryClient client =
-                    RegistryClient.connect(RegistryClientConfig.defaults().withRegistries(address))) {
+            try (RegistryClient client = TestClients.connect(address)) {
                 Instance instance = Instance.of(new ServiceName("books"), HostPort.parse("10.0.0.5:80"));
                 client.advertise(new RegisterRequest(
                         instance,
@@ -244,8 +246,7 @@ assertThat(outcome.err()).isEqualToIgnoringCase("tagbahn: data directory " + dat
                         RegisterMode.REPLACE,
                         OptionalLong.empty()));
             }
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> node.err().contains("1 lease expired without a heartbeat: books/10.0.0.5:80\n"));
+            await().until(() -> node.err().contains("1 lease expired without a heartbeat: books/10.0.0.5:80\n"));
             assertThat(node.err()).contains("serving HTTP on 127.0.0.1:").doesNotContain("/127.0.0.1");
         } finally {
             node.stop().raise();
@@ -274,7 +275,9 @@ assertThat(outcome.err()).isEqualToIgnoringCase("tagbahn: data directory " + dat
             assertThat(outcome.out()).isEmpty();
             assertThat(outcome.err())
                     .contains(":" + taken.getLocalPort())
-                    .contains(catchThrowable(() -> new ServerSocket(taken.getLocalPort(), 1, taken.getInetAddress()).close()).getMessage())
+                    .contains(catchThrowable(
+                                    () -> new ServerSocket(taken.getLocalPort(), 1, taken.getInetAddress()).close())
+                            .getMessage())
                     .contains("--listen HOST:PORT");
         }
     }

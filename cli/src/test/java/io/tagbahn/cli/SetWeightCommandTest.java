@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -32,7 +33,7 @@ final class SetWeightCommandTest {
 
     @BeforeEach
     void start() {
-        shop = new TestingShop(folder, Map.of("compat.eureka", "true", "admission.mode", "observe"));
+        shop = new TestingShop(folder, Map.of("compat.eureka", "true"));
         register(1);
         register(2);
     }
@@ -95,7 +96,7 @@ final class SetWeightCommandTest {
         String file = folder.resolve("backup.zip").toString();
         assertThat(shop.succeed("snapshot save", file).err()).contains("2 weight overrides");
         shop.close();
-        shop = new TestingShop(folder.resolve("new"), Map.of("admission.mode", "observe"));
+        shop = new TestingShop(folder.resolve("new"), Map.of());
         register(1);
         shop.succeed("set-weight cards-1 7");
 
@@ -114,7 +115,7 @@ final class SetWeightCommandTest {
         shop.succeed(register);
         shop.succeed("set-weight -n preview cards-1 0");
 
-        shop.client(shop.root(), TestingShop.PATIENCE).namespaces().deleteWithInstances(new Namespace("preview"));
+        shop.client(shop.root(), PATIENCE).namespaces().deleteWithInstances(new Namespace("preview"));
         await().until(() -> run("namespace create preview").exitCode() == 0);
         shop.succeed(register);
 
@@ -173,7 +174,7 @@ final class SetWeightCommandTest {
 
     @Test
     void registeringOnceOverARunningServiceWarnsButRepeatingItDoesNot() {
-        shop.client(shop.root(), TestingShop.PATIENCE).register("wallet", "10.0.0.3:80");
+        shop.client(shop.root(), PATIENCE).register("wallet", "10.0.0.3:80");
         String once = "register --once --ttl 1h --name wallet --address 10.0.0.3:80 --weight 5";
 
         assertThat(shop.succeed(once).err()).contains("superseded the lease of wallet/10.0.0.3:80", "set-weight");

@@ -20,22 +20,21 @@ final class ShopServiceTest {
 
     @Test
     void supersededServiceStandsByAndReturnsOnceItsIdIsFree(@TempDir Path folder) throws IOException {
-        try (TestingShop shop = new TestingShop(folder, Map.of("lease.default", "2s", "admission.mode", "observe"));
+        try (TestingShop shop = new TestingShop(folder, Map.of("lease.default", "2s"));
                 TestingProcess service = start(shop, folder)) {
             String address = service.awaitLine("registered at ");
             // If a stall lets its lease expire, the service may take the id back.
-            await().atMost(TestingShop.PATIENCE).until(() -> {
+            await().until(() -> {
                 shop.succeed("register --once --ttl 1h --timeout 1m --name cards --address " + address);
                 return service.out().endsWith("standing by\n");
             });
 
             shop.succeed("deregister --timeout 1m cards/" + address);
 
-            await().atMost(TestingShop.PATIENCE)
-                    .untilAsserted(() -> assertThat(TestingShop.run(
-                                            shop.node(), shop.root(), "discover cards --where metadata.version=7")
+            await().untilAsserted(() -> assertThat(
+                            TestingShop.run(shop.node(), shop.root(), "discover cards --where metadata.version=7")
                                     .out())
-                            .contains(address));
+                    .contains(address));
         }
     }
 

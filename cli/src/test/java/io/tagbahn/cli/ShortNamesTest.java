@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +9,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.ServiceName;
@@ -25,7 +27,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Concepts by their short names, from a registration to an explanation. */
 final class ShortNamesTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String IRI = "https://shop.example/ns";
     private static final String YAML_PATH = "/v1/ontologies/https:%2F%2Fshop.example%2Fns?format=yaml";
     private static final String SHOP = """
@@ -149,7 +149,7 @@ final class ShortNamesTest {
             String service = "{'Name':'adyen','Address':'127.0.0.1','Port':" + port + ",'Tags':['card-payment']}";
             assertThat(send("PUT", "/v1/agent/service/register", service).statusCode())
                     .isEqualTo(200);
-            await().atMost(PATIENCE).until(() -> router.out().endsWith("\n"));
+            await().until(() -> router.out().endsWith("\n"));
             assertThat(run("discover", "--concept=payment").exitCode()).isEqualTo(1);
 
             put("concept-tags: true\n" + SHOP);
@@ -161,7 +161,7 @@ final class ShortNamesTest {
                     .build();
             assertThat(http.send(call, HttpResponse.BodyHandlers.discarding()).statusCode())
                     .isEqualTo(204);
-            await().atMost(PATIENCE).until(() -> watch.out().contains(":" + port));
+            await().until(() -> watch.out().contains(":" + port));
             for (String form : List.of("--infer=registry", "--infer=client", "--not=other")) {
                 assertThat(run("discover", "--concept=payment", "--explain", form)
                                 .out())
@@ -244,21 +244,18 @@ final class ShortNamesTest {
 
     @Test
     void clientAddsAConceptOnceItsTaxonomyIsLoaded() throws IOException {
-        try (RegistryClient client = RegistryClient.connect(node().address())) {
+        try (RegistryClient client = TestClients.connect(node().address())) {
             Registration registration = client.register(
                     Instance.of(new ServiceName("a"), HostPort.parse("10.0.0.1:80")), List.of(Tag.parse("eu")));
 
             client.ontologies().addConcepts(registration, List.of("refund", "payment"));
-            await().atMost(PATIENCE)
-                    .until(() -> run("discover", "--concept=payment").exitCode() == 0);
-            await().atMost(PATIENCE)
-                    .untilAsserted(
+            await().until(() -> run("discover", "--concept=payment").exitCode() == 0);
+            await().untilAsserted(
                             () -> assertThat(registration.pendingConcepts()).containsOnlyKeys("refund"));
             put(SHOP + "  refund:\n");
 
-            await().atMost(PATIENCE).until(() -> registration.pendingConcepts().isEmpty());
-            await().atMost(PATIENCE)
-                    .until(() -> run("discover", "--concept=refund").exitCode() == 0);
+            await().until(() -> registration.pendingConcepts().isEmpty());
+            await().until(() -> run("discover", "--concept=refund").exitCode() == 0);
             assertThat(registration.tags()).hasSize(3);
         }
     }

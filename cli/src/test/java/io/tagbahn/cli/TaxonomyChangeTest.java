@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
-import static io.tagbahn.cli.TestingShop.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -59,10 +58,9 @@ final class TaxonomyChangeTest {
     }
 
     private static void awaitServices(InstanceWatch watch, String... services) {
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(watch.instances().orElse(List.of()))
-                        .map(instance -> instance.serviceName().value())
-                        .containsExactlyInAnyOrder(services));
+        await().untilAsserted(() -> assertThat(watch.instances().orElse(List.of()))
+                .map(instance -> instance.serviceName().value())
+                .containsExactlyInAnyOrder(services));
     }
 
     private static InstanceWatch watch(RegistryClient client, CallTarget target) {
@@ -98,8 +96,7 @@ final class TaxonomyChangeTest {
             alone.restart();
 
             RegistryClient reader = alone.client(alone.root(), LEASE);
-            await().atMost(PATIENCE)
-                    .ignoreExceptions()
+            await().ignoreExceptions()
                     .untilAsserted(() -> assertThat(reader.tagDiscover("removed", "removed-tag", "moved", "limit")
                                     .allInstances())
                             .hasSize(4));
@@ -131,7 +128,7 @@ final class TaxonomyChangeTest {
                     first.node().address());
             try (TestingNode second = TestingNode.start(own.resolve("second"), joining)) {
                 String again = "register --once --name refunds --address 127.0.0.1:2 --tag " + refund;
-                await().atMost(PATIENCE).untilAsserted(() -> {
+                await().untilAsserted(() -> {
                     Outcome registered = TestingShop.run(second, token, again);
                     assertThat(registered.exitCode()).as("%s", registered).isZero();
                 });
@@ -313,10 +310,9 @@ final class TaxonomyChangeTest {
 
             awaitServices(byConcept, "catalog", "catalog");
             awaitServices(byQuery, "catalog", "catalog");
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(
-                                    shop.get("http://127.0.0.1:" + shop.node().httpPort() + "/metrics"))
-                            .containsPattern("\ntagbahn_watch_outdated_queries [2-9]"));
+            await().untilAsserted(() -> assertThat(
+                            shop.get("http://127.0.0.1:" + shop.node().httpPort() + "/metrics"))
+                    .containsPattern("\ntagbahn_watch_outdated_queries [2-9]"));
             assertThatThrownBy(() -> shop.client(shop.root(), LEASE).query(query))
                     .isInstanceOf(InvalidArgument.class)
                     .hasMessageContaining("ambiguous");
@@ -402,9 +398,8 @@ final class TaxonomyChangeTest {
     }
 
     private static void awaitMetrics(TestingShop.RouterUrls router, int instances, int warnings) {
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(shop.get(router.admin() + "/metrics"))
-                        .containsPattern("tagbahn_router_instances\\{.*} " + instances)
-                        .containsPattern("tagbahn_router_term_warnings\\{.*} " + warnings));
+        await().untilAsserted(() -> assertThat(shop.get(router.admin() + "/metrics"))
+                .containsPattern("tagbahn_router_instances\\{.*} " + instances)
+                .containsPattern("tagbahn_router_term_warnings\\{.*} " + warnings));
     }
 }

@@ -2,12 +2,11 @@
 package io.tagbahn.cli;
 
 import io.tagbahn.server.node.Node;
-import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.node.TestNodes;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Map;
 
-/** A real node on a free local port. */
+/** One of the {@link TestNodes}, with its addresses as commands take them. */
 final class TestingNode implements AutoCloseable {
 
     private final Node node;
@@ -17,36 +16,15 @@ final class TestingNode implements AutoCloseable {
     }
 
     static TestingNode start(Path data) {
-        return start(data, 0);
+        return start(data, Map.of());
     }
 
     static TestingNode start(Path data, int port) {
-        return new TestingNode(Node.start(NodeConfig.parse(
-                // Not the client port plus one: an outgoing connection may have taken it.
-                Map.of(
-                        "node.listen",
-                        "127.0.0.1:" + port,
-                        "cluster.listen",
-                        "127.0.0.1:0",
-                        "node.data-dir",
-                        data.toString(),
-                        "node.drain",
-                        "1s"))));
+        return new TestingNode(TestNodes.start(data, port, Map.of()));
     }
 
-    /** Starts a node with additional settings. */
-    static TestingNode start(Path data, Map<String, String> more) {
-        Map<String, String> settings = new HashMap<>(Map.of(
-                "node.listen",
-                "127.0.0.1:0",
-                "cluster.listen",
-                "127.0.0.1:0",
-                "node.data-dir",
-                data.toString(),
-                "node.drain",
-                "1s"));
-        settings.putAll(more);
-        return new TestingNode(Node.start(NodeConfig.parse(settings)));
+    static TestingNode start(Path data, Map<String, String> settings) {
+        return new TestingNode(TestNodes.start(data, settings));
     }
 
     String address() {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
+
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.tagbahn.cli.command.RegistryOptions;
@@ -79,7 +81,9 @@ final class TestingRun {
                 new PrintStream(err, true, StandardCharsets.UTF_8),
                 variables,
                 System::nanoTime,
-                stop);
+                stop,
+                () -> {},
+                PATIENCE);
         int exitCode = new Tagbahn(environment).run(args);
         return new Outcome(exitCode, out(), err());
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,7 +11,7 @@ import io.tagbahn.cli.command.RegistryOptions;
 import io.tagbahn.client.CallConfig;
 import io.tagbahn.client.LeaseConfig;
 import io.tagbahn.client.RegistryClient;
-import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.TestClients;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -30,8 +31,6 @@ import java.util.concurrent.TimeUnit;
 
 /** A node that requires tokens, with the clients and routers of the teams that share its taxonomies. */
 final class TestingShop implements AutoCloseable {
-
-    static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final Path folder;
     private final Map<String, String> settings = new HashMap<>();
@@ -65,8 +64,7 @@ final class TestingShop implements AutoCloseable {
     }
 
     void awaitReady(TestingNode at) {
-        await().atMost(PATIENCE)
-                .until(() -> run(at, root, "ontology list --json").exitCode() < 2);
+        await().until(() -> run(at, root, "ontology list --json").exitCode() < 2);
     }
 
     void restart() {
@@ -115,7 +113,7 @@ final class TestingShop implements AutoCloseable {
     }
 
     RegistryClient client(TestingNode at, String token, Duration lease, CallConfig calls) {
-        RegistryClient client = RegistryClient.connect(RegistryClientConfig.defaults()
+        RegistryClient client = RegistryClient.connect(TestClients.config()
                 .withCall(calls)
                 .withRegistries(at.address())
                 .withToken(token)
@@ -137,7 +135,7 @@ final class TestingShop implements AutoCloseable {
             run.stop().raise();
             outcome.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
         });
-        await().atMost(PATIENCE).until(() -> run.out().endsWith("\n") || outcome.isDone());
+        await().until(() -> run.out().endsWith("\n") || outcome.isDone());
         assertThat(run.out()).as(run.err()).startsWith("ready");
         return new RouterUrls(
                 run.out().replaceFirst("(?s).*http=(\\S+).*", "http://$1"),

@@ -5,12 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.server.node.Node;
-import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.node.TestNodes;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,11 +22,7 @@ class ThriftPortTest {
     private Path folder;
 
     private Node start(Map<String, String> more) {
-        Map<String, String> settings = new HashMap<>(more);
-        settings.put("node.listen", "127.0.0.1:0");
-        settings.put("http.listen", "127.0.0.1:0");
-        settings.put("node.data-dir", folder.resolve("data").toString());
-        return Node.start(NodeConfig.parse(settings));
+        return TestNodes.start(folder.resolve("data"), more);
     }
 
     private static Socket connect(Node node) throws IOException {

@@ -14,6 +14,7 @@ import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.client.TlsConfig;
 import io.tagbahn.client.TokenSource;
 import io.tagbahn.model.Unauthorized;
@@ -307,9 +308,8 @@ class TokenTest {
                     .out()
                     .strip();
             Files.writeString(file, first + "\n");
-            RegistryClientConfig config = RegistryClientConfig.defaults()
-                    .withRegistries(node.address())
-                    .withToken(TokenSource.file(file));
+            RegistryClientConfig config =
+                    TestClients.config().withRegistries(node.address()).withToken(TokenSource.file(file));
             assertThat(config.toString()).doesNotContain(first.substring(15));
             try (RegistryClient client = RegistryClient.connect(config);
                     Registration registration = client.register("svc", "10.0.0.1:80")) {
@@ -337,11 +337,10 @@ class TokenTest {
         more.put("access.mode", "open");
         try (TestingNode node = node()) {
             TlsConfig trust = TlsConfig.trusting(certificates.authority());
-            RegistryClientConfig config = RegistryClientConfig.defaults()
+            RegistryClientConfig config = TestClients.config()
                     .withRegistries(node.address())
-                    .withCall(RegistryClientConfig.defaults().call().withReadTimeout(Duration.ofSeconds(10)))
-                    .withConnection(
-                            RegistryClientConfig.defaults().connection().withConnectTimeout(Duration.ofSeconds(5)));
+                    .withCall(TestClients.config().call().withReadTimeout(Duration.ofSeconds(10)))
+                    .withConnection(TestClients.config().connection().withConnectTimeout(Duration.ofSeconds(5)));
             try (RegistryClient client = RegistryClient.connect(config.withTls(trust))) {
                 assertThat(client.status().ready()).isTrue();
                 assertThat(seen(node)).isEqualTo("CN=first");

@@ -10,6 +10,7 @@ import io.tagbahn.client.OntologyFile;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticCopy;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.client.Watch;
 import io.tagbahn.client.WatchListener;
 import io.tagbahn.model.InvalidArgument;
@@ -26,7 +27,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -131,7 +131,7 @@ final class TutorialTest {
 
     @Test
     void localCopyFollowsNamesThatComeAndGo() {
-        try (RegistryClient client = RegistryClient.connect(node.address());
+        try (RegistryClient client = TestClients.connect(node.address());
                 SemanticCopy copy = SemanticCopy.of(client)) {
             Iri iri = new Iri("urn:mail");
             client.ontologies()
@@ -167,14 +167,14 @@ final class TutorialTest {
                 events.add(error.getClass());
             }
         };
-        try (RegistryClient client = RegistryClient.connect(node.address())) {
+        try (RegistryClient client = TestClients.connect(node.address())) {
             Watch watch = client.watch(MatchQuery.parse("late"), Optional.empty(), listener);
             await().until(() -> events.contains(InvalidArgument.class));
             Iri iri = new Iri("urn:late");
             client.ontologies()
                     .put(OntologyFile.taxonomy(
                             iri, "concepts: {late: {services: cards}}".getBytes(StandardCharsets.UTF_8)));
-            await().atMost(Duration.ofSeconds(30)).until(() -> events.contains("cards"));
+            await().until(() -> events.contains("cards"));
             watch.close();
             client.ontologies().remove(iri);
         }

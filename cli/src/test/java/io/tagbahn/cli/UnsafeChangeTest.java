@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
-import static io.tagbahn.cli.TestingShop.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -79,9 +78,7 @@ final class UnsafeChangeTest {
                         "The former name 'mail' is removed, but is still used by lookups of the caller",
                         "The consul lookup mail of the caller",
                         "loses the service letters.");
-        await().atMost(PATIENCE)
-                .until(() ->
-                        check(shop, " --callers-since 1ms", "post", dropped).exitCode() == 0);
+        await().until(() -> check(shop, " --callers-since 1ms", "post", dropped).exitCode() == 0);
         assertThat(check(shop, " --callers-since 36d", "post", dropped).err()).contains("--callers-since", "35 days");
     }
 
@@ -89,7 +86,7 @@ final class UnsafeChangeTest {
     void readerOfEurekasRegistryMayUseAnyName() throws Exception {
         shop.put("rail", "train: {was: railway, services: sleepers}");
         register("legacy", "sleepers");
-        await().atMost(PATIENCE).until(() -> get("/ns/legacy/eureka/apps").contains("railway"));
+        await().until(() -> get("/ns/legacy/eureka/apps").contains("railway"));
 
         assertThat(refusal("rail", "train: {services: sleepers}"))
                 .contains("no longer lists the service sleepers under the concept railway");
@@ -224,7 +221,7 @@ final class UnsafeChangeTest {
     void lastInstanceUnderAEurekaClientNeedsTheWaiverThatTheRefusalNames() {
         shop.succeed("namespace create zoo");
         register("zoo", "tickets");
-        await().atMost(PATIENCE).until(() -> get("/ns/zoo/eureka/apps").contains("tickets"));
+        await().until(() -> get("/ns/zoo/eureka/apps").contains("tickets"));
         String drain = "set-status tickets draining --if-safe --allow-incomplete --json -n zoo";
 
         Outcome refused = TestingShop.run(shop.node(), shop.root(), drain);

@@ -8,7 +8,6 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tagbahn.cli.TestingRun.Outcome;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +43,7 @@ class WatchCommandTest {
     }
 
     private static void until(TestingRun run, int lines) {
-        await().atMost(Duration.ofSeconds(60)).until(() -> run.out().lines().count() >= lines);
+        await().until(() -> run.out().lines().count() >= lines);
     }
 
     @Test

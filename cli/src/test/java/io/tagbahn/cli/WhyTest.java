@@ -39,8 +39,7 @@ final class WhyTest {
     @BeforeAll
     static void startShop() throws Exception {
         Path data = folder.resolve("data");
-        node = TestingNode.start(
-                data, Map.of("access.mode", "tokens", "http.listen", "127.0.0.1:0", "admission.mode", "observe"));
+        node = TestingNode.start(data, Map.of("access.mode", "tokens", "http.listen", "127.0.0.1:0"));
         Path tokenFile = folder.resolve("operator.token");
         TestingRun.of("token", "bootstrap", "--data-dir", data.toString(), "--out", tokenFile.toString());
         operator = Files.readString(tokenFile).strip();

@@ -7,7 +7,7 @@ import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.cli.console.Folders;
 import io.tagbahn.client.KeptConfig;
 import io.tagbahn.client.RegistryClient;
-import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.TestClients;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -50,7 +50,7 @@ final class WrittenFilesTest {
     }
 
     private static RegistryClient connect(Path cache) {
-        return RegistryClient.connect(RegistryClientConfig.defaults()
+        return RegistryClient.connect(TestClients.config()
                 .withRegistries(node.address())
                 .withKept(KeptConfig.defaults().withFile(cache)));
     }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.text;
 
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -76,7 +76,9 @@ final class TextFileTest {
         assertThatThrownBy(() -> TextFile.read(folder.resolve("absent"), 10))
                 .hasMessage(folder.resolve("absent") + ": no such file or directory");
         String isADirectory = catchThrowable(() -> Files.readAllBytes(folder)).getMessage();
-assertThatThrownBy(() -> TextFile.read(folder, 10)).message().isEqualToIgnoringCase(folder + ": " + isADirectory);
+        assertThatThrownBy(() -> TextFile.read(folder, 10))
+                .message()
+                .isEqualToIgnoringCase(folder + ": " + isADirectory);
         assertThatThrownBy(() -> TextFile.read(Path.of("https://shop.example/ns.ttl"), 10))
                 .hasMessageEndingWith("ns.ttl: expected a file, not a URL; download it first");
     }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import static io.tagbahn.client.TestNodes.PATIENCE;
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.client.calls.BulkheadConfig;
 import io.tagbahn.client.calls.CallOutcomeUnknown;
@@ -13,6 +14,7 @@ import io.tagbahn.client.calls.FailureKind;
 import io.tagbahn.client.calls.Idempotency;
 import io.tagbahn.client.calls.InstanceWatch;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +39,7 @@ class BlockedCallbacksTest {
 
     @BeforeAll
     static void startNode(@TempDir Path folder) {
-        node = TestNodes.start(folder, 0);
+        node = TestNodes.start(folder);
     }
 
     @AfterAll
@@ -47,7 +49,7 @@ class BlockedCallbacksTest {
 
     @BeforeEach
     void connect() {
-        client = RegistryClient.connect(TestNodes.patient(node));
+        client = RegistryClient.connect(TestClients.patient(node));
     }
 
     @AfterEach
@@ -69,10 +71,10 @@ class BlockedCallbacksTest {
 
     private static void assertFollowsAReplacement(RegistryClient registry, Caller cards) {
         Registration old = registry.register("cards", "10.0.0.5:8001");
-        TestNodes.await().until(() -> ports(cards).equals(List.of(8001)));
+        await().until(() -> ports(cards).equals(List.of(8001)));
         registry.register("cards", "10.0.0.5:8002");
         old.deregister();
-        TestNodes.await().until(() -> ports(cards).equals(List.of(8002)));
+        await().until(() -> ports(cards).equals(List.of(8002)));
     }
 
     @Test
@@ -80,7 +82,7 @@ class BlockedCallbacksTest {
         for (int i = 0; i < 40; i++) {
             client.watch(List.of("wallet"), peers -> block());
         }
-        TestNodes.await().until(() -> blocked.get() == 40);
+        await().until(() -> blocked.get() == 40);
         try (Caller cards = Caller.of(client, CallTarget.named("cards"))) {
             assertFollowsAReplacement(client, cards);
         }
@@ -94,15 +96,15 @@ class BlockedCallbacksTest {
             sizes.add(instances.size());
             block();
         })) {
-            TestNodes.await().until(() -> blocked.get() == 1);
+            await().until(() -> blocked.get() == 1);
             for (int count = 1; count <= 2; count++) {
                 int expected = count;
                 client.register("cards", "10.0.0.5:800" + count);
-                TestNodes.await().until(() -> watch.instances().orElseThrow().size() == expected);
+                await().until(() -> watch.instances().orElseThrow().size() == expected);
             }
             assertThat(sizes).containsExactly(0);
             released.complete(null);
-            TestNodes.await().until(() -> sizes.equals(List.of(0, 2)));
+            await().until(() -> sizes.equals(List.of(0, 2)));
         }
     }
 
@@ -124,7 +126,7 @@ class BlockedCallbacksTest {
         try (Caller cards =
                 Caller.of(List.of(SimulatedClient.instance("cards", 8001)), CallTarget.named("cards"), oneSlot)) {
             Thread test = Thread.currentThread();
-            TestNodes.await().pollInSameThread().until(() -> {
+            await().pollInSameThread().until(() -> {
                 cards.callAsync(Idempotency.NOT_IDEMPOTENT, host -> new CompletableFuture<String>())
                         .whenComplete((value, error) -> {
                             if (!Thread.currentThread().equals(test)) {
@@ -133,12 +135,11 @@ class BlockedCallbacksTest {
                         });
                 return blocked.get() > 0;
             });
-            TestNodes.await()
-                    .untilAsserted(() -> assertThat(cards.callAsync(
-                                    Idempotency.NOT_IDEMPOTENT, host -> new CompletableFuture<String>()))
-                            .failsWithin(PATIENCE)
-                            .withThrowableThat()
-                            .withCauseInstanceOf(CallOutcomeUnknown.class));
+            await().untilAsserted(() -> assertThat(
+                            cards.callAsync(Idempotency.NOT_IDEMPOTENT, host -> new CompletableFuture<String>()))
+                    .failsWithin(PATIENCE)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(CallOutcomeUnknown.class));
         }
     }
 }

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import static io.tagbahn.client.TestNodes.PATIENCE;
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.calls.Caller;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Queue;
@@ -25,7 +27,7 @@ class CallbackExecutorTest {
 
     @BeforeAll
     static void startNode(@TempDir Path folder) {
-        node = TestNodes.start(folder, 0);
+        node = TestNodes.start(folder);
     }
 
     @AfterAll
@@ -36,7 +38,7 @@ class CallbackExecutorTest {
     @Test
     void listenersAndStagesWaitForTheExecutorButCallersDoNot() {
         Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-        try (RegistryClient client = RegistryClient.connect(TestNodes.patient(node), tasks::add);
+        try (RegistryClient client = RegistryClient.connect(TestClients.patient(node), tasks::add);
                 Caller cards = Caller.of(client, CallTarget.named("cards"))) {
             client.register("cards", "10.0.0.5:8001");
             CompletableFuture<Thread> listener = new CompletableFuture<>();
@@ -44,7 +46,7 @@ class CallbackExecutorTest {
             CompletableFuture<ServicePeers> stage =
                     client.discoverAsync("cards").toCompletableFuture();
             // One task each for the registration, the watch and the lookup.
-            TestNodes.await().until(() -> cards.hosts().size() == 1 && tasks.size() == 3);
+            await().until(() -> cards.hosts().size() == 1 && tasks.size() == 3);
             assertThat(stage).isNotDone();
             tasks.forEach(Runnable::run);
             assertThat(stage).isCompleted();
@@ -54,7 +56,7 @@ class CallbackExecutorTest {
 
     @Test
     void listenerOnADirectExecutorMayCallTheClient() {
-        try (RegistryClient client = RegistryClient.connect(TestNodes.patient(node), Runnable::run)) {
+        try (RegistryClient client = RegistryClient.connect(TestClients.patient(node), Runnable::run)) {
             CompletableFuture<String> id = new CompletableFuture<>();
             client.watch(List.of("cards"), peers -> id.complete(client.status().id()));
             assertThat(id).succeedsWithin(PATIENCE).isEqualTo(node.id());
@@ -63,7 +65,7 @@ class CallbackExecutorTest {
 
     @Test
     void stageCompletesIfTheExecutorRejectsIt() {
-        try (RegistryClient client = RegistryClient.connect(TestNodes.patient(node))) {
+        try (RegistryClient client = RegistryClient.connect(TestClients.patient(node))) {
             RegistryClient view = client.withCallbackExecutor(task -> {
                 throw new RejectedExecutionException("shut down");
             });

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -20,6 +21,7 @@ import io.tagbahn.client.calls.Idempotency;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +49,7 @@ class ClientMetricsTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) {
-        node = TestNodes.start(folder, 0);
+        node = TestNodes.start(folder);
     }
 
     @AfterAll
@@ -56,10 +58,7 @@ class ClientMetricsTest {
     }
 
     private static void eventually(ThrowingRunnable assertion) {
-        await().atMost(TestNodes.PATIENCE)
-                .pollInterval(Duration.ofMillis(10))
-                .ignoreExceptions()
-                .untilAsserted(assertion);
+        await().pollInterval(Duration.ofMillis(10)).ignoreExceptions().untilAsserted(assertion);
     }
 
     private double value(String name, String... tags) {
@@ -68,9 +67,9 @@ class ClientMetricsTest {
 
     @Test
     void registrationIsAliveUntilItIsSupersededAndHasAGaugeUntilItIsClosed() {
-        try (RegistryClient client = RegistryClient.connect(
-                        TestNodes.patient(node).withLease(LeaseConfig.defaults().withDuration(Duration.ofSeconds(3))));
-                RegistryClient successor = RegistryClient.connect(TestNodes.patient(node));
+        try (RegistryClient client = RegistryClient.connect(TestClients.patient(node)
+                        .withLease(LeaseConfig.defaults().withDuration(Duration.ofSeconds(3))));
+                RegistryClient successor = RegistryClient.connect(TestClients.patient(node));
                 ClientMetrics metrics = new ClientMetrics(client, "shop")) {
             client.namespaces().put(new NamespaceInfo(new Namespace("staging"), List.of()));
             Registration earlier = client.register("books", "10.0.0.1:1");
@@ -95,11 +94,10 @@ class ClientMetricsTest {
     @Test
     void outageShowsInTheAgeOfLookupsAndWatches() throws IOException {
         try (TcpProxy link = new TcpProxy(node.address());
-                RegistryClient provider = RegistryClient.connect(TestNodes.patient(node));
-                RegistryClient client = RegistryClient.connect(TestNodes.patient(link.address())
-                        .withCall(CallConfig.defaults()
-                                .withReadTimeout(TestNodes.PATIENCE)
-                                .withAttemptsMax(1)));
+                RegistryClient provider = RegistryClient.connect(TestClients.patient(node));
+                RegistryClient client = RegistryClient.connect(TestClients.patient(link.address())
+                        .withCall(
+                                CallConfig.defaults().withReadTimeout(PATIENCE).withAttemptsMax(1)));
                 ClientMetrics metrics = new ClientMetrics(client, "shop")) {
             metrics.bindTo(meters);
             provider.register("cards", "10.0.0.1:2");
@@ -139,7 +137,7 @@ class ClientMetricsTest {
                 return id;
             }
         });
-        try (RegistryClient client = RegistryClient.connect(TestNodes.patient(node));
+        try (RegistryClient client = RegistryClient.connect(TestClients.patient(node));
                 ClientMetrics metrics = new ClientMetrics(client, "shop")) {
             metrics.bindTo(meters);
             try {
@@ -159,7 +157,7 @@ class ClientMetricsTest {
         try (Caller caller = Caller.of(
                         List.of(SimulatedClient.instance("cards", 1)),
                         CallTarget.named("cards"),
-                        CallerConfig.defaults().withTimeout(TestNodes.PATIENCE));
+                        CallerConfig.defaults().withTimeout(PATIENCE));
                 CallerMetrics metrics = new CallerMetrics(caller, "cards")) {
             metrics.bindTo(meters);
 
@@ -182,7 +180,7 @@ class ClientMetricsTest {
     void manualListsEveryMeterAndClosingRemovesThem() throws IOException {
         PrometheusMeterRegistry prometheus = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         String page = Files.readString(Path.of("../docs/reference/client-metrics.md"));
-        try (RegistryClient client = RegistryClient.connect(TestNodes.patient(node));
+        try (RegistryClient client = RegistryClient.connect(TestClients.patient(node));
                 Caller caller = Caller.of(client, CallTarget.named("wallet"));
                 ClientMetrics ofClient = new ClientMetrics(client, "shop");
                 CallerMetrics ofCaller = new CallerMetrics(caller, "wallet")) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -11,6 +12,7 @@ import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.ReasoningLimits;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
@@ -50,8 +52,8 @@ class ClientReasoningTest {
 
     @BeforeEach
     void start(@TempDir Path folder) {
-        node = TestNodes.start(folder, 0);
-        client = RegistryClient.connect(TestNodes.patient(node));
+        node = TestNodes.start(folder);
+        client = RegistryClient.connect(TestClients.patient(node));
         client.register("cards", "10.0.0.1:80", NS + "Card");
         client.register("wallets", "10.0.0.2:80", NS + "Wallet");
     }
@@ -75,9 +77,7 @@ class ClientReasoningTest {
     }
 
     private static void eventually(Callable<Boolean> condition) {
-        await().atMost(Duration.ofSeconds(60))
-                .pollInterval(Duration.ofMillis(10))
-                .until(condition);
+        await().pollInterval(Duration.ofMillis(10)).until(condition);
     }
 
     private static boolean isReasoning() {
@@ -144,7 +144,7 @@ class ClientReasoningTest {
         put(CARD + ENDLESS_GROWTH);
         assertThatThrownBy(() -> SemanticIndex.over(client, reasoning)).isInstanceOf(InvalidArgument.class);
         try (SemanticCopy copy = SemanticCopy.of(client, reasoning)) {
-            assertThatThrownBy(() -> copy.awaitReady(TestNodes.PATIENCE)).hasMessageContaining("more than 1000 facts");
+            assertThatThrownBy(() -> copy.awaitReady(PATIENCE)).hasMessageContaining("more than 1000 facts");
             assertThatThrownBy(() -> copy.discover(NS + "Payment"))
                     .isInstanceOf(InvalidArgument.class)
                     .hasMessageContaining("more than 1000 facts");

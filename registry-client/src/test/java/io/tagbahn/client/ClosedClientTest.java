@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +13,7 @@ import io.tagbahn.model.TagPeers;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,8 +36,8 @@ class ClosedClientTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) {
-        node = TestNodes.start(folder, 0);
-        service = RegistryClient.connect(TestNodes.patient(node));
+        node = TestNodes.start(folder);
+        service = RegistryClient.connect(TestClients.patient(node));
         service.register("cards", "10.0.0.5:8080", "urn:card");
     }
 
@@ -48,7 +50,7 @@ class ClosedClientTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 3_600})
     void laterLookupsAndWatchesFailWhateverIsCached(int refreshSeconds) {
-        RegistryClient client = RegistryClient.connect(TestNodes.patient(node)
+        RegistryClient client = RegistryClient.connect(TestClients.patient(node)
                 .withKept(KeptConfig.defaults().withRefreshEvery(Duration.ofSeconds(refreshSeconds))));
         List<Runnable> lookups = List.of(
                 () -> client.discover("cards"),
@@ -67,7 +69,7 @@ class ClosedClientTest {
     @ValueSource(booleans = {false, true})
     void pendingLookupsAndWatchesFailWhateverIsCached(boolean isView) throws IOException {
         try (TcpProxy link = new TcpProxy(node.address());
-                RegistryClient root = RegistryClient.connect(TestNodes.patient(link.address()))) {
+                RegistryClient root = RegistryClient.connect(TestClients.patient(link.address()))) {
             RegistryClient client = isView ? root.withoutFallback() : root;
             SemanticIndex index = SemanticIndex.over(client, List.of());
             client.discover("cards");
@@ -83,7 +85,7 @@ class ClosedClientTest {
             client.close();
 
             pending.forEach(ClosedClientTest::assertFailsAsClosed);
-            assertThatThrownBy(() -> copy.awaitReady(TestNodes.PATIENCE)).isInstanceOf(Unreachable.class);
+            assertThatThrownBy(() -> copy.awaitReady(PATIENCE)).isInstanceOf(Unreachable.class);
         }
     }
 
@@ -110,7 +112,7 @@ class ClosedClientTest {
 
     private static void assertFailsAsClosed(CompletionStage<?> stage) {
         assertThat(stage.toCompletableFuture())
-                .failsWithin(TestNodes.PATIENCE)
+                .failsWithin(PATIENCE)
                 .withThrowableThat()
                 .havingCause()
                 .isInstanceOf(Unreachable.class)

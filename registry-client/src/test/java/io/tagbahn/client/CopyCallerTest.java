@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import static io.tagbahn.client.TestNodes.await;
 import static io.tagbahn.client.TestShop.NS;
 import static io.tagbahn.client.TestShop.PAYMENT;
+import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.client.calls.Caller;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,8 +26,8 @@ class CopyCallerTest {
 
     @BeforeEach
     void start(@TempDir Path folder) {
-        node = TestNodes.start(folder, 0);
-        client = RegistryClient.connect(TestNodes.patient(node));
+        node = TestNodes.start(folder);
+        client = RegistryClient.connect(TestClients.patient(node));
     }
 
     @AfterEach

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +45,7 @@ class CorruptResponsesTest {
 
     @BeforeAll
     static void startNode() {
-        node = TestNodes.start(folder, 0);
+        node = TestNodes.start(folder);
     }
 
     @AfterAll
@@ -70,7 +72,7 @@ class CorruptResponsesTest {
     void anotherNodeAnswersInstead(CorruptingProxy.Way way) throws IOException {
         // If no response arrives, half of the deadline remains for the other node.
         try (CorruptingProxy other = new CorruptingProxy(node.address());
-                RegistryClient client = RegistryClient.connect(TestNodes.patient(proxy.address(), other.address())
+                RegistryClient client = RegistryClient.connect(TestClients.patient(proxy.address(), other.address())
                         .withCall(CallConfig.defaults().withReadTimeout(DEADLINE.multipliedBy(16))))) {
             client.register("books-" + way, "10.0.0.5:8080");
             // The proxy that the client prefers.
@@ -82,7 +84,7 @@ class CorruptResponsesTest {
                         .limit(8) // concurrently, so that both proxies get some
                         .toList();
                 assertThat(answers).allSatisfy(answer -> {
-                    ServicePeers peers = answer.get(TestNodes.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                    ServicePeers peers = answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
                     assertThat(peers.instances()).hasSize(1);
                     assertThat(peers.freshness().stale()).isFalse();
                 });
@@ -96,7 +98,7 @@ class CorruptResponsesTest {
     @EnumSource(value = CorruptingProxy.Way.class, mode = EnumSource.Mode.EXCLUDE, names = "AS_IT_IS")
     @Timeout(value = 3, unit = TimeUnit.MINUTES)
     void failsWithoutAnotherNode(CorruptingProxy.Way way) {
-        try (RegistryClient client = RegistryClient.connect(TestNodes.patient(proxy.address())
+        try (RegistryClient client = RegistryClient.connect(TestClients.patient(proxy.address())
                 .withCall(CallConfig.defaults().withReadTimeout(DEADLINE).withWriteTimeout(DEADLINE))
                 .withLease(LeaseConfig.defaults().withCloseTimeout(DEADLINE))
                 .withConnection(CONNECTION))) {
@@ -105,7 +107,7 @@ class CorruptResponsesTest {
             assertThatThrownBy(() -> client.register("films-" + way, "10.0.0.5:8081"))
                     .isInstanceOf(RegistryException.class);
             proxy.set(CorruptingProxy.Way.AS_IT_IS);
-            await().atMost(TestNodes.PATIENCE).until(() -> works(client));
+            await().until(() -> works(client));
         }
     }
 
@@ -115,25 +117,23 @@ class CorruptResponsesTest {
             value = CorruptingProxy.Way.class,
             names = {"GARBAGE", "HALF", "HTTP", "OF_ANOTHER_CALL", "WITHOUT_END"})
     void cachedResultsSurviveAndAreRefreshed(CorruptingProxy.Way way) {
-        RegistryClientConfig config = TestNodes.patient(proxy.address());
-        try (RegistryClient service = RegistryClient.connect(TestNodes.patient(node));
+        RegistryClientConfig config = TestClients.patient(proxy.address());
+        try (RegistryClient service = RegistryClient.connect(TestClients.patient(node));
                 RegistryClient client = RegistryClient.connect(
                         config.withCall(config.call().withReadTimeout(DEADLINE).withAttemptsMax(1))
                                 .withConnection(CONNECTION)
                                 .withKept(config.kept().withRefreshEvery(INTERVAL)))) {
             service.register("books-" + way, "10.0.0.5:8080");
-            await().atMost(TestNodes.PATIENCE)
-                    .ignoreExceptionsInstanceOf(RegistryException.class)
+            await().ignoreExceptionsInstanceOf(RegistryException.class)
                     .until(() -> client.discover("books-" + way).instances().size() == 1);
             proxy.set(way);
             service.register("books-" + way, "10.0.0.6:8080");
-            await().atMost(TestNodes.PATIENCE).until(() -> {
+            await().until(() -> {
                 assertThat(client.discover("books-" + way).instances()).hasSize(1);
                 return client.counters().refreshesFailed() > 0;
             });
             proxy.set(CorruptingProxy.Way.AS_IT_IS);
-            await().atMost(TestNodes.PATIENCE)
-                    .until(() -> client.discover("books-" + way).instances().size() == 2);
+            await().until(() -> client.discover("books-" + way).instances().size() == 2);
         }
     }
 

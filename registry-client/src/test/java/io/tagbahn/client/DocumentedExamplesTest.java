@@ -26,6 +26,7 @@ import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.OntologyReader;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +53,7 @@ class DocumentedExamplesTest {
 
     @BeforeEach
     void start() {
-        node = TestNodes.start(folder, 0);
+        node = TestNodes.start(folder);
     }
 
     @AfterEach
@@ -105,7 +106,7 @@ class DocumentedExamplesTest {
 
     @Test
     void registering() {
-        try (RegistryClient registry = RegistryClient.connect(TestNodes.patient(node))) {
+        try (RegistryClient registry = RegistryClient.connect(TestClients.patient(node))) {
             // [registering]
             Instance instance = Instance.of(new ServiceName("cards"), HostPort.parse("10.0.0.5:8080"))
                     .withLocality(new Locality(Optional.of("node7"), Optional.of("zone-a"), Optional.of("north")))
@@ -131,7 +132,7 @@ class DocumentedExamplesTest {
 
     @Test
     void registeringBeforeTheRegistryIsThere() throws Exception {
-        try (RegistryClient registry = RegistryClient.connect(TestNodes.patient(node))) {
+        try (RegistryClient registry = RegistryClient.connect(TestClients.patient(node))) {
             Instance instance = SimulatedClient.instance("cards", 8080);
             // [later]
             Registration registration = registry.keepRegistered(instance, List.of(), RegistrationListener.NONE);
@@ -144,7 +145,7 @@ class DocumentedExamplesTest {
 
     @Test
     void nearest() {
-        try (RegistryClient registry = RegistryClient.connect(TestNodes.patient(node))) {
+        try (RegistryClient registry = RegistryClient.connect(TestClients.patient(node))) {
             registry.register(
                     SimulatedClient.instance("cards", 1)
                             .withLocality(new Locality(Optional.empty(), Optional.of("zone-b"), Optional.empty())),
@@ -164,7 +165,7 @@ class DocumentedExamplesTest {
 
     @Test
     void asynchronous() throws Exception {
-        try (RegistryClient registry = RegistryClient.connect(TestNodes.patient(node))) {
+        try (RegistryClient registry = RegistryClient.connect(TestClients.patient(node))) {
             registry.register("cards", "10.0.0.5:8080");
             // [async]
             CompletionStage<Integer> count = registry.discoverAsync("cards")
@@ -177,7 +178,7 @@ class DocumentedExamplesTest {
 
     @Test
     void errors() {
-        try (RegistryClient registry = RegistryClient.connect(TestNodes.patient(node))) {
+        try (RegistryClient registry = RegistryClient.connect(TestClients.patient(node))) {
             // [errors]
             List<Instance> instances;
             try {
@@ -198,7 +199,7 @@ class DocumentedExamplesTest {
     @Test
     void byMeaning() throws IOException {
         Path file = SHOP_ONTOLOGY;
-        try (RegistryClient registry = RegistryClient.connect(TestNodes.patient(node))) {
+        try (RegistryClient registry = RegistryClient.connect(TestClients.patient(node))) {
             registry.register(
                     "wallet",
                     "10.0.0.6:8080",
@@ -229,7 +230,7 @@ class DocumentedExamplesTest {
     @Test
     void byMeaningInTheRegistry() throws IOException {
         Path file = SHOP_ONTOLOGY;
-        try (RegistryClient registry = RegistryClient.connect(TestNodes.patient(node))) {
+        try (RegistryClient registry = RegistryClient.connect(TestClients.patient(node))) {
             registry.register(
                     "wallet",
                     "10.0.0.6:8080",
@@ -252,7 +253,7 @@ class DocumentedExamplesTest {
     @Test
     void selectHostsWithJena() throws IOException, InterruptedException {
         Path shop = Path.of("..", "examples", "shop");
-        try (RegistryClient registry = RegistryClient.connect(TestNodes.patient(node))) {
+        try (RegistryClient registry = RegistryClient.connect(TestClients.patient(node))) {
             // [ontologies]
             registry.ontologies().put(OntologyFile.read(new Iri("https://shop.example/ns"), shop.resolve("shop.ttl")));
             registry.ontologies()
@@ -303,7 +304,7 @@ class DocumentedExamplesTest {
 
     @Test
     void instanceWatch() throws Exception {
-        try (RegistryClient registry = RegistryClient.connect(TestNodes.patient(node))) {
+        try (RegistryClient registry = RegistryClient.connect(TestClients.patient(node))) {
             registry.register("cards", "10.0.0.5:8080");
             // [instance watch]
             InstanceWatch cards = InstanceWatch.trustingEmptyLists(
@@ -317,7 +318,7 @@ class DocumentedExamplesTest {
 
     @Test
     void operatorsCalls() {
-        try (RegistryClient registry = RegistryClient.connect(TestNodes.patient(node))) {
+        try (RegistryClient registry = RegistryClient.connect(TestClients.patient(node))) {
             registry.register("cards", "10.0.0.5:8080");
             // [operator]
             Instance instance = registry.discover("cards").instances().get(0);
@@ -331,7 +332,7 @@ class DocumentedExamplesTest {
 
     @Test
     void freshness() {
-        try (RegistryClient registry = RegistryClient.connect(TestNodes.patient(node))) {
+        try (RegistryClient registry = RegistryClient.connect(TestClients.patient(node))) {
             registry.register("cards", "10.0.0.5:8080");
             // [freshness]
             ServicePeers found = registry.discover("cards");

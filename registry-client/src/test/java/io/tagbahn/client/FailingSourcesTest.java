@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import static io.tagbahn.client.TestNodes.PATIENCE;
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +29,7 @@ class FailingSourcesTest {
 
     @BeforeAll
     static void startNode(@TempDir Path folder) {
-        node = TestNodes.start(folder, 0);
+        node = TestNodes.start(folder);
     }
 
     @AfterAll
@@ -36,14 +38,14 @@ class FailingSourcesTest {
     }
 
     private static RegistryClientConfig config(Supplier<Optional<String>> tokens) {
-        RegistryClientConfig config = TestNodes.patient(node);
+        RegistryClientConfig config = TestClients.patient(node);
         return config.withLease(config.lease().withDuration(Duration.ofSeconds(1)))
                 .withToken(TokenSource.from(tokens));
     }
 
     private static void awaitHeartbeats(RegistryClient client) {
         long before = client.counters().succeeded();
-        TestNodes.await().until(() -> client.counters().succeeded() >= before + 2);
+        await().until(() -> client.counters().succeeded() >= before + 2);
     }
 
     @Test
@@ -57,9 +59,9 @@ class FailingSourcesTest {
         }))) {
             Registration registration = client.register("cards", "10.0.0.5:8001");
             failNext.set(true);
-            TestNodes.await().until(() -> !failNext.get());
+            await().until(() -> !failNext.get());
             awaitHeartbeats(client);
-            TestNodes.await().until(() -> registration.state() == RegistrationState.REGISTERED);
+            await().until(() -> registration.state() == RegistrationState.REGISTERED);
         }
     }
 
@@ -75,7 +77,7 @@ class FailingSourcesTest {
             client.watch(
                     List.of("wallet"), peers -> seen.set(peers.allInstances().size()));
             client.keepRegistered(SimulatedClient.instance("wallet", 8001), List.of(), RegistrationListener.NONE);
-            TestNodes.await().until(() -> seen.get() == 1);
+            await().until(() -> seen.get() == 1);
         }
     }
 
@@ -124,7 +126,7 @@ class FailingSourcesTest {
         });
         for (TraceSource source : sources) {
             try (RegistryClient client =
-                    RegistryClient.connect(TestNodes.patient(node).withTrace(source))) {
+                    RegistryClient.connect(TestClients.patient(node).withTrace(source))) {
                 assertThat(client.status().id()).isEqualTo(node.id());
             }
         }

@@ -4,6 +4,7 @@ package io.tagbahn.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ class HostNameIT {
 
     /** Prints the id of the node that responds. */
     public static void main(String[] arguments) {
-        RegistryClientConfig config = TestNodes.patient(arguments[0]);
+        RegistryClientConfig config = TestClients.patient(arguments[0]);
         try (RegistryClient client =
                 RegistryClient.connect(config.withCall(config.call().withAttemptsMax(1)))) {
             System.out.println("served by " + client.status().id());
@@ -31,7 +32,7 @@ class HostNameIT {
 
     @Test
     void newClientConnectsToTheSecondAddressIfTheFirstNodeHasStopped() throws Exception {
-        try (Node node = TestNodes.start(folder, 0)) {
+        try (Node node = TestNodes.start(folder)) {
             int port = node.address().getPort();
             new ServerSocket(port, 1, InetAddress.getByName("127.0.0.2")).close();
             Path hosts =

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -20,6 +21,7 @@ import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -63,13 +65,12 @@ class InferenceAgreementTest {
 
     private static void check(long seed, Path folder) throws IOException {
         Random random = new Random(seed);
-        try (Node node = TestNodes.start(folder, 0);
-                RegistryClient operator = RegistryClient.connect(TestNodes.patient(node));
+        try (Node node = TestNodes.start(folder);
+                RegistryClient operator = RegistryClient.connect(TestClients.patient(node));
                 TcpProxy link = new TcpProxy(node.address());
-                RegistryClient client = RegistryClient.connect(TestNodes.patient(link.address())
-                        .withCall(CallConfig.defaults()
-                                .withReadTimeout(TestNodes.PATIENCE)
-                                .withAttemptsMax(1))
+                RegistryClient client = RegistryClient.connect(TestClients.patient(link.address())
+                        .withCall(
+                                CallConfig.defaults().withReadTimeout(PATIENCE).withAttemptsMax(1))
                         .withKept(KeptConfig.defaults().withRefillTime(Duration.ZERO)))) {
             define(operator, "staging", List.of("default"));
             define(operator, "preview", List.of("staging", "default"));
@@ -162,7 +163,6 @@ class InferenceAgreementTest {
 
     private static void eventually(long seed, ThrowingRunnable assertion) {
         await("seed " + seed)
-                .atMost(Duration.ofSeconds(60))
                 .ignoreExceptionsInstanceOf(RegistryException.class)
                 .untilAsserted(assertion);
     }

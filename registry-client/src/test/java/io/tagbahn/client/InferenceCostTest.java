@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import static io.tagbahn.client.TestNodes.await;
 import static io.tagbahn.client.TestShop.NS;
 import static io.tagbahn.client.TestShop.PAYMENT;
 import static io.tagbahn.client.TestShop.fact;
 import static io.tagbahn.client.TestShop.ontology;
 import static io.tagbahn.client.TestShop.ports;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -33,8 +34,8 @@ class InferenceCostTest {
 
     @BeforeEach
     void start(@TempDir Path folder) {
-        node = TestNodes.start(folder, 0);
-        client = RegistryClient.connect(TestNodes.patient(node));
+        node = TestNodes.start(folder);
+        client = RegistryClient.connect(TestClients.patient(node));
         client.ontologies().put(ontology(""));
     }
 

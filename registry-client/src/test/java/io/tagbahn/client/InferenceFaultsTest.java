@@ -16,6 +16,7 @@ import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.OntologyParser;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -50,8 +51,8 @@ class InferenceFaultsTest {
 
     @BeforeEach
     void start() {
-        node = TestNodes.start(folder, 0);
-        client = RegistryClient.connect(TestNodes.patient(node));
+        node = TestNodes.start(folder.resolve("node"), TestCluster.FORGETFUL);
+        client = RegistryClient.connect(TestClients.patient(node));
     }
 
     @AfterEach
@@ -92,7 +93,7 @@ class InferenceFaultsTest {
     }
 
     private static void eventually(ThrowingRunnable assertion) {
-        await().atMost(TestNodes.PATIENCE).pollInterval(Duration.ofMillis(5)).untilAsserted(assertion);
+        await().pollInterval(Duration.ofMillis(5)).untilAsserted(assertion);
     }
 
     @Test
@@ -105,11 +106,11 @@ class InferenceFaultsTest {
 
         int port = node.address().getPort();
         node.kill();
-        node = TestNodes.start(folder, port);
-        await().atMost(TestNodes.PATIENCE).ignoreExceptions().untilAsserted(() -> advertise(1));
+        node = TestNodes.start(folder.resolve("node"), port, TestCluster.FORGETFUL);
+        await().ignoreExceptions().untilAsserted(() -> advertise(1));
 
         for (Function<MatchQuery, SemanticAnswer> ask : ways) {
-            await().atMost(TestNodes.PATIENCE).until(() -> {
+            await().until(() -> {
                 List<Integer> found = ports(ask.apply(PAYMENT));
                 assertThat(found).contains(1000);
                 return found.contains(1001);
@@ -131,7 +132,7 @@ class InferenceFaultsTest {
             assertThat(ports(copy.discover(PAYMENT))).containsExactly(1);
 
             single.restart(List.of(0));
-            TestNodes.await().ignoreExceptions().untilAsserted(() -> first.updateTags(NS + "p0"));
+            await().ignoreExceptions().untilAsserted(() -> first.updateTags(NS + "p0"));
             reader.register(
                     SimulatedClient.instance("cards", 3).withStatus(InstanceStatus.DRAINING),
                     SimulatedClient.tags(NS + "p2"));
@@ -154,7 +155,7 @@ class InferenceFaultsTest {
         putPayments(1);
         advertise(0);
         try (TcpProxy link = new TcpProxy(node.address());
-                RegistryClient reader = RegistryClient.connect(TestNodes.patient(link.address()))) {
+                RegistryClient reader = RegistryClient.connect(TestClients.patient(link.address()))) {
             SemanticIndex index = SemanticIndex.over(reader);
             index.discover(PAYMENT);
             link.cut();
@@ -174,7 +175,7 @@ class InferenceFaultsTest {
     void copyDropsRetainedInstancesWhenTheGracePeriodEnds() throws IOException {
         Registration gone = client.register("cards", "10.0.0.1:1", NS + "p0");
         try (TcpProxy link = new TcpProxy(node.address());
-                RegistryClient reader = RegistryClient.connect(TestNodes.patient(link.address())
+                RegistryClient reader = RegistryClient.connect(TestClients.patient(link.address())
                         .withKept(KeptConfig.defaults().withRefillTime(Duration.ofMillis(300))))) {
             SemanticCopy copy = SemanticCopy.of(reader.withoutFallback(), ownPayments(1));
             assertThat(copy.discover(PAYMENT).matches()).hasSize(1);
@@ -194,7 +195,7 @@ class InferenceFaultsTest {
     void callsOfACopyGrowWithTheChangesAndNotWithItsQueries() {
         int changes = 40; // enough for small watches to be merged
         advertise(0);
-        try (RegistryClient reader = RegistryClient.connect(TestNodes.patient(node))) {
+        try (RegistryClient reader = RegistryClient.connect(TestClients.patient(node))) {
             SemanticCopy copy = SemanticCopy.of(reader, ownPayments(changes + 1));
             List<MatchQuery> queries =
                     IntStream.range(100, 200).mapToObj(PAYMENT::limitedTo).toList();
@@ -256,8 +257,7 @@ class InferenceFaultsTest {
 
         putPayments(2);
 
-        SemanticAnswer firstUnmarked =
-                TestNodes.await().until(() -> index.discover(PAYMENT), answer -> !answer.degraded());
+        SemanticAnswer firstUnmarked = await().until(() -> index.discover(PAYMENT), answer -> !answer.degraded());
         assertThat(ports(firstUnmarked)).containsExactly(1000, 1001);
         assertThat(index.ontologyVersion()).isEqualTo(client.status().ontologyVersion());
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import static io.tagbahn.client.TestNodes.await;
 import static io.tagbahn.client.TestShop.FAST_PAYMENT;
 import static io.tagbahn.client.TestShop.NS;
 import static io.tagbahn.client.TestShop.PAYMENT;
@@ -10,8 +9,10 @@ import static io.tagbahn.client.TestShop.ontology;
 import static io.tagbahn.client.TestShop.ports;
 import static io.tagbahn.client.TestShop.provider;
 import static io.tagbahn.client.TestShop.rules;
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.client.calls.Caller;
 import io.tagbahn.client.calls.Idempotency;
@@ -23,6 +24,7 @@ import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.ReasoningLimits;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -46,8 +48,8 @@ class InferenceFromTagsTest {
 
     @BeforeEach
     void start(@TempDir Path folder) {
-        node = TestNodes.start(folder, 0);
-        client = RegistryClient.connect(TestNodes.patient(node));
+        node = TestNodes.start(folder);
+        client = RegistryClient.connect(TestClients.patient(node));
         client.ontologies().put(ontology(""));
     }
 
@@ -82,9 +84,7 @@ class InferenceFromTagsTest {
         try (SemanticCopy copy = SemanticCopy.of(client, rules("").withTags());
                 Caller fast = Caller.of(copy, MatchQuery.parse("fast-payment"))) {
             Supplier<Integer> call = () -> fast.call(
-                    TestNodes.PATIENCE,
-                    Idempotency.IDEMPOTENT,
-                    host -> host.instance().port());
+                    PATIENCE, Idempotency.IDEMPOTENT, host -> host.instance().port());
             assertThat(call.get()).isEqualTo(1);
 
             Registration acme = client.register("acme", "10.0.0.1:2", provider("acme", 2));
@@ -148,7 +148,7 @@ class InferenceFromTagsTest {
         awaitHosts(ways, namesTheLimit, 1);
         assertThatThrownBy(() -> SemanticIndex.over(client, limited))
                 .hasMessageContaining("tags that state facts: 602");
-        assertThatThrownBy(() -> SemanticCopy.of(client, limited).awaitReady(TestNodes.PATIENCE))
+        assertThatThrownBy(() -> SemanticCopy.of(client, limited).awaitReady(PATIENCE))
                 .isInstanceOf(InvalidArgument.class);
 
         client.register("acme", "10.0.0.1:2", provider("acme", 1));
@@ -219,6 +219,6 @@ class InferenceFromTagsTest {
         ChangeOptions dryRun = new ChangeOptions(true, true, Optional.empty(), Set.of(), false);
         InstanceChange drain = new InstanceChange(
                 List.of(host.id()), new InstanceChange.SetStatus(InstanceStatus.DRAINING, Optional.empty()), dryRun);
-        return client.inventory().change(drain, TestNodes.PATIENCE).isSafe();
+        return client.inventory().change(drain, PATIENCE).isSafe();
     }
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import static io.tagbahn.client.TestNodes.await;
 import static io.tagbahn.client.TestShop.ports;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.model.NotReady;
@@ -83,7 +83,7 @@ class InferenceOrderTest {
         server = RpcServer.start(
                 loops, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), service, RpcLimits.defaults());
         client = RegistryClient.connect(
-                TestNodes.patient("127.0.0.1:" + server.address().getPort()));
+                TestClients.patient("127.0.0.1:" + server.address().getPort()));
     }
 
     @AfterEach

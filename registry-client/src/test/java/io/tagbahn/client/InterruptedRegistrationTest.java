@@ -3,6 +3,7 @@ package io.tagbahn.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.OutcomeUnknown;
@@ -36,7 +37,7 @@ class InterruptedRegistrationTest {
     private static void assertAbandoned(RegistryClient client) {
         cluster.link(0).restore();
         // One call registers the instance, and one deregisters it.
-        TestNodes.await().until(() -> client.counters().succeeded() == 2);
+        await().until(() -> client.counters().succeeded() == 2);
         assertThat(cluster.node(0).status().instances()).isZero();
         assertThat(client.register(CARDS, List.of()).state()).isEqualTo(RegistrationState.REGISTERED);
     }
@@ -70,7 +71,7 @@ class InterruptedRegistrationTest {
                 .mapToObj(i -> client.keepRegistered(
                         SimulatedClient.instance("wallet", 8000 + i), List.of(), RegistrationListener.NONE))
                 .toList();
-        TestNodes.await().until(() -> cluster.node(0).status().instances() == 300);
+        await().until(() -> cluster.node(0).status().instances() == 300);
         Thread.currentThread().interrupt();
         client.close();
         assertThat(Thread.interrupted()).isTrue();

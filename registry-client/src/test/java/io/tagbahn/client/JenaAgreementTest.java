@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import static io.tagbahn.client.TestNodes.await;
 import static io.tagbahn.client.TestShop.NS;
 import static io.tagbahn.client.TestShop.ontology;
 import static io.tagbahn.client.TestShop.ports;
 import static io.tagbahn.client.TestShop.rules;
 import static io.tagbahn.client.TestShop.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.RegisterMode;

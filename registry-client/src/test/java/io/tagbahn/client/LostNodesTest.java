@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.calls.Caller;
@@ -30,18 +32,18 @@ class LostNodesTest {
         try (TestCluster cluster = new TestCluster(folder, 1, LONG_LEASES);
                 TcpProxy second = new TcpProxy(cluster.node(0).address());
                 RegistryClient service = RegistryClient.connect(cluster.direct());
-                RegistryClient client =
-                        RegistryClient.connect(TestNodes.patient(cluster.link(0).address(), second.address()))) {
+                RegistryClient client = RegistryClient.connect(
+                        TestClients.patient(cluster.link(0).address(), second.address()))) {
             Map<Integer, Integer> sizes = new ConcurrentHashMap<>();
             IntStream.range(0, 300)
                     .forEach(i -> client.watch(
                             List.of("cards"),
                             peers -> sizes.put(i, peers.allInstances().size())));
-            TestNodes.await().until(() -> sizes.size() == 300);
+            await().until(() -> sizes.size() == 300);
             second.freeze();
             service.register("cards", "10.0.0.5:8001");
             // The polls themselves time out only after 35 s, which is longer than this wait.
-            TestNodes.await().until(() -> !sizes.containsValue(0));
+            await().until(() -> !sizes.containsValue(0));
         }
     }
 
@@ -65,8 +67,8 @@ class LostNodesTest {
                 RegistryClient service = RegistryClient.connect(cluster.direct());
                 RegistryClient client = RegistryClient.connect(cluster.direct()
                         .withCall(new CallConfig(
-                                TestNodes.PATIENCE,
-                                TestNodes.PATIENCE,
+                                PATIENCE,
+                                PATIENCE,
                                 16,
                                 Duration.ofMillis(100),
                                 Duration.ofSeconds(1),
@@ -78,15 +80,13 @@ class LostNodesTest {
                 InstanceWatch watch = InstanceWatch.trustingEmptyLists(
                         client, CallTarget.named("cards"), InstanceWatch.Listener.NONE)) {
             service.register("cards", "10.0.0.5:8001");
-            TestNodes.await()
-                    .until(() -> caller.hosts().size() == 1
-                            && watch.instances().orElse(List.of()).size() == 1);
+            await().until(() -> caller.hosts().size() == 1
+                    && watch.instances().orElse(List.of()).size() == 1);
             cluster.restart(List.of(0));
             try (RegistryClient other = RegistryClient.connect(cluster.direct())) {
                 other.register("cards", "10.0.0.5:8002");
-                TestNodes.await()
-                        .until(() -> caller.hosts().size() == 2
-                                && watch.instances().orElseThrow().size() == 2);
+                await().until(() -> caller.hosts().size() == 2
+                        && watch.instances().orElseThrow().size() == 2);
             }
         }
     }
@@ -97,7 +97,7 @@ class LostNodesTest {
                 RegistryClient service = RegistryClient.connect(cluster.direct())) {
             service.register("cards", "10.0.0.5:8001");
             // On a busy machine, the check of the uptime may time out, and the result then counts as suspect.
-            TestNodes.await().pollInSameThread().until(() -> {
+            await().pollInSameThread().until(() -> {
                 Registration leaving = service.register("cards", "10.0.0.5:8002");
                 try (RegistryClient reader = RegistryClient.connect(cluster.throughLinks())) {
                     assertThat(reader.discover("cards").instances()).hasSize(2);

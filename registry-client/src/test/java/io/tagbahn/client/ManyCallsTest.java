@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import static io.tagbahn.client.TestNodes.PATIENCE;
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
@@ -65,9 +66,8 @@ class ManyCallsTest {
     }
 
     private void awaitWatches(int count, int size) {
-        TestNodes.await()
-                .until(() ->
-                        sizesSeen.values().stream().filter(seen -> seen == size).count() == count);
+        await().until(() ->
+                sizesSeen.values().stream().filter(seen -> seen == size).count() == count);
     }
 
     /** Starts all lookups while the node cannot respond, so that they are all pending at once. */
@@ -120,7 +120,7 @@ class ManyCallsTest {
                         .mapToObj(number -> watch(client, "wallet", number))
                         .toList();
                 awaitWatches(i + 16, 0);
-                TestNodes.await().until(() -> client.counters().attempts() >= attempts + 32);
+                await().until(() -> client.counters().attempts() >= attempts + 32);
                 watches.forEach(Watch::close);
             }
             watch(client, "wallet", count);
@@ -136,9 +136,9 @@ class ManyCallsTest {
             List<Watch> watches = IntStream.range(0, 64)
                     .mapToObj(i -> watch(client, "stock", i))
                     .toList();
-            TestNodes.await().until(() -> client.counters().attempts() == 2 * 64);
+            await().until(() -> client.counters().attempts() == 2 * 64);
             watch(client, "stock", 64);
-            TestNodes.await().until(() -> !errors.isEmpty());
+            await().until(() -> !errors.isEmpty());
             assertThat(errors.peek()).isInstanceOf(Overloaded.class).hasMessageContaining("connection.callsPendingMax");
             watches.get(0).close();
             awaitWatches(65, 0);

@@ -15,6 +15,7 @@ import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,8 +35,8 @@ class NamespacedClientTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) {
-        node = TestNodes.start(folder, 0);
-        registry = RegistryClient.connect(TestNodes.patient(node));
+        node = TestNodes.start(folder);
+        registry = RegistryClient.connect(TestClients.patient(node));
         create("staging");
         create("preview", "staging");
     }
@@ -66,7 +67,7 @@ class NamespacedClientTest {
 
     @Test
     void viewsShareAConnectionAndCloseWithTheirClient() {
-        try (RegistryClient client = RegistryClient.connect(TestNodes.patient(node))) {
+        try (RegistryClient client = RegistryClient.connect(TestClients.patient(node))) {
             long accepted = node.rpcStats().connectionsAccepted();
             RegistryClient preview = client.inNamespace("preview");
             register(client, "books", 1);
@@ -98,14 +99,14 @@ class NamespacedClientTest {
         Registration own = register(preview, "cards", 2);
         try (InstanceWatch watch = InstanceWatch.trustingEmptyLists(
                 registry, CallTarget.named("cards").inNamespace("preview"), instances -> lists.add(ports(instances)))) {
-            await().atMost(TestNodes.PATIENCE).until(() -> lists.size() == 1);
+            await().until(() -> lists.size() == 1);
             own.deregister();
-            await().atMost(TestNodes.PATIENCE).until(() -> lists.size() == 2);
+            await().until(() -> lists.size() == 2);
             assertThat(watch.instances().orElseThrow())
                     .extracting(Instance::namespace)
                     .containsExactly(new Namespace("staging"));
             register(preview, "cards", 3);
-            await().atMost(TestNodes.PATIENCE).until(() -> lists.size() == 3);
+            await().until(() -> lists.size() == 3);
         }
         assertThat(lists).containsExactly(List.of(2), List.of(1), List.of(3));
     }
@@ -115,7 +116,7 @@ class NamespacedClientTest {
         register(registry, "maps", 1);
         register(registry.inNamespace("staging"), "maps", 2);
         try (TcpProxy link = new TcpProxy(node.address())) {
-            RegistryClientConfig config = TestNodes.patient(link.address())
+            RegistryClientConfig config = TestClients.patient(link.address())
                     .withKept(KeptConfig.defaults().withFile(folder.resolve("cache")));
             try (RegistryClient client = RegistryClient.connect(config)) {
                 client.discover("maps");
@@ -137,15 +138,14 @@ class NamespacedClientTest {
         registry.inNamespace("staging").register("songs", "10.0.0.1:1");
         Registration own = registry.inNamespace("preview").register("songs", "10.0.0.1:2");
         try (TcpProxy link = new TcpProxy(node.address());
-                RegistryClient client =
-                        RegistryClient.connect(TestNodes.patient(link.address()).withNamespace("preview"))) {
+                RegistryClient client = RegistryClient.connect(
+                        TestClients.patient(link.address()).withNamespace("preview"))) {
             client.discover("songs");
             link.cut();
             assertThat(client.discover("songs").freshness().stale()).isTrue();
             own.deregister();
             link.restore();
-            await().atMost(TestNodes.PATIENCE)
-                    .until(() -> ports(client.discover("songs").instances()).contains(1));
+            await().until(() -> ports(client.discover("songs").instances()).contains(1));
             assertThat(ports(client.discover("songs").instances())).containsExactly(1);
         }
     }
@@ -153,19 +153,18 @@ class NamespacedClientTest {
     @Test
     void deletedNamespaceEmptiesWatchesAndIsAnErrorDespiteTheCache() {
         create("doomed");
-        try (RegistryClient client = RegistryClient.connect(TestNodes.patient(node)
+        try (RegistryClient client = RegistryClient.connect(TestClients.patient(node)
                         .withNamespace("doomed")
                         .withKept(KeptConfig.defaults().withRefreshEvery(Duration.ofMillis(50))));
                 InstanceWatch watch = InstanceWatch.trustingEmptyLists(
                         client, CallTarget.named("games"), InstanceWatch.Listener.NONE)) {
             register(client, "games", 1);
             client.discover("games");
-            await().atMost(TestNodes.PATIENCE)
-                    .until(() -> !watch.instances().orElse(List.of()).isEmpty());
+            await().until(() -> !watch.instances().orElse(List.of()).isEmpty());
 
             registry.namespaces().deleteWithInstances(new Namespace("doomed"));
 
-            await().atMost(TestNodes.PATIENCE).untilAsserted(() -> {
+            await().untilAsserted(() -> {
                 assertThatThrownBy(() -> client.discover("games")).isInstanceOf(NotFound.class);
                 assertThat(watch.instances()).contains(List.of());
             });

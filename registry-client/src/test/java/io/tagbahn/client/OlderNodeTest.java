@@ -80,7 +80,7 @@ class OlderNodeTest {
     }
 
     private static RegistryClient staging(RpcServer... servers) {
-        return RegistryClient.connect(TestNodes.patient(Stream.of(servers)
+        return RegistryClient.connect(TestClients.patient(Stream.of(servers)
                         .map(server -> "127.0.0.1:" + server.address().getPort())
                         .toArray(String[]::new))
                 .withNamespace("staging"));
@@ -122,12 +122,10 @@ class OlderNodeTest {
                 client.deregister(LEASE);
             }
             // The port is released only when its event loop next polls.
-            try (RpcServer older = await().atMost(TestNodes.PATIENCE)
-                    .ignoreException(UncheckedIOException.class)
-                    .until(() -> older(port), Objects::nonNull)) {
-                await().atMost(TestNodes.PATIENCE)
-                        .untilAsserted(() -> assertThatThrownBy(() -> client.deregister(LEASE))
-                                .hasMessageContaining("earlier release"));
+            try (RpcServer older =
+                    await().ignoreException(UncheckedIOException.class).until(() -> older(port), Objects::nonNull)) {
+                await().untilAsserted(() ->
+                        assertThatThrownBy(() -> client.deregister(LEASE)).hasMessageContaining("earlier release"));
                 assertThat(older.stats().connectionsOpen()).isEqualTo(1);
                 assertThat(writes).containsExactly("newer");
             }
@@ -156,11 +154,11 @@ class OlderNodeTest {
                                 .setSuccess(new ServiceNamesResult(List.copyOf(tags)))));
         try (RpcServer older = start(service, 0);
                 RegistryClient client = RegistryClient.connect(
-                        TestNodes.patient("127.0.0.1:" + older.address().getPort()))) {
+                        TestClients.patient("127.0.0.1:" + older.address().getPort()))) {
             SemanticCopy copy = SemanticCopy.of(client, List.of());
-            TestNodes.await().until(() -> copy.size() == 1);
+            await().until(() -> copy.size() == 1);
             tags.add("urn:wallet");
-            TestNodes.await().until(() -> copy.size() == 2);
+            await().until(() -> copy.size() == 2);
 
             assertThat(probes.get() == 1).as("only a denial is remembered").isEqualTo(isDenied);
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tagbahn.model.Iri;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -30,8 +31,8 @@ class OntologyFileTest {
                   <rdf:Description rdf:about="#Card"><rdfs:subClassOf rdf:resource="#Payment"/></rdf:Description>
                 </rdf:RDF>
                 """;
-        try (Node node = TestNodes.start(folder, 0);
-                RegistryClient registry = RegistryClient.connect(TestNodes.patient(node))) {
+        try (Node node = TestNodes.start(folder);
+                RegistryClient registry = RegistryClient.connect(TestClients.patient(node))) {
             for (String name : List.of("shop", "shop.download", "shop.ttl")) {
                 OntologyFile file = OntologyFile.read(SHOP, Files.writeString(folder.resolve(name), rdfXml));
                 assertThat(registry.ontologies().put(file).info().concepts())

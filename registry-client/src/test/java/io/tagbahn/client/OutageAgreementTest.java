@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import static io.tagbahn.client.TestNodes.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.calls.Caller;
@@ -26,6 +26,8 @@ import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
+import io.tagbahn.testsupport.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -75,7 +77,7 @@ class OutageAgreementTest {
     private final List<AutoCloseable> opened = new ArrayList<>();
     private int starts;
     private Node node;
-    private int port;
+    private final int port = FreePorts.next();
     private TcpProxy link;
     private RegistryClient operator;
 
@@ -89,8 +91,8 @@ class OutageAgreementTest {
 
     private void startEmptyNode() {
         node = TestNodes.start(folder.resolve("start-" + starts++), port, Map.of("node.drain", "0s"));
-        port = node.address().getPort();
-        operator = RegistryClient.connect(TestNodes.patient(node));
+
+        operator = RegistryClient.connect(TestClients.patient(node));
         byte[] turtle = "<urn:card> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <urn:payment> ."
                 .getBytes(StandardCharsets.UTF_8);
         operator.ontologies().put(new OntologyFile(new Iri("urn:shop"), RdfFormat.TURTLE, turtle));
@@ -252,7 +254,7 @@ class OutageAgreementTest {
     }
 
     private RegistryClient connect(KeptConfig kept) {
-        RegistryClientConfig config = TestNodes.patient(link.address()).withKept(kept);
+        RegistryClientConfig config = TestClients.patient(link.address()).withKept(kept);
         return open(RegistryClient.connect(config.withConnection(
                 config.connection().withReconnectDelay(Duration.ofMillis(10), Duration.ofMillis(100)))));
     }

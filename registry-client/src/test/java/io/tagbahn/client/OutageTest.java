@@ -13,6 +13,7 @@ import io.tagbahn.rpc.RpcLimits;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.DiscoveryResult;
 import io.tagbahn.wire.WireErrors;
@@ -38,7 +39,7 @@ class OutageTest {
     private Path folder;
 
     private static RegistryClientConfig config(String... registries) {
-        RegistryClientConfig config = TestNodes.patient(registries);
+        RegistryClientConfig config = TestClients.patient(registries);
         return config.withCall(config.call().withReadTimeout(Duration.ofSeconds(1)))
                 .withLease(config.lease().withDuration(Duration.ofSeconds(2)))
                 .withConnection(config.connection().withReconnectDelay(Duration.ofMillis(10), Duration.ofMillis(100)));
@@ -50,7 +51,7 @@ class OutageTest {
 
     @Test
     void cachedHostsSurviveAnOutageAndRefreshAfterIt() {
-        Node first = TestNodes.start(folder, 0);
+        Node first = TestNodes.start(folder.resolve("node"), TestCluster.FORGETFUL);
         int port = first.address().getPort();
         RegistryClientConfig config = config(TestNodes.address(first));
         try (RegistryClient service = RegistryClient.connect(config);
@@ -62,8 +63,7 @@ class OutageTest {
             assertThat(isFresh(remembering.discover("books"))).isTrue();
             asking.tagDiscover("urn:a");
             first.close();
-            await().atMost(TestNodes.PATIENCE)
-                    .until(() -> remembering.discover("books").freshness().stale());
+            await().until(() -> remembering.discover("books").freshness().stale());
             for (RegistryClient client : List.of(asking, remembering)) {
                 ServicePeers stale = client.discover("books");
                 assertThat(stale.instances()).hasSize(1);
@@ -72,9 +72,9 @@ class OutageTest {
             }
             assertThat(asking.tagDiscover("urn:a").freshness().stale()).isTrue();
             assertThat(asking.counters().staleAnswers()).isEqualTo(2);
-            try (Node second = TestNodes.start(folder, port)) {
+            try (Node second = TestNodes.start(folder.resolve("node"), port, TestCluster.FORGETFUL)) {
                 // The restarted node is empty at first, and the client must not trust that.
-                await().atMost(TestNodes.PATIENCE).until(() -> {
+                await().until(() -> {
                     assertThat(asking.discover("books").instances()).hasSize(1);
                     assertThat(remembering.discover("books").instances()).hasSize(1);
                     return isFresh(asking.discover("books")) && isFresh(remembering.discover("books"));
@@ -88,7 +88,7 @@ class OutageTest {
     void processStartedDuringAnOutageUsesTheCacheFile() {
         Path file = folder.resolve("answers");
         RegistryClientConfig config;
-        try (Node node = TestNodes.start(folder, 0)) {
+        try (Node node = TestNodes.start(folder.resolve("node"), TestCluster.FORGETFUL)) {
             config = config(TestNodes.address(node));
             config = config.withKept(config.kept().withFile(file));
             try (RegistryClient service = RegistryClient.connect(config(TestNodes.address(node)));
@@ -113,7 +113,7 @@ class OutageTest {
 
     @Test
     void cacheFileThatCannotBeWrittenIsCountedAndFailsNoLookup() {
-        try (Node node = TestNodes.start(folder, 0)) {
+        try (Node node = TestNodes.start(folder.resolve("node"), TestCluster.FORGETFUL)) {
             RegistryClientConfig config = config(TestNodes.address(node));
             RegistryClient client = RegistryClient.connect(config.withKept(
                     config.kept().withFile(folder.resolve("missing").resolve("cache"))));
@@ -182,9 +182,8 @@ class OutageTest {
                                     .address()
                                     .port())
                             .isEqualTo(1);
-                    await().atMost(TestNodes.PATIENCE)
-                            .until(() -> client.discover("books").instances().stream()
-                                    .anyMatch(instance -> instance.address().port() == 2));
+                    await().until(() -> client.discover("books").instances().stream()
+                            .anyMatch(instance -> instance.address().port() == 2));
                     assertThat(calls.get()).as("way " + way).isGreaterThanOrEqualTo(3);
                     assertThat(client.counters().refreshesFailed())
                             .as("way " + way)
@@ -200,7 +199,7 @@ class OutageTest {
 
     @Test
     void listenerThatFailsOnceStillGetsLaterChanges() {
-        try (Node node = TestNodes.start(folder, 0);
+        try (Node node = TestNodes.start(folder.resolve("node"), TestCluster.FORGETFUL);
                 RegistryClient client = RegistryClient.connect(config(TestNodes.address(node)))) {
             AtomicInteger told = new AtomicInteger();
             AtomicInteger seen = new AtomicInteger();
@@ -211,9 +210,9 @@ class OutageTest {
                 }
                 seen.set(peers.instances().getOrDefault("books", List.of()).size());
             });
-            await().atMost(TestNodes.PATIENCE).until(() -> told.get() == 1);
+            await().until(() -> told.get() == 1);
             client.register("books", "10.0.0.5:2");
-            await().atMost(TestNodes.PATIENCE).until(() -> seen.get() == 2);
+            await().until(() -> seen.get() == 2);
             watch.close();
         }
     }

@@ -23,6 +23,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +58,7 @@ class RegistryClientTest {
 
     @BeforeAll
     static void startNode() {
-        node = TestNodes.start(folder, 0);
+        node = TestNodes.start(folder);
     }
 
     @AfterAll
@@ -67,7 +68,7 @@ class RegistryClientTest {
 
     @BeforeEach
     void connect() {
-        client = RegistryClient.connect(TestNodes.patient(node));
+        client = RegistryClient.connect(TestClients.patient(node));
     }
 
     @AfterEach
@@ -255,7 +256,7 @@ class RegistryClientTest {
 
     @Test
     void compactProtocolWorks() {
-        RegistryClientConfig config = TestNodes.patient(node)
+        RegistryClientConfig config = TestClients.patient(node)
                 .withConnection(ConnectionConfig.defaults().withCompact(true));
         try (RegistryClient compact = RegistryClient.connect(config)) {
             compact.register("books", "[2001:db8::5]:8080", LIVRO);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -15,6 +16,8 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
+import io.tagbahn.testsupport.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -48,8 +51,8 @@ class RegistryFaultsTest {
     private Path folder;
 
     private static RegistryClientConfig patient(String... registries) {
-        return TestNodes.patient(registries)
-                .withLease(LeaseConfig.defaults().withDuration(LEASE).withCloseTimeout(TestNodes.PATIENCE))
+        return TestClients.patient(registries)
+                .withLease(LeaseConfig.defaults().withDuration(LEASE).withCloseTimeout(PATIENCE))
                 .withConnection(
                         ConnectionConfig.defaults().withReconnectDelay(Duration.ofMillis(10), Duration.ofMillis(100)));
     }
@@ -71,37 +74,31 @@ class RegistryFaultsTest {
         return new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     }
 
-    private static int unusedPort() throws IOException {
-        try (ServerSocket socket = hangingServer()) {
-            return socket.getLocalPort();
-        }
-    }
-
     @Test
     void reregistrationAfterACutCarriesTheNewestTags() throws Exception {
-        try (Node node = TestNodes.start(folder, 0);
+        try (Node node = TestNodes.start(folder.resolve("node"), TestCluster.FORGETFUL);
                 TcpProxy proxy = new TcpProxy(node.address());
                 RegistryClient client = RegistryClient.connect(patient(proxy.address()));
                 RegistryClient observer = RegistryClient.connect(patient(TestNodes.address(node)))) {
             Registration registration = client.register("books", "10.0.0.5:8080", A);
             registration.updateTags(B);
             proxy.cut();
-            await().atMost(TestNodes.PATIENCE).until(() -> {
+            await().until(() -> {
                 assertThat(isFound(observer, A)).isFalse();
                 return !isFound(observer, B);
             });
             proxy.restore();
-            await().atMost(TestNodes.PATIENCE).until(() -> {
+            await().until(() -> {
                 assertThat(isFound(observer, A)).isFalse();
                 return isFound(observer, B);
             });
-            await().atMost(TestNodes.PATIENCE).until(() -> registration.state() == RegistrationState.REGISTERED);
+            await().until(() -> registration.state() == RegistrationState.REGISTERED);
         }
     }
 
     @Test
     void nodeThatRestartsEmptyGetsAllRegistrationsBack() {
-        Node first = TestNodes.start(folder, 0);
+        Node first = TestNodes.start(folder.resolve("node"), TestCluster.FORGETFUL);
         int port = first.address().getPort();
         BlockingQueue<String> threads = new LinkedBlockingQueue<>();
         try (RegistryClient client = RegistryClient.connect(patient(TestNodes.address(first)))) {
@@ -114,11 +111,11 @@ class RegistryFaultsTest {
                 });
             }
             first.close();
-            try (Node second = TestNodes.start(folder, port)) {
-                await().atMost(TestNodes.PATIENCE).until(() -> second.status().instances() == 50);
+            try (Node second = TestNodes.start(folder.resolve("node"), port, TestCluster.FORGETFUL)) {
+                await().until(() -> second.status().instances() == 50);
                 assertThat(client.discover("s").instances()).hasSize(50);
                 assertThat(client.allNames().names()).hasSize(51);
-                await().atMost(TestNodes.PATIENCE).until(() -> threads.size() == 50);
+                await().until(() -> threads.size() == 50);
                 assertThat(threads).containsOnly("tagbahn-client-callbacks");
             }
         }
@@ -126,17 +123,15 @@ class RegistryFaultsTest {
 
     @Test
     void lateRegistryReceivesPendingRegistrations() throws Exception {
-        int port = unusedPort();
+        int port = FreePorts.next();
         try (RegistryClient client = RegistryClient.connect(patient("127.0.0.1:" + port))) {
             assertThatThrownBy(() -> client.register("books", "10.0.0.5:8080")).isInstanceOf(Unreachable.class);
             Registration registration =
                     client.keepRegistered(instance("books", 8080), List.of(), RegistrationListener.NONE);
             assertThat(registration.state()).isEqualTo(RegistrationState.REGISTERING);
-            try (Node node = TestNodes.start(folder, port)) {
-                LeaseGrant grant = registration
-                        .registered()
-                        .toCompletableFuture()
-                        .get(TestNodes.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            try (Node node = TestNodes.start(folder.resolve("node"), port, TestCluster.FORGETFUL)) {
+                LeaseGrant grant =
+                        registration.registered().toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
                 assertThat(grant.instanceId()).isEqualTo(registration.id());
                 assertThat(client.discover("books").instances()).hasSize(1);
                 registration.deregister();
@@ -147,9 +142,9 @@ class RegistryFaultsTest {
 
     @Test
     void deadRegistryAddressIsSkipped() throws Exception {
-        try (Node node = TestNodes.start(folder, 0);
+        try (Node node = TestNodes.start(folder.resolve("node"), TestCluster.FORGETFUL);
                 RegistryClient client =
-                        RegistryClient.connect(patient("127.0.0.1:" + unusedPort(), TestNodes.address(node)))) {
+                        RegistryClient.connect(patient("127.0.0.1:" + FreePorts.next(), TestNodes.address(node)))) {
             client.register("books", "10.0.0.5:8080");
             for (int i = 0; i < 20; i++) {
                 assertThat(client.discover("books").instances()).hasSize(1);
@@ -160,7 +155,7 @@ class RegistryFaultsTest {
     @Test
     void hangingNodeFailsOverWithinTheDeadline() throws Exception {
         try (ServerSocket hanging = hangingServer();
-                Node node = TestNodes.start(folder, 0);
+                Node node = TestNodes.start(folder.resolve("node"), TestCluster.FORGETFUL);
                 RegistryClient client =
                         RegistryClient.connect(patient("127.0.0.1:" + hanging.getLocalPort(), TestNodes.address(node))
                                 .withCall(CallConfig.defaults().withReadTimeout(Duration.ofSeconds(6))))) {
@@ -211,7 +206,7 @@ class RegistryFaultsTest {
     @Test
     @Timeout(value = 3, unit = TimeUnit.MINUTES)
     void closeIsBoundedIfTheRegistryHangsOrIsDown() throws Exception {
-        Node node = TestNodes.start(folder, 0);
+        Node node = TestNodes.start(folder.resolve("node"), TestCluster.FORGETFUL);
         TcpProxy proxy = new TcpProxy(node.address());
         RegistryClient client = RegistryClient.connect(
                 patient(proxy.address()).withLease(LeaseConfig.defaults().withCloseTimeout(Duration.ofMillis(500))));
@@ -227,12 +222,12 @@ class RegistryFaultsTest {
 
     @Test
     void closedClientLeavesNoThreads() {
-        try (Node node = TestNodes.start(folder, 0)) {
+        try (Node node = TestNodes.start(folder.resolve("node"), TestCluster.FORGETFUL)) {
             RegistryClient client = RegistryClient.connect(patient(TestNodes.address(node)));
             client.register("books", "10.0.0.5:8080");
             assertThat(clientThreads()).isNotEmpty();
             client.close();
-            await().atMost(TestNodes.PATIENCE).until(() -> clientThreads().isEmpty());
+            await().until(() -> clientThreads().isEmpty());
         }
     }
 
@@ -247,7 +242,7 @@ class RegistryFaultsTest {
     void closingFiveHundredTimesUnderLoadLeavesNothingBehind() throws Exception {
         ExecutorService executor = Executors.newFixedThreadPool(5);
         AtomicBoolean stop = new AtomicBoolean();
-        try (Node node = TestNodes.start(folder, 0);
+        try (Node node = TestNodes.start(folder.resolve("node"), TestCluster.FORGETFUL);
                 RegistryClient observer = RegistryClient.connect(patient(TestNodes.address(node)))) {
             Future<?> load = executor.submit(() -> {
                 while (!stop.get()) {
@@ -268,9 +263,7 @@ class RegistryFaultsTest {
                 closer.get(120, TimeUnit.SECONDS);
             }
             assertThat(node.status().instances()).isZero();
-            await().during(LEASE)
-                    .atMost(TestNodes.PATIENCE)
-                    .until(() -> node.status().instances() == 0);
+            await().during(LEASE).until(() -> node.status().instances() == 0);
             stop.set(true);
             load.get(30, TimeUnit.SECONDS);
             assertThat(observer.allNames().names()).isEmpty();

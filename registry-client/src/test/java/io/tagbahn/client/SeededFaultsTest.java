@@ -2,6 +2,7 @@
 package io.tagbahn.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.calls.Caller;
@@ -14,6 +15,7 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.RegistryCluster;
 import io.tagbahn.server.node.disk.TokenInbox;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -111,7 +113,7 @@ class SeededFaultsTest {
     private void run(long seed, int size) throws IOException {
         random.setSeed(seed);
         history.add("seed " + seed);
-        TokenInbox.of(TestCluster.dataDirectory(folder, 0)).put(known.token());
+        TokenInbox.of(RegistryCluster.dataDirectory(folder, 0)).put(known.token());
         try (TestCluster cluster = new TestCluster(folder, size, Map.of("access.mode", "tokens"));
                 RegistryClient observer =
                         RegistryClient.connect(withShortLeases(cluster.direct().withToken(validToken))
@@ -129,20 +131,19 @@ class SeededFaultsTest {
             try {
                 IntStream.range(0, size).forEach(index -> awaitToken(cluster.node(index)));
                 // The observer's heartbeats pace the rounds, so that faults last long enough for leases to expire.
-                TestNodes.await().ignoreExceptions().until(() -> observer.register("clock", "10.0.0.9:1") != null);
+                await().ignoreExceptions().until(() -> observer.register("clock", "10.0.0.9:1") != null);
                 for (int i = 0; i < 3; i++) {
                     registrations.add(keepRegistered(client));
                     openWatch(client);
                 }
-                TestNodes.await()
-                        .until(() -> registrations.stream()
-                                .allMatch(each -> each.grant().isPresent()));
+                await().until(() ->
+                        registrations.stream().allMatch(each -> each.grant().isPresent()));
                 for (int round = 0; round < ROUNDS; round++) {
                     injectFault(cluster, size);
                     useClient(client);
                     useClient(client);
                     long calls = observer.counters().calls();
-                    TestNodes.await().until(() -> observer.counters().calls() > calls);
+                    await().until(() -> observer.counters().calls() > calls);
                 }
             } finally {
                 token = validToken;
@@ -156,8 +157,8 @@ class SeededFaultsTest {
     /** Waits until the token has reached this node, which would otherwise refuse a first registration for good. */
     private void awaitToken(Node node) {
         try (RegistryClient probe =
-                RegistryClient.connect(TestNodes.patient(node).withToken(validToken))) {
-            TestNodes.await().ignoreExceptions().until(() -> probe.allNames() != null);
+                RegistryClient.connect(TestClients.patient(node).withToken(validToken))) {
+            await().ignoreExceptions().until(() -> probe.allNames() != null);
         }
     }
 
@@ -290,7 +291,7 @@ class SeededFaultsTest {
         Registration last = observer.keepRegistered(
                 SimulatedClient.instance(SERVICE, LAST_PORT), List.of(), RegistrationListener.NONE);
         String story = history.toString();
-        TestNodes.await().ignoreExceptionsInstanceOf(RegistryException.class).untilAsserted(() -> {
+        await().ignoreExceptionsInstanceOf(RegistryException.class).untilAsserted(() -> {
             List<Registration> open = new ArrayList<>(registrations);
             open.add(last);
             Set<Integer> expected =

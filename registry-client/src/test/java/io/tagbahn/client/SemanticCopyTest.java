@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -23,6 +24,7 @@ import io.tagbahn.semantics.OntologyParser;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,8 +60,8 @@ class SemanticCopyTest {
 
     @BeforeEach
     void start() {
-        started = TestNodes.start(folder, 0);
-        connected = RegistryClient.connect(TestNodes.patient(started));
+        started = TestNodes.start(folder);
+        connected = RegistryClient.connect(TestClients.patient(started));
     }
 
     @AfterEach
@@ -79,9 +81,7 @@ class SemanticCopyTest {
     }
 
     private static void eventually(Supplier<Boolean> condition) {
-        await().atMost(Duration.ofSeconds(60))
-                .pollInterval(Duration.ofMillis(10))
-                .until(condition::get);
+        await().pollInterval(Duration.ofMillis(10)).until(condition::get);
     }
 
     private static List<String> tags(SemanticAnswer answer) {
@@ -163,7 +163,7 @@ class SemanticCopyTest {
         ChangeOptions ifSafe = new ChangeOptions(false, true, Optional.empty(), Set.of(), false);
         InstanceChange drain = new InstanceChange(
                 List.of(id), new InstanceChange.SetStatus(InstanceStatus.DRAINING, Optional.empty()), ifSafe);
-        return client().inventory().change(drain, TestNodes.PATIENCE).isSafe();
+        return client().inventory().change(drain, PATIENCE).isSafe();
     }
 
     private List<CallerRow> callers() {
@@ -175,7 +175,7 @@ class SemanticCopyTest {
         client().ontologies().put(ontology(""));
         client().register("books", "10.0.0.1:80", NS + "Book");
         try (SemanticCopy copy = SemanticCopy.of(client())) {
-            assertThat(copy.awaitReady(TestNodes.PATIENCE)).isTrue();
+            assertThat(copy.awaitReady(PATIENCE)).isTrue();
             assertThat(copy.size()).isEqualTo(1);
             assertThat(copy.discover(NS + "Work").matches()).hasSize(1);
             Objects.requireNonNull(started).close();
@@ -225,8 +225,8 @@ class SemanticCopyTest {
 
     @Test
     void copyInfersUnderTheScopeOfTheRegistry(@TempDir Path other) {
-        try (Node scoped = TestNodes.start(other, 0, Map.of("ontology.scope", "own-namespace"));
-                RegistryClient asking = RegistryClient.connect(TestNodes.patient(scoped))) {
+        try (Node scoped = TestNodes.start(other, Map.of("ontology.scope", "own-namespace"));
+                RegistryClient asking = RegistryClient.connect(TestClients.patient(scoped))) {
             asking.ontologies().put(ontology(" <urn:x:foreign> rdfs:subClassOf :Work ."));
             asking.register("books", "10.0.0.1:80", NS + "Book", "urn:x:foreign");
             SemanticAnswer told = asking.semanticDiscover(NS + "Work");
@@ -260,7 +260,7 @@ class SemanticCopyTest {
     }
 
     private static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
-        T next = queue.poll(TestNodes.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        T next = queue.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         assertThat(next).isNotNull();
         return Objects.requireNonNull(next);
     }

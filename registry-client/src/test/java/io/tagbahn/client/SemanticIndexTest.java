@@ -20,6 +20,7 @@ import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.OntologyParser;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -56,7 +57,7 @@ class SemanticIndexTest {
 
     @BeforeAll
     static void startNode() throws IOException {
-        node = TestNodes.start(folder, 0);
+        node = TestNodes.start(folder);
         obras = new OntologyParser()
                 .parse(new Iri("http://example.org/obras"), RdfFormat.TURTLE, resource("obras.ttl"));
     }
@@ -68,7 +69,7 @@ class SemanticIndexTest {
 
     @BeforeEach
     void connect() {
-        client = RegistryClient.connect(TestNodes.patient(node));
+        client = RegistryClient.connect(TestClients.patient(node));
     }
 
     @AfterEach
@@ -178,7 +179,7 @@ class SemanticIndexTest {
     @Test
     void freshEntriesAreNotFetchedAgain() throws IOException {
         registerCaseStudy();
-        RegistryClientConfig config = TestNodes.patient(node);
+        RegistryClientConfig config = TestClients.patient(node);
         try (RegistryClient reusing =
                 RegistryClient.connect(config.withInference(config.inference().withTagsMaxAge(Duration.ofHours(1))))) {
             SemanticIndex index = SemanticIndex.over(reusing, obras);
@@ -192,7 +193,7 @@ class SemanticIndexTest {
     @Test
     void tagsThatVanishedAfterTheyWereFetchedAreLeftOut() throws IOException {
         registerCaseStudy();
-        RegistryClientConfig config = TestNodes.patient(node);
+        RegistryClientConfig config = TestClients.patient(node);
         try (RegistryClient reusing = RegistryClient.connect(
                         config.withInference(config.inference().withTagsMaxAge(Duration.ofHours(1))));
                 Registration painting =
@@ -221,7 +222,7 @@ class SemanticIndexTest {
                         new Iri("urn:books"),
                         RdfFormat.N_TRIPLES,
                         document.toString().getBytes(StandardCharsets.UTF_8));
-        RegistryClientConfig config = TestNodes.patient(node);
+        RegistryClientConfig config = TestClients.patient(node);
         try (RegistryClient batching =
                 RegistryClient.connect(config.withInference(config.inference().withTagsPerCallMax(4)))) {
             SemanticIndex index = SemanticIndex.over(batching, books);
@@ -242,7 +243,7 @@ class SemanticIndexTest {
     @Test
     void moreEntriesThanAllowedAreAnError() {
         client.register("books", "10.0.0.5:8080", "urn:a", "urn:b", "urn:c");
-        RegistryClientConfig config = TestNodes.patient(node);
+        RegistryClientConfig config = TestClients.patient(node);
         try (RegistryClient small =
                 RegistryClient.connect(config.withInference(config.inference().withEntriesMax(3)))) {
             SemanticIndex index = SemanticIndex.over(small, obras);

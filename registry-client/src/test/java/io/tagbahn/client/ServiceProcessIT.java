@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -33,7 +35,7 @@ class ServiceProcessIT {
     @BeforeEach
     void start() {
         // Leases are so long that only deregistration can remove an instance.
-        node = TestNodes.start(folder, 0, Map.of("lease.min", "10m", "lease.default", "10m"));
+        node = TestNodes.start(folder, Map.of("lease.min", "10m", "lease.default", "10m"));
     }
 
     @AfterEach
@@ -75,8 +77,7 @@ class ServiceProcessIT {
             }
             node.close();
             service.destroy();
-            assertThat(service.waitFor(
-                            TestNodes.PATIENCE.plus(Duration.ofSeconds(30)).toSeconds(), TimeUnit.SECONDS))
+            assertThat(service.waitFor(PATIENCE.plus(Duration.ofSeconds(30)).toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
         } finally {
             service.destroyForcibly();

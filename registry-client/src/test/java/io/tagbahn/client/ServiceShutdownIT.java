@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,6 +10,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -41,7 +43,7 @@ class ServiceShutdownIT {
     private static final int SERVICES_EACH = 40;
     private static final Duration DRAIN = Duration.ofSeconds(1);
     /** A process needs under five seconds beyond the drain time, but may need more on a busy machine. */
-    private static final Duration END_MAX = DRAIN.plus(TestNodes.PATIENCE);
+    private static final Duration END_MAX = DRAIN.plus(PATIENCE);
     /** Set on an idle machine to enforce the documented time limits. */
     private static final boolean STRICT = Boolean.getBoolean("timing.strict");
 
@@ -63,7 +65,7 @@ class ServiceShutdownIT {
             if (i > 0) {
                 all.put("cluster.seeds", TestNodes.address(nodes.get(0)));
             }
-            nodes.add(TestNodes.start(folder.resolve("n" + i), 0, all));
+            nodes.add(TestNodes.start(folder.resolve("n" + i), all));
         }
         for (int i = 0; i < PROCESSES; i++) {
             processes.add(process(i));
@@ -115,7 +117,7 @@ class ServiceShutdownIT {
     void callersSeeNoErrorWhileServicesStop() throws Exception {
         List<RegistryClient> observers = nodes.stream()
                 .map(node -> RegistryClient.connect(
-                        TestNodes.patient(node).withKept(KeptConfig.defaults().none())))
+                        TestClients.patient(node).withKept(KeptConfig.defaults().none())))
                 .toList();
         Callers callers = new Callers(observers.get(0));
         List<Long> goneMillis = new ArrayList<>();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -20,6 +21,7 @@ import io.tagbahn.rpc.RpcLimits;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import io.tagbahn.thrift.CallContext;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.WatchResult;
@@ -96,14 +98,14 @@ class StubbedNodeTest {
         String[] registries = Stream.concat(
                         Stream.of("127.0.0.1:" + server.address().getPort()), Stream.of(further))
                 .toArray(String[]::new);
-        return TestNodes.patient(registries).withCaller("shop").withToken("secret");
+        return TestClients.patient(registries).withCaller("shop").withToken("secret");
     }
 
     @Test
     void longPollsUseASeparateConnection() {
         try (RegistryClient client = RegistryClient.connect(config());
                 Watch watch = client.watch(List.of("books"), peers -> {})) {
-            await().atMost(TestNodes.PATIENCE).until(() -> waiting.get() == 1);
+            await().until(() -> waiting.get() == 1);
             assertThat(server.stats().connectionsOpen()).isEqualTo(1);
             assertThatThrownBy(client::members).isInstanceOf(RegistryFault.class);
             assertThat(server.stats().connectionsOpen()).isEqualTo(2);
@@ -134,7 +136,7 @@ class StubbedNodeTest {
             };
             Watch watch = client.watch(
                     query.mode(MatchMode.SPECIALISE).rank(Rank.RELEVANCE).build(), listener);
-            await().atMost(TestNodes.PATIENCE).until(() -> !events.isEmpty());
+            await().until(() -> !events.isEmpty());
             watch.close();
             assertThat(events.get(0)).isInstanceOf(RegistryFault.class);
         }
@@ -143,7 +145,7 @@ class StubbedNodeTest {
     @Test
     void notReadyNodeFailsOverToAReadyOne() {
         rejection = Optional.of(new NotReady("filling", Optional.empty()));
-        try (Node node = TestNodes.start(folder, 0);
+        try (Node node = TestNodes.start(folder);
                 RegistryClient client = RegistryClient.connect(config(TestNodes.address(node)))) {
             for (int i = 0; i < 6; i++) {
                 assertThat(client.members()).hasSize(1);
@@ -189,7 +191,7 @@ class StubbedNodeTest {
         assertThat(seen).extracting(CallContext::getAttempt).containsExactly(0, 1, 2);
         assertThat(seen).extracting(CallContext::getCaller).containsOnly("shop");
         assertThat(seen).extracting(CallContext::getToken).containsOnly("secret");
-        long before = TestNodes.PATIENCE.toMillis() + 1;
+        long before = PATIENCE.toMillis() + 1;
         for (CallContext context : seen) {
             assertThat(context.getDeadlineMillis()).isPositive().isLessThan(before);
             before = context.getDeadlineMillis();

@@ -2,63 +2,38 @@
 package io.tagbahn.client;
 
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.RegistryCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 
-/** Nodes in this process, each behind a link that can be frozen. A node keeps its address and its files across restarts. */
+/** A cluster that forgets its leases when it restarts. Each node is behind a link that can be frozen. */
 final class TestCluster implements AutoCloseable {
 
-    private final Path folder;
-    private final Map<String, String> settings = new HashMap<>(Map.of(
-            "cluster.plain", "true",
-            "cluster.settle", "200ms",
-            "cluster.repair-interval", "500ms",
-            "node.drain", "0ms",
-            "http.listen", "off"));
-    private final List<Node> nodes = new ArrayList<>();
+    /** For tests of what a client does when the registry has forgotten its leases. */
+    static final Map<String, String> FORGETFUL = Map.of("lease.checkpoint", "false", "node.drain", "0s");
+
+    private final RegistryCluster cluster;
     private final List<TcpProxy> links = new ArrayList<>();
 
     TestCluster(Path folder, int size, Map<String, String> further) throws IOException {
-        this.folder = folder;
-        // Another test's node may get the port of a crashed member, and must not be taken for it.
-        settings.put("cluster.name", "test-" + UUID.randomUUID());
+        Map<String, String> settings = new HashMap<>(FORGETFUL);
         settings.putAll(further);
-        for (int index = 0; index < size; index++) {
-            nodes.add(start(index, 0, addresses()));
-            links.add(new TcpProxy(nodes.get(index).address()));
+        cluster = RegistryCluster.start(folder, size, settings);
+        for (Node node : cluster.nodes()) {
+            links.add(new TcpProxy(node.address()));
         }
-        awaitReady();
-    }
-
-    static Path dataDirectory(Path folder, int index) {
-        return folder.resolve("n" + index).resolve("node");
-    }
-
-    private Node start(int index, int port, List<String> seeds) {
-        Map<String, String> own = new HashMap<>(settings);
-        if (!seeds.isEmpty()) {
-            own.put("cluster.seeds", String.join(",", seeds));
-        }
-        return TestNodes.start(folder.resolve("n" + index), port, own);
-    }
-
-    private List<String> addresses() {
-        return nodes.stream().map(TestNodes::address).toList();
     }
 
     void awaitReady() {
-        TestNodes.await()
-                .until(() -> nodes.stream().allMatch(node -> node.status().ready()));
+        cluster.awaitReady();
     }
 
     Node node(int index) {
-        return nodes.get(index);
+        return cluster.node(index);
     }
 
     TcpProxy link(int index) {
@@ -67,30 +42,17 @@ final class TestCluster implements AutoCloseable {
 
     /** Returns a configuration that reaches the nodes through their links. */
     RegistryClientConfig throughLinks() {
-        return TestNodes.patient(links.stream().map(TcpProxy::address).toArray(String[]::new));
+        return TestClients.patient(links.stream().map(TcpProxy::address).toArray(String[]::new));
     }
 
     /** Returns a configuration that no frozen link affects. */
     RegistryClientConfig direct() {
-        return TestNodes.patient(addresses().toArray(String[]::new));
+        return TestClients.patient(cluster.addresses());
     }
 
     /** Crashes these nodes together and starts them again, without their leases. */
     void restart(List<Integer> indexes) {
-        List<Integer> ports =
-                nodes.stream().map(node -> node.address().getPort()).toList();
-        List<String> seeds = nodes.size() == 1 ? List.of() : addresses();
-        indexes.forEach(index -> nodes.get(index).kill());
-        // They start in parallel, because a node that remembers other members waits 30 s for one of them.
-        Map<Integer, CompletableFuture<Node>> starting = new HashMap<>();
-        for (int index : indexes) {
-            starting.put(
-                    index,
-                    CompletableFuture.supplyAsync(
-                            () -> start(index, ports.get(index), seeds), task -> new Thread(task).start()));
-        }
-        starting.forEach((index, node) -> nodes.set(index, node.join()));
-        awaitReady();
+        cluster.crashAndRestart(indexes);
     }
 
     @Override
@@ -98,6 +60,6 @@ final class TestCluster implements AutoCloseable {
         for (TcpProxy link : links) {
             link.close();
         }
-        nodes.forEach(Node::kill);
+        cluster.close();
     }
 }

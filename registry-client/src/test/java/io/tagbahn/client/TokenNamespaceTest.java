@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -24,6 +25,7 @@ import io.tagbahn.semantics.OntologyParser;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import io.tagbahn.server.node.disk.TokenInbox;
 import io.tagbahn.thrift.CallContext;
 import io.tagbahn.thrift.CatalogPage;
@@ -69,12 +71,11 @@ class TokenNamespaceTest {
     @BeforeAll
     static void start(@TempDir Path folder) throws IOException {
         Token.Created first = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
-        TokenInbox.of(folder.resolve("node")).put(first.token());
-        node = TestNodes.start(folder, 0, Map.of("access.mode", "tokens", "cluster.plain", "true"));
+        TokenInbox.of(folder).put(first.token());
+        node = TestNodes.start(folder, Map.of("access.mode", "tokens", "cluster.plain", "true"));
         operator = RegistryClient.connect(
-                TestNodes.patient(node).withToken(first.toNewToken(List.of()).token()));
-        await().atMost(TestNodes.PATIENCE)
-                .ignoreExceptions()
+                TestClients.patient(node).withToken(first.toNewToken(List.of()).token()));
+        await().ignoreExceptions()
                 .untilAsserted(() -> operator.namespaces().put(new NamespaceInfo(new Namespace("staging"), List.of())));
         operator.namespaces().put(new NamespaceInfo(new Namespace("preview"), List.of(new Namespace("staging"))));
         operator.ontologies().put(new OntologyFile(SHOP, RdfFormat.TURTLE, PAYMENTS));
@@ -105,7 +106,7 @@ class TokenNamespaceTest {
     void inferenceFallsBackToANamespaceThatTheTokenMayNotList() {
         List<Ontology> own = List.of(new OntologyParser().parse(SHOP, RdfFormat.TURTLE, PAYMENTS));
         try (RegistryClient client =
-                RegistryClient.connect(TestNodes.patient(node).withToken(readerOf("preview")))) {
+                RegistryClient.connect(TestClients.patient(node).withToken(readerOf("preview")))) {
             SemanticAnswer expected = client.semanticDiscover("urn:payment");
             assertThat(ports(expected.instances())).containsExactly(2);
             SemanticCopy copy = SemanticCopy.of(client);
@@ -125,10 +126,9 @@ class TokenNamespaceTest {
                     .isEmpty();
 
             try (Registration near = operator.inNamespace("preview").register("cards", "10.0.0.1:3", "urn:card")) {
-                await().atMost(TestNodes.PATIENCE)
-                        .untilAsserted(() -> assertThat(
-                                        ports(copy.discover("urn:payment").instances()))
-                                .containsExactly(near.instance().port()));
+                await().untilAsserted(() -> assertThat(
+                                ports(copy.discover("urn:payment").instances()))
+                        .containsExactly(near.instance().port()));
             }
         }
     }
@@ -143,11 +143,11 @@ class TokenNamespaceTest {
         NewToken token = reader(
                 "team", new TokenLimits(List.of(), List.of(), List.of(), List.of(new Iri(TestShop.NS + "payment"))));
         try (RegistryClient client =
-                RegistryClient.connect(TestNodes.patient(node).withToken(token.token()))) {
+                RegistryClient.connect(TestClients.patient(node).withToken(token.token()))) {
             SemanticIndex index = SemanticIndex.over(client, TestShop.rules("").withTags());
             SemanticCopy copy = SemanticCopy.of(client, TestShop.rules("").withTags());
             Consumer<List<Integer>> awaitPorts =
-                    ports -> TestNodes.await().ignoreExceptions().untilAsserted(() -> {
+                    ports -> await().ignoreExceptions().untilAsserted(() -> {
                         assertThat(TestShop.ports(index.discover(TestShop.FAST_PAYMENT)))
                                 .isEqualTo(ports);
                         assertThat(TestShop.ports(copy.discover(TestShop.FAST_PAYMENT)))
@@ -203,15 +203,14 @@ class TokenNamespaceTest {
         NewToken token =
                 reader("staging", new TokenLimits(List.of(), List.of(), List.of(), List.of(new Iri("urn:payment"))));
         try (RegistryClient client =
-                RegistryClient.connect(TestNodes.patient(node).withToken(token.token()))) {
+                RegistryClient.connect(TestClients.patient(node).withToken(token.token()))) {
             SemanticCopy copy = SemanticCopy.of(client);
             assertThat(ports(copy.discover("urn:payment").instances())).containsExactly(2);
 
             operator.tokens().revoke(token.info().id());
 
-            await().atMost(TestNodes.PATIENCE)
-                    .untilAsserted(() -> assertThatThrownBy(() -> copy.discover("urn:payment"))
-                            .isInstanceOf(Unauthorized.class));
+            await().untilAsserted(() ->
+                    assertThatThrownBy(() -> copy.discover("urn:payment")).isInstanceOf(Unauthorized.class));
         }
     }
 
@@ -225,18 +224,18 @@ class TokenNamespaceTest {
         Files.setLastModifiedTime(file, FileTime.from(Instant.EPOCH));
         Instance instance = SimulatedClient.instance("invoices", 5);
         try (RegistryClient fixed =
-                        RegistryClient.connect(TestNodes.patient(node).withToken(revoked.token()));
+                        RegistryClient.connect(TestClients.patient(node).withToken(revoked.token()));
                 RegistryClient rotating =
-                        RegistryClient.connect(TestNodes.patient(node).withToken(TokenSource.file(file)))) {
+                        RegistryClient.connect(TestClients.patient(node).withToken(TokenSource.file(file)))) {
             Registration refused = fixed.keepRegistered(instance, List.of(), RegistrationListener.NONE);
-            TestNodes.await().until(() -> refused.state() == RegistrationState.REFUSED);
+            await().until(() -> refused.state() == RegistrationState.REFUSED);
             assertThatThrownBy(() -> rotating.register("refunds", "10.0.0.1:6")).isInstanceOf(Unauthorized.class);
 
             Registration waiting = rotating.keepRegistered(instance, List.of(), RegistrationListener.NONE);
-            assertThat(waiting.lease().firstResponse()).failsWithin(TestNodes.PATIENCE);
+            assertThat(waiting.lease().firstResponse()).failsWithin(PATIENCE);
             Files.writeString(file, operator.tokens().create(request).token());
 
-            assertThat(waiting.registered()).succeedsWithin(TestNodes.PATIENCE);
+            assertThat(waiting.registered()).succeedsWithin(PATIENCE);
         }
     }
 
@@ -248,7 +247,7 @@ class TokenNamespaceTest {
         List<RegistryException> failures = new CopyOnWriteArrayList<>();
         TokenSource source = TokenSource.from(() -> Optional.ofNullable(token.get()));
         try (RegistryClient client =
-                RegistryClient.connect(TestNodes.patient(node).withToken(source))) {
+                RegistryClient.connect(TestClients.patient(node).withToken(source))) {
             client.watch(List.of("parcels"), new WatchListener<>() {
                 @Override
                 public void changed(TagPeers peers) {
@@ -260,28 +259,25 @@ class TokenNamespaceTest {
                     failures.add(error);
                 }
             });
-            await().atMost(TestNodes.PATIENCE)
-                    .untilAsserted(() -> assertThat(seen).hasValue(List.of()));
+            await().untilAsserted(() -> assertThat(seen).hasValue(List.of()));
 
             NewToken replacement = reader("default", TokenLimits.NONE);
             token.set(replacement.token());
             operator.tokens().revoke(old.info().id());
             operator.register("parcels", "10.0.0.1:4");
 
-            await().atMost(TestNodes.PATIENCE)
-                    .untilAsserted(() -> assertThat(seen).hasValue(List.of(4)));
+            await().untilAsserted(() -> assertThat(seen).hasValue(List.of(4)));
             assertThat(failures).noneMatch(Unauthorized.class::isInstance);
 
             operator.tokens().revoke(replacement.info().id());
-            await().atMost(TestNodes.PATIENCE)
-                    .untilAsserted(() -> assertThat(failures).anyMatch(Unauthorized.class::isInstance));
+            await().untilAsserted(() -> assertThat(failures).anyMatch(Unauthorized.class::isInstance));
         }
     }
 
     @Test
     void cacheFileOfTheDefaultNamespaceIsNotServedToAnotherToken(@TempDir Path folder) throws IOException {
         try (TcpProxy link = new TcpProxy(node.address())) {
-            RegistryClientConfig config = TestNodes.patient(link.address())
+            RegistryClientConfig config = TestClients.patient(link.address())
                     .withKept(KeptConfig.defaults().withFile(folder.resolve("cache")));
             RegistryClientConfig ofDefault = config.withToken(readerOf("default"));
             try (RegistryClient client = RegistryClient.connect(ofDefault)) {
@@ -308,7 +304,7 @@ class TokenNamespaceTest {
     @Test
     void emptyResultOfATokensNamespaceIsNotServedForTheDefaultOne(@TempDir Path folder) throws IOException {
         try (TcpProxy link = new TcpProxy(node.address())) {
-            RegistryClientConfig config = TestNodes.patient(link.address())
+            RegistryClientConfig config = TestClients.patient(link.address())
                     .withKept(KeptConfig.defaults().withFile(folder.resolve("cache")));
             try (RegistryClient client = RegistryClient.connect(config.withToken(readerOf("staging")))) {
                 assertThat(client.semanticDiscover("urn:wallet").matches()).isEmpty();

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.client.internal.transport.WatchDelta;
@@ -26,6 +28,7 @@ import io.tagbahn.model.TokenRule;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import io.tagbahn.server.node.disk.TokenInbox;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -77,23 +80,21 @@ class WatchDeltaTest {
     @Test
     void deltasForALimitedTokenHaveOnlyVisibleInstances(@TempDir Path folder) throws IOException {
         Token.Created root = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
-        TokenInbox.of(folder.resolve("node")).put(root.token());
+        TokenInbox.of(folder).put(root.token());
         String unlimited = root.toNewToken(List.of()).token();
-        try (Node node = TestNodes.start(folder, 0, Map.of("access.mode", "tokens", "cluster.plain", "true"));
+        try (Node node = TestNodes.start(folder, Map.of("access.mode", "tokens", "cluster.plain", "true"));
                 RegistryClient operator =
-                        RegistryClient.connect(TestNodes.patient(node).withToken(unlimited))) {
+                        RegistryClient.connect(TestClients.patient(node).withToken(unlimited))) {
             OntologyFile ontology = InferenceAgreementTest.ontology(random);
-            TestNodes.await()
-                    .ignoreExceptions()
-                    .untilAsserted(() -> operator.ontologies().put(ontology));
+            await().ignoreExceptions().untilAsserted(() -> operator.ontologies().put(ontology));
             TokenRule rule = TokenRule.parse("read name=visible tag-prefix=" + ROOT);
             String limited = operator.tokens()
                     .create(TokenRequest.of(rule, Optional.empty(), Optional.empty()))
                     .token();
             try (ClientRuntime all =
-                            ClientRuntime.start(TestNodes.patient(node).withToken(unlimited), Optional.empty());
+                            ClientRuntime.start(TestClients.patient(node).withToken(unlimited), Optional.empty());
                     ClientRuntime some =
-                            ClientRuntime.start(TestNodes.patient(node).withToken(limited), Optional.empty())) {
+                            ClientRuntime.start(TestClients.patient(node).withToken(limited), Optional.empty())) {
                 WatchedTarget target = new WatchedTarget.Semantic(MatchQuery.parse(ROOT), Optional.empty());
                 Reader ofAll = new Reader(target, List.of(all));
                 Reader ofSome = new Reader(target, List.of(some));
@@ -134,8 +135,8 @@ class WatchDeltaTest {
     private void check(Path folder, int steps) throws IOException {
         try (TestCluster cluster = new TestCluster(folder, NODES, Map.of());
                 RegistryClient operator = RegistryClient.connect(cluster.direct());
-                ClientRuntime first = ClientRuntime.start(TestNodes.patient(cluster.node(0)), Optional.empty());
-                ClientRuntime second = ClientRuntime.start(TestNodes.patient(cluster.node(1)), Optional.empty())) {
+                ClientRuntime first = ClientRuntime.start(TestClients.patient(cluster.node(0)), Optional.empty());
+                ClientRuntime second = ClientRuntime.start(TestClients.patient(cluster.node(1)), Optional.empty())) {
             InferenceAgreementTest.define(operator, "staging", List.of());
             InferenceAgreementTest.define(operator, "preview", FALLBACKS);
             operator.ontologies().put(InferenceAgreementTest.ontology(random));
@@ -311,7 +312,7 @@ class WatchDeltaTest {
             return nodes.get(node)
                     .calls()
                     .longPoll(
-                            TestNodes.PATIENCE,
+                            PATIENCE,
                             new RegistryCalls.NodeAffinity(),
                             (each, context) -> each.semantics().watch(target, token, true, Duration.ZERO, context));
         }

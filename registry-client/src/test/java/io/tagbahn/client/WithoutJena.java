@@ -26,7 +26,7 @@ final class WithoutJena {
             System.out.println("without Jena: " + e.getMessage());
         }
         RegistryClient registry =
-                RegistryClient.connect(TestNodes.patient(arguments[0])).closeOnShutdown();
+                RegistryClient.connect(TestClients.patient(arguments[0])).closeOnShutdown();
         String tag = "http://example.org/obras#Livro";
         Registration registration = registry.register("books", "10.0.0.5:8080", tag);
         List<Instance> byName = registry.discover("books").instances();

@@ -11,11 +11,11 @@ import io.tagbahn.client.CallConfig;
 import io.tagbahn.client.Demand;
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;
-import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.CallersQuery;
 import io.tagbahn.server.node.Node;
-import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.node.TestNodes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -63,17 +63,9 @@ final class TargetCacheTest {
     @Test
     void aRouteWithoutCallsIsNoCallerUntilItIsUsedAgain(@TempDir Path folder) {
         AtomicLong nanos = new AtomicLong();
-        try (Node node = Node.start(NodeConfig.parse(Map.of(
-                        "node.listen",
-                        "127.0.0.1:0",
-                        "cluster.listen",
-                        "127.0.0.1:0",
-                        "node.drain",
-                        "0s",
-                        "node.data-dir",
-                        folder.toString())));
-                RegistryClient registry = RegistryClient.connect(RegistryClientConfig.defaults()
-                        .withRegistries("127.0.0.1:" + node.address().getPort())
+        try (Node node = TestNodes.start(folder, Map.of("node.drain", "0s"));
+                RegistryClient registry = RegistryClient.connect(TestClients.config()
+                        .withRegistries(TestNodes.address(node))
                         .withCall(CallConfig.defaults().withReadTimeout(Duration.ofSeconds(30))));
                 TargetCache cache = new TargetCache(
                         registry,

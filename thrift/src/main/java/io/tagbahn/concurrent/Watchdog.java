@@ -67,9 +67,10 @@ public final class Watchdog implements AutoCloseable {
         watch(Progress.ofExecutor(name, thread));
     }
 
-    /** Watches a thread that may be blocked for as long as its own limit. */
+    /** Watches a thread that may be blocked for as long as its own limit, if that is longer than the usual one. */
     public void watch(Progress thread, Duration ownLimit) {
-        threads.add(new Watched(thread, new ThreadStallDetector(ownLimit, ticker.getAsLong())));
+        Duration longer = ownLimit.compareTo(limit) > 0 ? ownLimit : limit;
+        threads.add(new Watched(thread, new ThreadStallDetector(longer, ticker.getAsLong())));
     }
 
     /** Call before {@link #start}. */

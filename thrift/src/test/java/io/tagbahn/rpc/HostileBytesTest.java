@@ -164,7 +164,7 @@ class HostileBytesTest {
             }
             assertThat(memoryBytes() - before).isLessThan(GROWTH_BYTES_MAX);
             // A close is counted in channelInactive, which Netty runs in a task after the gauge has fallen.
-            await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+            await().untilAsserted(() -> {
                 assertThat(node.server.stats().connectionsOpen()).isEqualTo(1);
                 assertThat(node.closes(CloseReason.NOT_THRIFT)).isEqualTo(875);
                 assertThat(node.closes(CloseReason.FIRST_FRAME_TIMEOUT)).isEqualTo(125);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.rpc;
 
-import io.tagbahn.net.SystemError;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -14,6 +13,7 @@ import io.tagbahn.model.Signal;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.net.LoopTimes;
+import io.tagbahn.net.SystemError;
 import io.tagbahn.thrift.Discovery;
 import java.io.DataInputStream;
 import java.io.IOException;

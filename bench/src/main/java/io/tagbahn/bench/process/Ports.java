@@ -15,7 +15,7 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class Ports {
 
     /** Below the ephemeral range, where an outgoing connection could take a restarting node's port. */
-    private static final int FIRST = 12_000;
+    private static final int FIRST = 22_000;
 
     private static final int LAST = 31_000;
 

@@ -1,21 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.harness;
 
-import static org.awaitility.Awaitility.await;
-
 import io.tagbahn.model.HostPort;
 import io.tagbahn.server.node.Node;
-import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.node.RegistryCluster;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 /** Starts clusters in this process. */
 public final class TestingClusters implements ClusterStarter {
-
-    private static final Duration READY_MAX = Duration.ofSeconds(60);
 
     private final Path folder;
     private int started;
@@ -32,23 +26,14 @@ public final class TestingClusters implements ClusterStarter {
     @Override
     public RunningCluster start(int count, int replicas, List<String> jvm) {
         Path own = folder.resolve("cluster-" + ++started);
-        List<Node> nodes = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            nodes.add(Node.start(NodeConfig.parse(Map.of(
-                    "node.listen",
-                    "127.0.0.1:0",
-                    "cluster.seeds",
-                    i == 0 ? "" : nodes.get(0).advertised().toString(),
-                    "cluster.replicas",
-                    Integer.toString(replicas),
-                    "cluster.handover",
-                    "1ms",
-                    "node.data-dir",
-                    own.resolve("node-" + i).toString()))));
-        }
-        await().atMost(READY_MAX)
-                .until(() -> nodes.stream().allMatch(node -> node.status().ready()));
-        return new Started(nodes, own);
+        Map<String, String> settings = Map.of(
+                "cluster.replicas",
+                Integer.toString(replicas),
+                "cluster.handover",
+                "1ms",
+                "http.listen",
+                "127.0.0.1:0");
+        return new Started(RegistryCluster.start(own, count, settings).nodes(), own);
     }
 
     private record Started(List<Node> running, Path folder) implements RunningCluster {

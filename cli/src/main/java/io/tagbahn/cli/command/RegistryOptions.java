@@ -5,6 +5,7 @@ import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.HelpGroup;
 import io.tagbahn.cli.console.HelpGroup.Section;
 import io.tagbahn.cli.console.UsageError;
+import io.tagbahn.client.CallConfig;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.model.CallerKind;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -102,12 +104,12 @@ public final class RegistryOptions {
     RegistryClientConfig apply(Environment environment) {
         RegistryClientConfig config = access.apply(configOf(nodes(environment)), environment);
         Optional<Duration> bound = timeout();
-        if (bound.isEmpty()) {
-            return config;
-        }
-        Duration chosen = bound.get();
-        return config.withCall(config.call().withReadTimeout(chosen).withWriteTimeout(chosen))
-                .withInference(config.inference().withTimeout(chosen));
+        UnaryOperator<Duration> chosen = usual -> bound.orElse(environment.timeout(usual));
+        CallConfig call = config.call();
+        return config.withCall(call.withReadTimeout(chosen.apply(call.readTimeout()))
+                        .withWriteTimeout(chosen.apply(call.writeTimeout())))
+                .withInference(config.inference()
+                        .withTimeout(chosen.apply(config.inference().timeout())));
     }
 
     /** Returns the default client configuration of commands. */

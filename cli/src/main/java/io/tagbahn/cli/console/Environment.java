@@ -9,6 +9,7 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -23,6 +24,7 @@ import java.util.function.LongSupplier;
  * @param nanos a monotonic clock
  * @param stop raised when the command should stop
  * @param stopBlocking makes both outputs drop lines instead of waiting for their readers
+ * @param timeoutMin raises the default timeouts of requests, for tests that share a busy machine
  */
 public record Environment(
         InputStream in,
@@ -31,7 +33,8 @@ public record Environment(
         Map<String, String> variables,
         LongSupplier nanos,
         StopSignal stop,
-        Runnable stopBlocking) {
+        Runnable stopBlocking,
+        Duration timeoutMin) {
 
     /** Creates an environment whose outputs never drop lines. */
     public Environment(
@@ -41,7 +44,12 @@ public record Environment(
             Map<String, String> variables,
             LongSupplier nanos,
             StopSignal stop) {
-        this(in, out, err, variables, nanos, stop, () -> {});
+        this(in, out, err, variables, nanos, stop, () -> {}, Duration.ZERO);
+    }
+
+    /** Returns a default timeout, raised to {@link #timeoutMin}. */
+    public Duration timeout(Duration usual) {
+        return usual.compareTo(timeoutMin) < 0 ? timeoutMin : usual;
     }
 
     /**

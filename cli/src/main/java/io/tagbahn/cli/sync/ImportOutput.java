@@ -36,7 +36,7 @@ final class ImportOutput implements AutoCloseable {
         this.environment = environment;
         this.dryRun = options.dryRun;
         this.isJson = options.json.isEnabled();
-        this.watchdog = new Watchdog(Watchdog.LIMIT_DEFAULT, environment.nanos());
+        this.watchdog = new Watchdog(environment.timeout(Watchdog.LIMIT_DEFAULT), environment.nanos());
         ImportStatus created = new ImportStatus(environment.nanos(), options.maxStale(), watchdog);
         this.status = created;
         this.admin = options.admin()

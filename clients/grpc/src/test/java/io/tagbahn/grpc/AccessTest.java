@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.grpc;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -18,7 +19,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** gRPC channels with a node that requires tokens and TLS. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AccessTest {
-
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final List<ManagedChannel> channels = new ArrayList<>();
     private GuardedRegistry registry;
@@ -89,19 +87,16 @@ class AccessTest {
     }
 
     private static void answers(ManagedChannel channel) {
-        await().atMost(PATIENCE)
-                .ignoreExceptions()
-                .until(() -> WhoService.ask(channel).equals("a"));
+        await().ignoreExceptions().until(() -> WhoService.ask(channel).equals("a"));
     }
 
     /** Retries: on a busy machine the first handshake may time out with UNAVAILABLE. */
     private static void fails(ManagedChannel channel, Status.Code code, String saying) {
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThatThrownBy(() -> WhoService.ask(channel))
-                        .isInstanceOfSatisfying(StatusRuntimeException.class, e -> {
-                            assertThat(e.getStatus().getCode()).isEqualTo(code);
-                            assertThat(e.getStatus().getDescription()).contains(saying);
-                        }));
+        await().untilAsserted(() -> assertThatThrownBy(() -> WhoService.ask(channel))
+                .isInstanceOfSatisfying(StatusRuntimeException.class, e -> {
+                    assertThat(e.getStatus().getCode()).isEqualTo(code);
+                    assertThat(e.getStatus().getDescription()).contains(saying);
+                }));
     }
 
     @Test

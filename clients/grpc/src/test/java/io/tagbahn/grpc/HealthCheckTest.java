@@ -11,16 +11,16 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.tagbahn.client.RegistrationListener;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.model.HealthCheck;
 import io.tagbahn.model.HealthProbe;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.ServiceName;
-import io.tagbahn.testing.RegistryCluster;
+import io.tagbahn.server.node.RegistryCluster;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The registry's health checks with the health service that comes with grpc-java. */
 class HealthCheckTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String BOOKS = "books.v1.Books";
 
     @TempDir
@@ -44,7 +43,7 @@ class HealthCheckTest {
     @BeforeEach
     void start() throws IOException {
         cluster = RegistryCluster.start(folder, 1);
-        registry = RegistryClient.connect(cluster.addresses());
+        registry = TestClients.connect(cluster.addresses());
         server = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
                 .addService(health.getHealthService())
                 .build()
@@ -79,7 +78,7 @@ class HealthCheckTest {
     }
 
     private void awaitHandedOut(String name, boolean handedOut) {
-        await().atMost(PATIENCE).until(() -> isHandedOut(name) == handedOut);
+        await().until(() -> isHandedOut(name) == handedOut);
     }
 
     @Test

@@ -13,7 +13,6 @@ import io.tagbahn.testing.ChildProcess;
 import io.tagbahn.testing.RegistryProcesses;
 import io.tagbahn.testing.SteadyCalls;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,7 +24,6 @@ import org.slf4j.LoggerFactory;
 class RollingRestartTest {
 
     private static final Logger log = LoggerFactory.getLogger(RollingRestartTest.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     @Test
     void noCallFailsWhileAllNodesAndAllServersAreRestarted(@TempDir Path folder) {
@@ -47,7 +45,7 @@ class RollingRestartTest {
                     cluster.restart(i);
                     String name = "new-" + i;
                     servers.add(ChildProcess.start(folder, name, WhoProcess.class, cluster.addresses(), name));
-                    await().atMost(PATIENCE).until(() -> calls.answersByServer().containsKey(name));
+                    await().until(() -> calls.answersByServer().containsKey(name));
                     servers.get(i).stop();
                 }
                 log.info("three nodes and three servers were restarted: {}", calls.summary());

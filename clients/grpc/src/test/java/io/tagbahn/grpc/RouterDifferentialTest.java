@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.grpc;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -18,12 +19,13 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.grpc.ScriptedService.Call;
 import io.tagbahn.router.Router;
 import io.tagbahn.router.RouterConfig;
 import io.tagbahn.router.http.HttpConfig;
 import io.tagbahn.router.http.HttpListener;
-import io.tagbahn.testing.RegistryCluster;
+import io.tagbahn.server.node.RegistryCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -51,7 +53,6 @@ class RouterDifferentialTest {
 
     private static final long SEED = Long.getLong("differential.seed", 1);
     private static final int EXCHANGES = Integer.getInteger("differential.exchanges", 25);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     private static final AtomicInteger services = new AtomicInteger();
@@ -62,7 +63,7 @@ class RouterDifferentialTest {
     @BeforeAll
     static void start(@TempDir Path folder) {
         cluster = RegistryCluster.start(folder, 1);
-        registry = RegistryClient.connect(cluster.addresses());
+        registry = TestClients.connect(cluster.addresses());
         router =
                 Router.start(registry, RouterConfig.defaults(), List.of(HttpListener.factory(HttpConfig.on(ANY_PORT))));
     }
@@ -255,7 +256,7 @@ class RouterDifferentialTest {
         Object failures = compare(server -> server.maxConnectionAge(1, SECONDS), (channel, backend) -> {
             Load load = new Load(channel);
             // The load must outlast a connection, which the server ends after a second.
-            await().during(Duration.ofMillis(1_500)).atMost(PATIENCE).until(() -> load.calls.get() > 100);
+            await().during(Duration.ofMillis(1_500)).until(() -> load.calls.get() > 100);
             return load.stop();
         });
 
@@ -274,7 +275,7 @@ class RouterDifferentialTest {
             for (int i = 0; i < EXCHANGES / 5; i++) {
                 Backend next = new Backend("rolling", UnaryOperator.identity());
                 backends.add(next);
-                await().atMost(PATIENCE).until(() -> next.service.completed.get() > 0);
+                await().until(() -> next.service.completed.get() > 0);
                 // The harder order: the server stops while the router still lists it.
                 Backend old = backends.get(i);
                 assertThat(old.server.shutdown().awaitTermination(PATIENCE.toSeconds(), SECONDS))

@@ -15,11 +15,12 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.router.Router;
 import io.tagbahn.router.RouterConfig;
 import io.tagbahn.router.http.HttpConfig;
 import io.tagbahn.router.http.HttpListener;
-import io.tagbahn.testing.RegistryCluster;
+import io.tagbahn.server.node.RegistryCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -45,7 +46,7 @@ class RouterTest {
                 .start();
         HttpConfig proxy = HttpConfig.on(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         try (RegistryCluster cluster = RegistryCluster.start(folder, 1);
-                RegistryClient registry = RegistryClient.connect(cluster.addresses());
+                RegistryClient registry = TestClients.connect(cluster.addresses());
                 Router router = Router.start(registry, RouterConfig.defaults(), List.of(HttpListener.factory(proxy)))) {
             registry.register("books", "127.0.0.1:" + server.getPort());
             ManagedChannel channel = Grpc.newChannelBuilderForAddress(

@@ -17,14 +17,14 @@ import io.tagbahn.client.OntologyFile;
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistrationListener;
 import io.tagbahn.client.RegistryClient;
-import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
-import io.tagbahn.testing.RegistryCluster;
+import io.tagbahn.server.node.RegistryCluster;
 import io.tagbahn.testing.SteadyCalls;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -51,7 +51,6 @@ import org.slf4j.LoggerFactory;
 class TagbahnNameResolverTest {
 
     private static final Logger log = LoggerFactory.getLogger(TagbahnNameResolverTest.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration DRAIN = Duration.ofSeconds(1);
 
     @TempDir
@@ -64,7 +63,7 @@ class TagbahnNameResolverTest {
     @BeforeEach
     void start() {
         cluster = RegistryCluster.start(folder, 1);
-        registry = RegistryClient.connect(RegistryClientConfig.defaults()
+        registry = RegistryClient.connect(TestClients.config()
                 .withRegistries(cluster.addresses())
                 .withLease(LeaseConfig.defaults().withDuration(Duration.ofSeconds(3))));
         System.setProperty("tagbahn.registry", cluster.addresses());
@@ -117,7 +116,7 @@ class TagbahnNameResolverTest {
         assertThat(answering(channel, 4)).containsExactly("a");
 
         serve("books", "b", List.of(), Map.of());
-        await().atMost(PATIENCE).until(() -> answering(channel, 6).equals(Set.of("a", "b")));
+        await().until(() -> answering(channel, 6).equals(Set.of("a", "b")));
     }
 
     @Test
@@ -128,15 +127,13 @@ class TagbahnNameResolverTest {
         Instance canary = Instance.of(new ServiceName("books"), HostPort.parse("127.0.0.1:" + server.getPort()));
         var registration = registry.register(canary.withWeight(25), List.of());
         ManagedChannel channel = channel("tagbahn:///books", "tagbahn_weighted");
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(canaryCalls(channel)).isBetween(17L, 23L));
+        await().untilAsserted(() -> assertThat(canaryCalls(channel)).isBetween(17L, 23L));
 
         registration.update(canary.withWeight(300));
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(canaryCalls(channel)).isBetween(72L, 78L));
+        await().untilAsserted(() -> assertThat(canaryCalls(channel)).isBetween(72L, 78L));
 
         server.shutdownNow();
-        await().atMost(PATIENCE).ignoreExceptions().until(() -> canaryCalls(channel) == 0);
+        await().ignoreExceptions().until(() -> canaryCalls(channel) == 0);
     }
 
     private static long canaryCalls(ManagedChannel channel) {
@@ -245,9 +242,7 @@ class TagbahnNameResolverTest {
                         e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE));
 
         cluster.start(0);
-        await().atMost(PATIENCE)
-                .ignoreExceptions()
-                .until(() -> !registry.discover("books").degraded());
+        await().ignoreExceptions().until(() -> !registry.discover("books").degraded());
         assertThat(answering(known, 20)).containsExactly("a");
         server.close();
     }
@@ -271,7 +266,7 @@ class TagbahnNameResolverTest {
             for (int version = 1; version <= 4; version++) {
                 String name = "v" + version;
                 RegisteredServer next = serve("books", name, List.of(), Map.of());
-                await().atMost(PATIENCE).until(() -> calls.answersByServer().containsKey(name));
+                await().until(() -> calls.answersByServer().containsKey(name));
                 running.close();
                 running = next;
             }
@@ -286,10 +281,10 @@ class TagbahnNameResolverTest {
         RegisteredServer a = serve("books", "a", List.of(), Map.of());
         serve("books", "b", List.of(), Map.of());
         ManagedChannel channel = channel("tagbahn:///books");
-        await().atMost(PATIENCE).until(() -> answering(channel, 6).equals(Set.of("a", "b")));
+        await().until(() -> answering(channel, 6).equals(Set.of("a", "b")));
 
         registry.setStatus(a.registration().id(), InstanceStatus.OUT_OF_SERVICE, Optional.of("a test"));
-        await().atMost(PATIENCE).until(() -> answering(channel, 6).equals(Set.of("b")));
+        await().until(() -> answering(channel, 6).equals(Set.of("b")));
     }
 
     @Test

@@ -13,7 +13,6 @@ import io.tagbahn.client.RegistryClient;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -85,7 +84,7 @@ final class TestingChannel extends NameResolver.Listener2 implements AutoCloseab
     }
 
     private StatusOr<List<EquivalentAddressGroup>> next() {
-        await().atMost(Duration.ofSeconds(30)).until(() -> !results.isEmpty());
+        await().until(() -> !results.isEmpty());
         return results.remove().getAddressesOrError();
     }
 

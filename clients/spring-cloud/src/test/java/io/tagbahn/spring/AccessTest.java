@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.spring;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -22,7 +23,6 @@ import io.tagbahn.testing.GuardedRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -46,8 +46,6 @@ import org.springframework.web.client.RestClient;
 /** Spring Boot applications with a node that requires tokens and TLS. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AccessTest {
-
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private GuardedRegistry registry;
 
@@ -86,8 +84,7 @@ class AccessTest {
                 ConfigurableApplicationContext consumer = consumer(token)) {
             assertThat(provider.getBean(TagbahnServiceRegistry.class).kept()).hasSize(1);
             RestClient client = consumer.getBean(RestClient.Builder.class).build();
-            await().atMost(PATIENCE)
-                    .ignoreExceptions()
+            await().ignoreExceptions()
                     .untilAsserted(() -> assertThat(client.get()
                                     .uri("http://shop/who")
                                     .retrieve()
@@ -111,8 +108,7 @@ class AccessTest {
                     .isInstanceOf(Unauthorized.class);
 
             Files.writeString(file, registry.tokenFor("books").token());
-            await().atMost(PATIENCE)
-                    .ignoreException(Unauthorized.class)
+            await().ignoreException(Unauthorized.class)
                     .until(() -> blocking.getInstances("books").size() == 1);
         }
     }
@@ -171,7 +167,7 @@ class AccessTest {
 
             registry.revoke(token);
             register("maps", "10.0.0.7:8080"); // a watch is rejected when its long poll ends
-            await().atMost(PATIENCE).until(() -> log.events.size() >= 3);
+            await().until(() -> log.events.size() >= 3);
             assertThat(log.events)
                     .filteredOn(event -> event.getLevel().equals(Level.WARN))
                     .singleElement()
@@ -197,15 +193,15 @@ class AccessTest {
                 "--tagbahn.registration.lease=3s",
                 "--tagbahn.discovery.heartbeat-interval=500ms")) {
             RegistryHealth health = provider.getBean(RegistryHealth.class);
-            await().atMost(PATIENCE).until(() -> health.report().details().containsValue("REGISTERED"));
+            await().until(() -> health.report().details().containsValue("REGISTERED"));
 
             registry.revoke(token);
-            RegistryHealth.Report lost = await().atMost(PATIENCE)
-                    .until(health::report, report -> report.details().containsValue("LOST"));
+            RegistryHealth.Report lost =
+                    await().until(health::report, report -> report.details().containsValue("LOST"));
             assertThat(lost.status()).isEqualTo("UNKNOWN");
 
             Files.writeString(file, registry.tokenFor("shop").token());
-            await().atMost(PATIENCE).until(() -> health.report().status().equals("UP"));
+            await().until(() -> health.report().status().equals("UP"));
         }
     }
 

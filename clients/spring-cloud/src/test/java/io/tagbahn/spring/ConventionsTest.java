@@ -11,6 +11,7 @@ import ch.qos.logback.core.read.ListAppender;
 import com.sun.net.httpserver.HttpServer;
 import io.tagbahn.client.OntologyFile;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceQuery;
@@ -19,7 +20,7 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.ServiceName;
-import io.tagbahn.testing.RegistryCluster;
+import io.tagbahn.server.node.RegistryCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -164,7 +165,7 @@ class ConventionsTest {
                 arguments.toArray(String[]::new)));
         healthWithoutRegistry = routed("actuator/health");
         cluster.start(0);
-        registry = open(RegistryClient.connect(cluster.addresses()));
+        registry = open(TestClients.connect(cluster.addresses()));
         eventually(() -> assertThat(listed()).contains("gateway"));
     }
 

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import com.sun.net.httpserver.HttpServer;
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.CallersQuery;
 import io.tagbahn.model.ChangeOptions;
@@ -20,7 +21,7 @@ import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.ServiceName;
-import io.tagbahn.testing.RegistryCluster;
+import io.tagbahn.server.node.RegistryCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -62,7 +63,7 @@ class EcosystemTest {
     @BeforeAll
     void start(@TempDir Path folder) throws IOException {
         RegistryCluster cluster = open(RegistryCluster.start(folder, 1));
-        registry = open(RegistryClient.connect(cluster.addresses()));
+        registry = open(TestClients.connect(cluster.addresses()));
         plain = startPlainServer();
         provider = open(Shop.provider(
                 cluster.addresses(),

@@ -8,10 +8,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.calls.Caller;
-import io.tagbahn.testing.RegistryCluster;
+import io.tagbahn.server.node.RegistryCluster;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,7 +40,7 @@ class MetricsTest {
                         Shop.run(CallsItself.class, WebApplicationType.SERVLET, cluster.addresses(), "none")) {
             MeterRegistry meters = shop.getBean(MeterRegistry.class);
 
-            await().atMost(Duration.ofSeconds(60)).ignoreExceptions().untilAsserted(() -> {
+            await().ignoreExceptions().untilAsserted(() -> {
                 assertThat(meters.get("tagbahn.client.registration.alive")
                                 .tags("name", "tagbahnRegistryClient", "service", "shop")
                                 .gauge()

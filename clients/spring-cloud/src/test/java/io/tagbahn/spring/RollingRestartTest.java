@@ -8,7 +8,6 @@ import io.tagbahn.testing.ChildProcess;
 import io.tagbahn.testing.RegistryProcesses;
 import io.tagbahn.testing.SteadyCalls;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -26,7 +25,6 @@ import org.springframework.web.client.RestClient;
 class RollingRestartTest {
 
     private static final Logger log = LoggerFactory.getLogger(RollingRestartTest.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     @Test
     void noCallFailsWhileAllNodesAndAllApplicationsAreRestarted(@TempDir Path folder) {
@@ -47,7 +45,7 @@ class RollingRestartTest {
                     cluster.restart(i);
                     String name = "new-" + i;
                     applications.add(ChildProcess.start(folder, name, Shop.class, cluster.addresses(), name));
-                    await().atMost(PATIENCE).until(() -> calls.answersByServer().containsKey(name));
+                    await().until(() -> calls.answersByServer().containsKey(name));
                     applications.get(i).stop();
                 }
                 log.info("three nodes and three applications were restarted: {}", calls.summary());

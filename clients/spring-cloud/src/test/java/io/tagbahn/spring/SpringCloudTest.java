@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.spring;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,6 +11,7 @@ import io.tagbahn.client.Demand;
 import io.tagbahn.client.OntologyFile;
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.CallersQuery;
 import io.tagbahn.model.Instance;
@@ -17,7 +19,7 @@ import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.NotReady;
-import io.tagbahn.testing.RegistryCluster;
+import io.tagbahn.server.node.RegistryCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +63,6 @@ import reactor.core.publisher.Hooks;
 /** Spring Boot applications with a registry, over real sockets. */
 class SpringCloudTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String DRAIN = "--tagbahn.registration.drain=700ms";
 
     @TempDir
@@ -77,7 +78,7 @@ class SpringCloudTest {
     void start() {
         Hooks.onErrorDropped(dropped::add);
         cluster = RegistryCluster.start(folder, 1);
-        registry = RegistryClient.connect(cluster.addresses());
+        registry = TestClients.connect(cluster.addresses());
     }
 
     @AfterEach
@@ -94,10 +95,8 @@ class SpringCloudTest {
     private ConfigurableApplicationContext provider(String version, String... more) {
         ConfigurableApplicationContext context = Shop.provider(cluster.addresses(), version, more);
         opened.push(context);
-        await().atMost(PATIENCE)
-                .until(() -> context.getBean(TagbahnServiceRegistry.class).kept().stream()
-                        .allMatch(each ->
-                                each.grant().isPresent() && each.instance().status() == InstanceStatus.UP));
+        await().until(() -> context.getBean(TagbahnServiceRegistry.class).kept().stream()
+                .allMatch(each -> each.grant().isPresent() && each.instance().status() == InstanceStatus.UP));
         return context;
     }
 
@@ -161,15 +160,13 @@ class SpringCloudTest {
         registry.ontologies().put(OntologyFile.read(new Iri("http://example.org/shops"), works));
         ConfigurableApplicationContext a = provider("a", DRAIN, "--tagbahn.registration.concepts=Bookshop");
         ConfigurableApplicationContext consumer = consumer("--tagbahn.discovery.meanings.anyshop=Shop");
-        await().atMost(PATIENCE)
-                .until(() -> !consumer.getBean(DiscoveryClient.class)
-                        .getInstances("anyshop")
-                        .isEmpty());
+        await().until(() ->
+                !consumer.getBean(DiscoveryClient.class).getInstances("anyshop").isEmpty());
         assertThat(ask(consumer, "http://shop/who")).isEqualTo("a");
         assertThat(ask(consumer, "http://anyshop/who")).isEqualTo("a");
 
         provider("b");
-        await().atMost(PATIENCE).until(() -> ask(consumer, "http://shop/who").equals("b"));
+        await().until(() -> ask(consumer, "http://shop/who").equals("b"));
         a.close();
         assertThat(ask(consumer, "http://shop/who")).isEqualTo("b");
         assertThat(ask(consumer, "http://shop/who")).isEqualTo("b");
@@ -205,12 +202,11 @@ class SpringCloudTest {
         String direct = "http://" + registry.discover("shop").instances().get(0).address() + "/who";
         provider("b");
         ConfigurableApplicationContext consumer = consumer();
-        await().atMost(PATIENCE).until(() -> ask(consumer, "http://shop/who").equals("a"));
+        await().until(() -> ask(consumer, "http://shop/who").equals("a"));
 
         Thread closing = new Thread(a::close, "closing");
         closing.start();
         await().pollInterval(Duration.ofMillis(5))
-                .atMost(PATIENCE)
                 .until(() -> consumer.getBean(DiscoveryClient.class)
                                 .getInstances("shop")
                                 .size()
@@ -220,7 +216,7 @@ class SpringCloudTest {
                 .isEqualTo("a");
         assertThat(ask(consumer, "http://shop/who")).isEqualTo("b");
         assertThat(ask(consumer, "http://shop/who")).isEqualTo("b");
-        await().atMost(PATIENCE).until(() -> !closing.isAlive());
+        await().until(() -> !closing.isAlive());
         assertThat(registry.discover("shop").instances()).hasSize(1);
         assertThatThrownBy(
                         () -> RestClient.create().get().uri(direct).retrieve().body(String.class))
@@ -233,12 +229,12 @@ class SpringCloudTest {
                         "a", "--tagbahn.registration.lease=3s", "--tagbahn.registration.metadata.colour=red")
                 .getBean(TagbahnHealthIndicator.class);
         Registration successor = supersede();
-        await().atMost(PATIENCE).until(() -> health.health().getDetails().containsValue("STANDBY"));
+        await().until(() -> health.health().getDetails().containsValue("STANDBY"));
         assertThat(health.health().getStatus()).isEqualTo(Status.UNKNOWN);
 
         successor.close();
 
-        await().atMost(PATIENCE).until(() -> health.health().getStatus().equals(Status.UP));
+        await().until(() -> health.health().getStatus().equals(Status.UP));
         assertThat(awaitShop().metadata()).containsEntry("colour", "red");
     }
 
@@ -248,7 +244,7 @@ class SpringCloudTest {
                         "a", "--tagbahn.registration.lease=3s", "--tagbahn.registration.standby=false")
                 .getBean(TagbahnHealthIndicator.class);
         supersede();
-        await().atMost(PATIENCE).until(() -> health.health().getStatus().equals(Status.DOWN));
+        await().until(() -> health.health().getStatus().equals(Status.DOWN));
         assertThat(health.health().getDetails()).containsValue("SUPERSEDED");
     }
 
@@ -257,8 +253,7 @@ class SpringCloudTest {
     }
 
     private Instance awaitShop() {
-        return await().atMost(PATIENCE)
-                .ignoreException(NoPeersAvailable.class)
+        return await().ignoreException(NoPeersAvailable.class)
                 .until(() -> registry.discover("shop").instances(), found -> !found.isEmpty())
                 .get(0);
     }
@@ -278,16 +273,15 @@ class SpringCloudTest {
                 "--tagbahn.discovery.timeout=300ms",
                 "--tagbahn.discovery.heartbeat-interval=100ms",
                 "--spring.cloud.discovery.client.simple.instances.legacy[0].uri=" + uri(provider));
-        await().atMost(PATIENCE)
-                .ignoreException(NotReady.class)
+        await().ignoreException(NotReady.class)
                 .until(() -> ask(consumer, "http://shop/who").equals("a"));
         assertThat(consumer.getBean(DiscoveryClient.class).getServices()).containsExactly("shop", "legacy");
         HealthIndicator health = consumer.getBean(TagbahnHealthIndicator.class);
-        await().atMost(PATIENCE).until(() -> health.health().getStatus().equals(Status.UP));
+        await().until(() -> health.health().getStatus().equals(Status.UP));
 
         cluster.kill(0);
         assertThat(ask(consumer, "http://shop/who")).isEqualTo("a");
-        await().atMost(PATIENCE).until(() -> health.health().getStatus().equals(Status.UNKNOWN));
+        await().until(() -> health.health().getStatus().equals(Status.UNKNOWN));
         assertThat(provider.getBean(DiscoveryClientHealthIndicator.class).health())
                 .as("Spring Cloud's own indicator, whose DOWN would restart the application")
                 .extracting(Health::getStatus)
@@ -312,22 +306,19 @@ class SpringCloudTest {
         DiscoveryClient client = consumer(
                         "--tagbahn.discovery.timeout=300ms", "--tagbahn.discovery.meanings.typo=paymnt")
                 .getBean(DiscoveryClient.class);
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThatThrownBy(() -> client.getInstances("typo"))
-                        .isInstanceOf(NotReady.class)
-                        .hasMessageContaining("'paymnt'"));
+        await().untilAsserted(() -> assertThatThrownBy(() -> client.getInstances("typo"))
+                .isInstanceOf(NotReady.class)
+                .hasMessageContaining("'paymnt'"));
     }
 
     @Test
     void healthNamesAConceptUntilItIsOffered() throws Exception {
         TagbahnHealthIndicator health =
                 provider("a", "--tagbahn.registration.concepts=Kiosk").getBean(TagbahnHealthIndicator.class);
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(health.health().getDetails())
-                        .containsKey("node")
-                        .hasEntrySatisfying(
-                                "concept Kiosk",
-                                reason -> assertThat(reason).asString().contains("'Kiosk'")));
+        await().untilAsserted(() -> assertThat(health.health().getDetails())
+                .containsKey("node")
+                .hasEntrySatisfying(
+                        "concept Kiosk", reason -> assertThat(reason).asString().contains("'Kiosk'")));
         assertThat(health.health().getStatus()).isEqualTo(Status.UNKNOWN);
 
         Path stalls = Files.writeString(
@@ -336,7 +327,7 @@ class SpringCloudTest {
                 StandardCharsets.UTF_8);
         registry.ontologies().put(OntologyFile.read(new Iri("http://example.org/stalls"), stalls));
 
-        await().atMost(PATIENCE).until(() -> health.health().getStatus().equals(Status.UP));
+        await().until(() -> health.health().getStatus().equals(Status.UP));
     }
 
     @Test
@@ -381,10 +372,10 @@ class SpringCloudTest {
                 "--tagbahn.discovery.heartbeat-interval=100ms");
         opened.push(application);
         Set<Object> values = application.getBean(Listening.class).values;
-        await().atMost(PATIENCE).until(() -> values.size() == 1);
+        await().until(() -> values.size() == 1);
 
         registry.register("books", "127.0.0.1:1");
-        await().atMost(PATIENCE).until(() -> values.size() == 2);
+        await().until(() -> values.size() == 2);
     }
 
     /** Collects the values of heartbeat events. Like an application with Eureka, it has a second auto-registration. */
@@ -421,7 +412,7 @@ class SpringCloudTest {
         ConfigurableApplicationContext a = Shop.provider(cluster.addresses(), "a");
         opened.push(a);
         cluster.start(0);
-        await().atMost(PATIENCE).until(() -> !isGone());
+        await().until(() -> !isGone());
     }
 
     @Test
@@ -466,13 +457,11 @@ class SpringCloudTest {
             client.getInstances("wallet").blockLast(PATIENCE);
             List.of("cards", "wallet").forEach(service -> registry.register(service, "127.0.0.1:81")); // ends the polls
 
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(registry.inventory()
-                                    .callers(CallersQuery.ALL)
-                                    .callers())
-                            .filteredOn(CallerRow::watching)
-                            .extracting(CallerRow::query)
-                            .containsExactly("wallet"));
+            await().untilAsserted(() -> assertThat(
+                            registry.inventory().callers(CallersQuery.ALL).callers())
+                    .filteredOn(CallerRow::watching)
+                    .extracting(CallerRow::query)
+                    .containsExactly("wallet"));
         }
     }
 }

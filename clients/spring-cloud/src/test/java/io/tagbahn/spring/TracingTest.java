@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.spring;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,13 +9,12 @@ import com.sun.net.httpserver.HttpServer;
 import io.micrometer.tracing.ScopedSpan;
 import io.micrometer.tracing.Tracer;
 import io.tagbahn.client.TraceSource;
-import io.tagbahn.testing.RegistryCluster;
+import io.tagbahn.server.node.RegistryCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -25,8 +25,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 /** A traced application, and a node that exports its spans to a collector. */
 class TracingTest {
-
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final Queue<String> collected = new ConcurrentLinkedQueue<>();
 
@@ -58,9 +56,8 @@ class TracingTest {
             } finally {
                 span.end();
             }
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(String.join("\n", collected))
-                            .contains(span.context().traceId(), span.context().spanId()));
+            await().untilAsserted(() -> assertThat(String.join("\n", collected))
+                    .contains(span.context().traceId(), span.context().spanId()));
         } finally {
             collector.stop(0);
         }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.importer.kubernetes;
 
-import io.tagbahn.net.SystemError;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,6 +17,7 @@ import io.tagbahn.importer.Source;
 import io.tagbahn.importer.kubernetes.TestingProxy.Behaviour;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.net.Pem;
+import io.tagbahn.net.SystemError;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -307,7 +307,8 @@ final class KubernetesSourceTest {
 
         start(config(at("http", server.port()), ""), PATIENT, "shop");
 
-        awaitFailure(SystemError.connectionRefused().message() + "; check the address, and that the API server is running");
+        awaitFailure(
+                SystemError.connectionRefused().message() + "; check the address, and that the API server is running");
     }
 
     @ParameterizedTest

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tagbahn.client.RegistryClient;
-import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.server.node.Node;
-import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.node.TestNodes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -25,8 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the {@link Caller} examples of docs/guides/java.md. */
 final class CallerExamplesTest {
-
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     @TempDir
     private Path folder;
@@ -53,12 +51,8 @@ final class CallerExamplesTest {
 
     @BeforeEach
     void start() {
-        node = Node.start(NodeConfig.parse(Map.of(
-                "node.listen", "127.0.0.1:0",
-                "cluster.listen", "127.0.0.1:0",
-                "node.data-dir", folder.resolve("node").toString())));
-        registry = RegistryClient.connect(RegistryClientConfig.defaults()
-                .withRegistries("127.0.0.1:" + node.address().getPort()));
+        node = TestNodes.start(folder.resolve("node"));
+        registry = TestClients.connect(TestNodes.address(node));
         registry.register("cards", "10.0.0.5:8080", "https://shop.example/ns#card-payment");
     }
 

@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.tagbahn.client.CallConfig;
 import io.tagbahn.client.OntologyFile;
 import io.tagbahn.client.RegistrationListener;
 import io.tagbahn.client.RegistryClient;
-import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Iri;
 import io.tagbahn.server.node.Node;
-import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.node.TestNodes;
+import io.tagbahn.testsupport.FreePorts;
 import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -29,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Callers and a node, over real connections. */
 final class RegistryFeedTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final CallerConfig PATIENT = CallerConfig.defaults().withTimeout(PATIENCE);
     private static final String OBRAS = "http://example.org/obras#";
 
@@ -41,20 +40,12 @@ final class RegistryFeedTest {
 
     @BeforeEach
     void start() {
-        node = node("first", 0);
-        registry = RegistryClient.connect(RegistryClientConfig.defaults()
-                .withRegistries("127.0.0.1:" + node.address().getPort())
-                .withCall(CallConfig.defaults().withReadTimeout(PATIENCE).withWriteTimeout(PATIENCE)));
+        node = node("first", FreePorts.next());
+        registry = TestClients.connect(TestNodes.address(node));
     }
 
     private Node node(String dataDir, int port) {
-        return Node.start(NodeConfig.parse(Map.of(
-                "node.listen",
-                "127.0.0.1:" + port,
-                "cluster.listen",
-                "127.0.0.1:0",
-                "node.data-dir",
-                folder.resolve(dataDir).toString())));
+        return TestNodes.start(folder.resolve(dataDir), port, Map.of());
     }
 
     @AfterEach
@@ -80,8 +71,7 @@ final class RegistryFeedTest {
         try (Caller books = Caller.of(registry, CallTarget.named("books"), PATIENT)) {
             assertThat(address(books)).isEqualTo("10.0.0.5:8080");
             registry.register("books", "10.0.0.6:8080");
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(known(books)).containsExactly("10.0.0.5:8080", "10.0.0.6:8080"));
+            await().untilAsserted(() -> assertThat(known(books)).containsExactly("10.0.0.5:8080", "10.0.0.6:8080"));
         }
     }
 
@@ -102,8 +92,7 @@ final class RegistryFeedTest {
         try (Caller books = Caller.of(registry, CallTarget.named("books"), PATIENT)) {
             registry.register("books", "10.0.0.5:8080");
             // The watch may have reported that the service has no instances yet.
-            await().atMost(PATIENCE)
-                    .ignoreException(NoHosts.class)
+            await().ignoreException(NoHosts.class)
                     .untilAsserted(() -> assertThat(address(books)).isEqualTo("10.0.0.5:8080"));
         }
     }
@@ -124,8 +113,7 @@ final class RegistryFeedTest {
         try (Caller works =
                 Caller.of(registry, CallTarget.tagged(OBRAS + "Livro", OBRAS + "Obra", OBRAS + "Filme"), PATIENT)) {
             assertThat(address(works)).startsWith("10.0.0.");
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(known(works)).containsExactly("10.0.0.5:8080", "10.0.0.6:8080"));
+            await().untilAsserted(() -> assertThat(known(works)).containsExactly("10.0.0.5:8080", "10.0.0.6:8080"));
         }
     }
 
@@ -151,8 +139,7 @@ final class RegistryFeedTest {
         try (Caller payment = Caller.of(registry, CallTarget.concept("payment"), PATIENT)) {
             assertThat(address(payment)).isEqualTo("10.0.0.5:8080");
             placeUnderPayment("stripe, adyen");
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(known(payment)).containsExactly("10.0.0.5:8080", "10.0.0.6:8080"));
+            await().untilAsserted(() -> assertThat(known(payment)).containsExactly("10.0.0.5:8080", "10.0.0.6:8080"));
         }
     }
 
@@ -184,9 +171,8 @@ final class RegistryFeedTest {
             assertThat(fallback).isEqualTo("10.0.0.5:8080");
 
             registry.register("books", "10.0.0.8:8080");
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(known(books))
-                            .containsExactly("10.0.0.5:8080", "10.0.0.6:8080", "10.0.0.8:8080"));
+            await().untilAsserted(() ->
+                    assertThat(known(books)).containsExactly("10.0.0.5:8080", "10.0.0.6:8080", "10.0.0.8:8080"));
         }
     }
 
@@ -202,7 +188,7 @@ final class RegistryFeedTest {
             }
             node = node("second", port);
             registry.keepRegistered(TestingHosts.host(6), List.of(), RegistrationListener.NONE);
-            await().atMost(PATIENCE).untilAsserted(() -> {
+            await().untilAsserted(() -> {
                 assertThat(address(books)).startsWith("10.0.0.");
                 assertThat(known(books)).contains("10.0.0.6:8006");
             });

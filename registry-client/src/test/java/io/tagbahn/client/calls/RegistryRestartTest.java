@@ -4,9 +4,8 @@ package io.tagbahn.client.calls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.tagbahn.client.CallConfig;
 import io.tagbahn.client.RegistryClient;
-import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -18,7 +17,8 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.server.node.Node;
-import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.node.TestNodes;
+import io.tagbahn.testsupport.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class RegistryRestartTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final CallTarget BOOKS = CallTarget.named("books");
     private static final List<String> IDS = List.of("lost", "back", "left", "back-and-left", "draining", "overridden");
 
@@ -46,25 +45,20 @@ final class RegistryRestartTest {
 
     @Test
     void deregisteredAndDrainedInstancesGetNoGracePeriod() {
-        Node node = start(0);
+        Node node = start(FreePorts.next());
         int port = node.address().getPort();
-        try (RegistryClient registry = RegistryClient.connect(RegistryClientConfig.defaults()
-                        .withRegistries("127.0.0.1:" + port)
-                        .withCall(
-                                CallConfig.defaults().withReadTimeout(PATIENCE).withWriteTimeout(PATIENCE)));
+        try (RegistryClient registry =
+                        RegistryClient.connect(TestClients.config().withRegistries("127.0.0.1:" + port));
                 InstanceWatch watch = InstanceWatch.trustingEmptyLists(registry, BOOKS, listener());
                 Caller caller = Caller.of(registry, BOOKS, CallerConfig.defaults())) {
             IDS.forEach(id -> register(registry, id, InstanceStatus.UP));
             awaitInstances(watch, caller, IDS);
             node.close();
-            await().atMost(PATIENCE)
-                    .until(() -> !failuresNanos.isEmpty()
-                            && failuresNanos.getLast() - failuresNanos.getFirst()
-                                    > 1.5 * RecoveryWindow.OUTAGE_MIN.toNanos());
+            await().until(() -> !failuresNanos.isEmpty()
+                    && failuresNanos.getLast() - failuresNanos.getFirst() > 1.5 * RecoveryWindow.OUTAGE_MIN.toNanos());
             node = start(port);
             // The client may still be in the backoff before its next connection attempt.
-            await().atMost(PATIENCE)
-                    .ignoreException(Unreachable.class)
+            await().ignoreException(Unreachable.class)
                     .untilAsserted(() -> register(registry, "back", InstanceStatus.UP));
 
             Stream.of("back-and-left", "overridden").forEach(id -> register(registry, id, InstanceStatus.UP));
@@ -93,7 +87,7 @@ final class RegistryRestartTest {
     }
 
     private static void awaitInstances(InstanceWatch watch, Caller caller, List<String> ids) {
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             assertThat(watch.instances().orElse(List.of()))
                     .extracting(instance -> instance.id().value())
                     .containsExactlyInAnyOrderElementsOf(ids);
@@ -113,16 +107,6 @@ final class RegistryRestartTest {
     }
 
     private Node start(int port) {
-        return Node.start(NodeConfig.parse(Map.of(
-                "node.listen",
-                "127.0.0.1:" + port,
-                "cluster.listen",
-                "127.0.0.1:0",
-                "lease.checkpoint",
-                "false",
-                "node.drain",
-                "0s",
-                "node.data-dir",
-                folder.toString())));
+        return TestNodes.start(folder, port, Map.of("lease.checkpoint", "false", "node.drain", "0s"));
     }
 }

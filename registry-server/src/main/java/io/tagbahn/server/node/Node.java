@@ -96,11 +96,15 @@ public final class Node implements AutoCloseable {
 
     private static final long COUNTERS_MILLIS = 500;
 
-    /** The node's sources of time and randomness. */
-    record Sources(LongSupplier ticker, InstantSource clock, RandomGenerator random) {
+    /**
+     * The node's sources of time and randomness.
+     *
+     * @param timeoutMin raises the default deadlines and the stall limits, for tests that share a busy machine
+     */
+    record Sources(LongSupplier ticker, InstantSource clock, RandomGenerator random, Duration timeoutMin) {
 
         static Sources system() {
-            return new Sources(System::nanoTime, InstantSource.system(), new SecureRandom());
+            return new Sources(System::nanoTime, InstantSource.system(), new SecureRandom(), Duration.ZERO);
         }
     }
 
@@ -140,7 +144,8 @@ public final class Node implements AutoCloseable {
             this.keys = resources.keys();
             this.access = resources.access();
             NodeStorage storage = NodeStorage.open(resources, opened);
-            this.guard = new RequestGuard(access.access(), data(storage.store()), id, sources.ticker());
+            this.guard = new RequestGuard(
+                    access.access(), data(storage.store()), id, sources.ticker(), sources.timeoutMin());
             this.callers = opened.add(new CallerParts(resources, guard));
             this.services = services(config, startedNanos);
             Audit audit = openAudit(directory, sources);

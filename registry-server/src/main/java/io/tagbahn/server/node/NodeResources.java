@@ -50,8 +50,9 @@ record NodeResources(
     /** A stall must be noticed within the peer timeout, after which the other nodes acknowledge writes without this one. */
     private static Watchdog watchdog(NodeConfig config, Node.Sources sources) {
         long millis = config.cluster().peerTimeout().toMillis() * 7 / 10;
+        long millisMin = Math.max(STALL_MILLIS_MIN, sources.timeoutMin().toMillis());
         return new Watchdog(
-                Duration.ofMillis(Math.max(STALL_MILLIS_MIN, Math.min(STALL_MILLIS_MAX, millis))), sources.ticker());
+                Duration.ofMillis(Math.max(millisMin, Math.min(STALL_MILLIS_MAX, millis))), sources.ticker());
     }
 
     /** Reads the certificates and keys again. */

@@ -25,6 +25,7 @@ import io.tagbahn.server.service.registration.NodeInfo;
 import io.tagbahn.server.service.registration.RegistryService;
 import io.tagbahn.server.watch.NodeLoad;
 import io.tagbahn.server.watch.WatchHub;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
@@ -52,7 +53,7 @@ record SimulatedServices(NamespaceReplicator replicator, WatchHub hub, Services 
                 () -> hub,
                 (id, view) -> id.equals(node.id) ? Optional.of(hub) : Optional.empty(),
                 () -> node.health.orElseThrow());
-        RequestGuard guard = new RequestGuard(access, data, node.id, context.ticker());
+        RequestGuard guard = new RequestGuard(access, data, node.id, context.ticker(), Duration.ZERO);
         guard.phase(Phase.READY);
         ServiceLimits limits = NodeConfig.defaults().limits().service();
         NodeInfo info =

@@ -97,17 +97,14 @@ final class AccessShop implements AutoCloseable {
         Token.Created first = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
         TokenInbox.of(Files.createDirectories(folder)).put(first.token());
         Map<String, String> settings = new HashMap<>(Map.of(
-                "node.listen", "127.0.0.1:0",
                 "dns.listen", anonymous.equals("read") ? "127.0.0.1:0" : "off",
-                "node.data-dir", folder.toString(),
                 "compat.consul", "true",
                 "compat.eureka", "true",
-                "admission.mode", "observe",
                 "lease.default", "1h",
                 "access.mode", "tokens",
                 "access.anonymous", anonymous));
         settings.putAll(moreSettings);
-        node = Node.start(NodeConfig.parse(settings));
+        node = TestNodes.start(folder, settings);
         web = new TestingWeb(node.httpAddress().orElseThrow());
         thrift = new TestingCaller(node.address());
         dns = node.dnsAddress().map(TestingDns::new).orElse(null);

@@ -95,7 +95,7 @@ class AccessTest {
         if (seeds.length == 0) {
             operatorToken = bootstrap(id); // a running node would need up to a second to find it
         }
-        return nodes().start(id, "127.0.0.1:0", settings);
+        return nodes().start(id, settings);
     }
 
     private AccessCaller caller(Node node, @Nullable String token) {
@@ -192,7 +192,7 @@ class AccessTest {
 
     @Test
     void anonymousReadsDoNotAllowWrites() {
-        Node node = nodes().start("a", "127.0.0.1:0", Map.of("access.mode", "tokens", "access.anonymous", "read"));
+        Node node = nodes().start("a", Map.of("access.mode", "tokens", "access.anonymous", "read"));
         AccessCaller nobody = caller(node, null);
         assertThat(nobody.names()).isEmpty();
         assertThat(nobody.status().getInstances()).isZero();
@@ -201,7 +201,7 @@ class AccessTest {
 
     @Test
     void loopbackNodeNeedsNoTokenByDefault() {
-        Node node = nodes().start("a", "127.0.0.1:0", Map.of());
+        Node node = nodes().start("a", Map.of());
         AccessCaller nobody = caller(node, null);
         nobody.register("a", "svc");
         assertThat(caller(node, "whatever").discover("svc")).isEqualTo(1);
@@ -212,16 +212,15 @@ class AccessTest {
         Map<String, String> settings = Map.of(
                 "node.listen", "0.0.0.0:0",
                 "node.advertise", "127.0.0.1:1",
-                "http.listen", "off",
-                "node.data-dir", folder.resolve("x").toString());
-        assertThatThrownBy(() -> Node.start(NodeConfig.parse(settings)))
+                "http.listen", "off");
+        assertThatThrownBy(() -> TestNodes.start(folder.resolve("x"), settings))
                 .isInstanceOf(InvalidConfig.class)
                 .hasMessageContaining("tls.cert")
                 .hasMessageContaining("access.mode=open")
                 .hasMessageContaining("access.plain=true");
         Map<String, String> tokens = new LinkedHashMap<>(settings);
         tokens.put("access.mode", "tokens");
-        assertThatThrownBy(() -> Node.start(NodeConfig.parse(tokens)))
+        assertThatThrownBy(() -> TestNodes.start(folder.resolve("x"), tokens))
                 .isInstanceOf(InvalidConfig.class)
                 .hasMessageContaining("tls.cert");
         assertThat(folder.resolve("x")).doesNotExist();
@@ -229,11 +228,8 @@ class AccessTest {
 
     @Test
     void nonLoopbackHttpRequiresExplicitConfiguration() {
-        Map<String, String> settings = Map.of(
-                "node.listen", "127.0.0.1:0",
-                "http.listen", "0.0.0.0:0",
-                "node.data-dir", folder.resolve("x").toString());
-        assertThatThrownBy(() -> Node.start(NodeConfig.parse(settings)))
+        Map<String, String> settings = Map.of("http.listen", "0.0.0.0:0");
+        assertThatThrownBy(() -> TestNodes.start(folder.resolve("x"), settings))
                 .isInstanceOf(InvalidConfig.class)
                 .hasMessageContaining("http.listen")
                 .hasMessageContaining("tls.cert");
@@ -452,7 +448,7 @@ class AccessTest {
         Node first = node("a");
         AccessCaller operator = operator(first);
         Node second = node("b", first.advertised().toString());
-        await().atMost(Duration.ofSeconds(30)).until(() -> second.status().ready());
+        await().until(() -> second.status().ready());
         String token = operator.create(
                         new TokenQuery(List.of(Scope.REGISTER)).setLimits(new TokenLimits().setNames(List.of("blog"))))
                 .getToken();
@@ -499,12 +495,11 @@ class AccessTest {
 
     @Test
     void peerPortDoesNotBypassTokensOnLoopback() {
-        Node alone = nodes().start("a", "127.0.0.1:0", Map.of("access.mode", "tokens"));
+        Node alone = nodes().start("a", Map.of("access.mode", "tokens"));
         assertThatThrownBy(() -> node("b", alone.advertised().toString()))
                 .isInstanceOf(InvalidConfig.class)
                 .hasMessageContaining("cluster.keys-dir");
-        assertThatThrownBy(() -> nodes().start(
-                                "c", "127.0.0.1:0", Map.of("access.mode", "tokens", "cluster.seeds", "127.0.0.1:2")))
+        assertThatThrownBy(() -> nodes().start("c", Map.of("access.mode", "tokens", "cluster.seeds", "127.0.0.1:2")))
                 .isInstanceOf(InvalidConfig.class)
                 .hasMessageContaining("cluster.plain");
     }
@@ -549,8 +544,7 @@ class AccessTest {
         Node a = node("a");
         AccessCaller operator = operator(a);
         Node b = node("b", nodes().address("a"));
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> b.status().ready() && a.status().ready());
+        await().until(() -> b.status().ready() && a.status().ready());
         NewToken made = operator.create(Scope.READ, Scope.REGISTER);
         assertThat(made.getWarnings()).isEmpty();
         assertThat(caller(b, made.getToken()).names()).isEmpty();
@@ -567,7 +561,7 @@ class AccessTest {
         // After its restart, "b" learns the changes it missed and still has its earlier tokens.
         operator.revoke(made.getInfo().getId());
         Node again = node("b", nodes().address("a"));
-        await().atMost(Duration.ofSeconds(30)).until(() -> again.status().ready());
+        await().until(() -> again.status().ready());
         await().atMost(Duration.ofSeconds(10)).until(() -> !holds(caller(again, made.getToken())));
         assertThat(holds(caller(again, kept.getToken()))).isTrue();
         await().until(() -> listed(operator, made).getUsageKnownSinceMillis()

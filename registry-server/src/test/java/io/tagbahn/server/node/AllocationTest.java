@@ -34,7 +34,7 @@ class AllocationTest {
 
     @BeforeEach
     void start(@TempDir Path folder) {
-        cluster = new TestingCluster(folder, 1, Map.of("lease.default", "1h", "admission.mode", "observe"));
+        cluster = new TestingCluster(folder, 1, Map.of("lease.default", "1h"));
         cluster.start("a");
         caller = cluster.at("a");
         caller.putOntology("urn:x", "<urn:x:card> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <urn:x:payment> .");

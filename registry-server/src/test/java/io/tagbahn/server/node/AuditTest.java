@@ -59,8 +59,7 @@ class AuditTest {
 
     private Node wantingTokens(Token.Created first) throws IOException {
         TokenInbox.of(folder).put(first.token());
-        return Node.start(NodeConfig.parse(
-                Map.of("node.listen", "127.0.0.1:0", "node.data-dir", folder.toString(), "access.mode", "tokens")));
+        return TestNodes.start(folder, Map.of("access.mode", "tokens"));
     }
 
     private static JsonNode read(String line) {
@@ -73,8 +72,7 @@ class AuditTest {
 
     @Test
     void operatorActionsAreLoggedWhetherOrNotTheySucceed() throws IOException {
-        try (Node node = Node.start(
-                        NodeConfig.parse(Map.of("node.listen", "127.0.0.1:0", "node.data-dir", folder.toString())));
+        try (Node node = TestNodes.start(folder);
                 TestingCaller caller = new TestingCaller(node.address())) {
             caller.register(instance("i1", "books", "10.0.0.1", 80), "urn:tag");
             StatusQuery drain = new StatusQuery("i1", InstanceStatus.DRAINING)

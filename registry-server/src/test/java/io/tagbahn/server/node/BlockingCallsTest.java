@@ -51,7 +51,6 @@ final class BlockingCallsTest {
     private static Node start(GossipingNodes nodes, String id, String seed) {
         return nodes.start(
                 id,
-                ANY_PORT,
                 Map.of(
                         "cluster.seeds", seed,
                         "http.listen", ANY_PORT,

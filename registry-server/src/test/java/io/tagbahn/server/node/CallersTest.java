@@ -5,21 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.tagbahn.testsupport.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -58,12 +56,9 @@ final class CallersTest {
         String addresses = Stream.of(seeds).map(nodes::address).collect(Collectors.joining(","));
         nodes.start(
                 id,
-                "127.0.0.1:0",
                 Map.of(
                         "cluster.seeds",
                         addresses,
-                        "admission.mode",
-                        "observe",
                         "lease.default",
                         "1h",
                         "compat.consul",
@@ -78,8 +73,7 @@ final class CallersTest {
 
     private TestingWeb web(String id) {
         return webs.computeIfAbsent(
-                nodes.node(id),
-                node -> new TestingWeb(node.httpAddress().orElseThrow(), Optional.of(Duration.ofSeconds(20))));
+                nodes.node(id), node -> new TestingWeb(node.httpAddress().orElseThrow()));
     }
 
     private TestingWeb shop() {
@@ -134,7 +128,7 @@ final class CallersTest {
     /** Repeats a lookup until its caller is unmet, because a node examines a question's results only once a second. */
     private static void askInVain(TestingWeb web, String caller, String path) {
         String namespace = path.contains("ns=staging") ? "staging" : "default";
-        await().atMost(Duration.ofMinutes(1)).until(() -> {
+        await().until(() -> {
             ask(web, caller, path);
             return callers(web, "unmet=true&ns=" + namespace)
                     .findValuesAsText("caller")
@@ -287,10 +281,7 @@ final class CallersTest {
         ok(ask(web, "refunds", "services/cards/instances"));
         ok(ask(web, "gifts", "services/wallet/instances"));
         assertThat(rows(web, "unmet=true")).isEmpty();
-        int closedPort;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            closedPort = socket.getLocalPort();
-        }
+        int closedPort = FreePorts.next();
 
         ok(web.put("/v1/instances/cards-1", "{'service':'cards','host':'127.0.0.9','port':80,'leaseMillis':1000}"));
         ok(web.put(
@@ -316,8 +307,7 @@ final class CallersTest {
         ok(web.put(
                 "/v1/instances/coupons-1",
                 instance + ",'tags':['https://shop.example/ns#payment'],'leaseMillis':1000}"));
-        await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(() -> assertThat(explanation.get()).contains("was lost"));
+        await().untilAsserted(() -> assertThat(explanation.get()).contains("was lost"));
 
         ok(web.put("/v1/instances/coupons-1", instance + "}"));
 

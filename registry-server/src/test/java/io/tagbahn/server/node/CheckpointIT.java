@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -138,8 +137,8 @@ class CheckpointIT {
 
     /** Consul's API refuses reads until the node has listed its records. */
     private static List<Integer> overConsul(TestingWeb web, String service) {
-        TestingWeb.Answer answer = await().pollDelay(Duration.ZERO)
-                .until(() -> web.get("/v1/health/service/" + service), each -> !each.isRetryable());
+        TestingWeb.Answer answer =
+                await().until(() -> web.get("/v1/health/service/" + service), each -> !each.isRetryable());
         assertThat(answer.header("x-consul-knownleader")).isEqualTo("true");
         return ports(answer.json().findValues("Port"));
     }

@@ -10,10 +10,9 @@ import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.node.disk.TokenInbox;
 import io.tagbahn.server.protocol.RestoredLeases;
+import io.tagbahn.testsupport.FreePorts;
 import io.tagbahn.thrift.LeaseRef;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +24,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -54,14 +52,13 @@ class CheckpointTest {
 
     private void start(Map<String, String> more) {
         Map<String, String> settings = new HashMap<>(TestingConsul.SETTINGS);
-        settings.putAll(Map.of("node.listen", "127.0.0.1:0", "node.drain", "0s", "node.data-dir", folder.toString()));
+        settings.put("node.drain", "0s");
         settings.putAll(more);
-        node = Node.start(
-                NodeConfig.parse(settings),
-                new Node.Sources(
-                        () -> System.nanoTime() + skippedNanos.get(),
-                        () -> Instant.now().plus(skew),
-                        new SecureRandom()));
+        node = TestNodes.start(
+                folder,
+                settings,
+                () -> System.nanoTime() + skippedNanos.get(),
+                () -> Instant.now().plus(skew));
         web = new TestingWeb(node.httpAddress().orElseThrow());
     }
 
@@ -73,10 +70,6 @@ class CheckpointTest {
     @AfterEach
     void stop() {
         node.kill();
-    }
-
-    private static void eventually(Callable<Boolean> condition) {
-        await().pollInterval(Duration.ofMillis(20)).until(condition);
     }
 
     private Path file() {
@@ -110,7 +103,8 @@ class CheckpointTest {
     }
 
     private void awaitSaved(String id) {
-        eventually(() -> Files.readString(file(), StandardCharsets.ISO_8859_1).contains(id));
+        await().until(() ->
+                Files.readString(file(), StandardCharsets.ISO_8859_1).contains(id));
     }
 
     @Test
@@ -143,15 +137,12 @@ class CheckpointTest {
 
     @Test
     void failedCheckStillHidesItsInstance() throws IOException {
-        int closedPort;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            closedPort = socket.getLocalPort();
-        }
+        int closedPort = FreePorts.next();
         web.put(
                 "/v1/instances/down",
                 "{'service': 'db', 'host': '127.0.0.1', 'port': " + closedPort
                         + ", 'check': {'kind': 'TCP', 'intervalMillis': 500, 'down': 2}}");
-        eventually(() ->
+        await().until(() ->
                 web.get("/v1/instances/down").json().path("status").asText().equals("OUT_OF_SERVICE"));
         node.close();
 
@@ -173,10 +164,10 @@ class CheckpointTest {
         start(BRIEF_RECOVERY);
 
         assertThat(renews("renewed", renewed)).isTrue();
-        eventually(() -> mark().equals("EXPIRY_PAUSED") && !ids("").contains("silent"));
+        await().until(() -> mark().equals("EXPIRY_PAUSED") && !ids("").contains("silent"));
         assertThat(ids("")).containsExactlyInAnyOrder("renewed", "late-heartbeat");
         assertThat(renews("late-heartbeat", late)).isTrue();
-        eventually(() -> mark().equals("NONE"));
+        await().until(() -> mark().equals("NONE"));
     }
 
     @Test
@@ -186,7 +177,7 @@ class CheckpointTest {
         awaitSaved("renewed");
         node.kill();
         start();
-        eventually(() -> web.get("/v1/services/cards/instances").status() == 200);
+        await().until(() -> web.get("/v1/services/cards/instances").status() == 200);
         String drain = "/v1/instances/cards-0/status?ifSafe=true&allowIncomplete=true";
 
         assertThat(web.put(drain, "{'status': 'draining'}").status()).isEqualTo(409);
@@ -203,7 +194,7 @@ class CheckpointTest {
         start();
 
         TestingConsul consul = TestingConsul.of(node);
-        eventually(() -> consul.get("health/service/cards").status() == 200);
+        await().until(() -> consul.get("health/service/cards").status() == 200);
         assertThat(consul.ids("cards")).containsExactly("cards-1");
         assertThat(consul.get("health/service/cards").header("x-consul-knownleader"))
                 .isEqualTo("true");
@@ -245,7 +236,7 @@ class CheckpointTest {
         node.kill();
         start(BRIEF_RECOVERY);
         register("confirmed", "?ns=prod", 3_600_000);
-        eventually(() -> mark().equals("EXPIRY_PAUSED"));
+        await().until(() -> mark().equals("EXPIRY_PAUSED"));
 
         for (int restarts = 0; restarts < 2; restarts++) {
             node.close();
@@ -260,7 +251,7 @@ class CheckpointTest {
         }
 
         assertThat(renews("unconfirmed", generation)).isTrue();
-        eventually(() -> mark().equals("NONE"));
+        await().until(() -> mark().equals("NONE"));
     }
 
     @Test
@@ -270,7 +261,7 @@ class CheckpointTest {
         Path obstacle = Files.createDirectory(folder.resolve("lease-checkpoint.new"));
         start();
         assertThat(web.delete("/v1/instances/cards-1").status()).isEqualTo(204);
-        eventually(() ->
+        await().until(() ->
                 web.get("/metrics").response().body().contains("tagbahn_disk_unsaved_files{content=\"checkpoint\"} 1"));
         assertThat(web.put("/v1/instances/db", "{'service': 'db', 'host': '10.0.0.2', 'port': 1, 'persistent': true}")
                         .status())
@@ -294,10 +285,10 @@ class CheckpointTest {
 
         skew = Duration.ofHours(1);
         long touchedAfter = System.currentTimeMillis() + Duration.ofMinutes(59).toMillis();
-        eventually(() -> Files.getLastModifiedTime(file()).toMillis() > touchedAfter);
+        await().until(() -> Files.getLastModifiedTime(file()).toMillis() > touchedAfter);
         byte[] saved = Files.readAllBytes(file());
         FileTime touched = Files.getLastModifiedTime(file());
-        eventually(() -> renews("cards-1", generation)
+        await().until(() -> renews("cards-1", generation)
                 && !Files.getLastModifiedTime(file()).equals(touched));
         assertThat(file()).hasBinaryContent(saved);
         node.kill();
@@ -341,7 +332,7 @@ class CheckpointTest {
         start(Map.of("lease.startup-delay", "1h", "lease.default", "1s"));
         register("early");
 
-        eventually(() -> mark().equals("EXPIRY_PAUSED") && leftMillis("late") == 0);
+        await().until(() -> mark().equals("EXPIRY_PAUSED") && leftMillis("late") == 0);
         await().during(Duration.ofSeconds(4)).until(() -> ids("").contains("late"));
     }
 
@@ -362,7 +353,7 @@ class CheckpointTest {
             consul.put("agent/check/pass/service:wallet", "");
         }
 
-        eventually(() -> consul.get("health/checks/wallet").response().body().contains("TTL expired"));
+        await().until(() -> consul.get("health/checks/wallet").response().body().contains("TTL expired"));
     }
 
     private long leftMillis(String id) {
@@ -408,7 +399,7 @@ class CheckpointTest {
         assertThat(found.get()).containsExactly("spare-1");
 
         assertThat(renews("copy-1", generation)).isTrue();
-        eventually(() -> found.get().equals(List.of("copy-1")));
+        await().until(() -> found.get().equals(List.of("copy-1")));
     }
 
     @Test
@@ -434,7 +425,7 @@ class CheckpointTest {
 
         Files.delete(file());
 
-        eventually(() -> Files.exists(file()));
+        await().until(() -> Files.exists(file()));
         node.close();
         start();
         assertThat(ids("")).containsExactly("cards-1");
@@ -499,7 +490,7 @@ class CheckpointTest {
         String root = admin.text().reveal();
         Map<String, String> settings = Map.of("access.mode", "tokens", "lease.default", "1s");
         start(settings);
-        eventually(() -> send("GET", "/v1/tokens", "", root).status() == 200);
+        await().until(() -> send("GET", "/v1/tokens", "", root).status() == 200);
         JsonNode created =
                 send("POST", "/v1/tokens", "{'scopes': ['register']}", root).json();
         String token = created.path("token").asText();
@@ -519,7 +510,7 @@ class CheckpointTest {
         start(settings);
 
         assertThat(send("GET", "/v1/instances/cards-1", "", root).status()).isEqualTo(200);
-        eventually(() -> {
+        await().until(() -> {
             String heartbeat = "{'leases': [{'instanceId': 'cards-1', 'generation': " + generation + "}]}";
             assertThat(send("POST", "/v1/heartbeats", heartbeat, token).status())
                     .isEqualTo(403);

@@ -33,11 +33,9 @@ final class CompatibleAnswersTest {
     static void start(@TempDir Path folder) {
         Map<String, String> settings = new HashMap<>(TestingConsul.SETTINGS);
         settings.putAll(Map.of(
-                "node.listen", "127.0.0.1:0",
-                "node.data-dir", folder.toString(),
                 "dns.listen", "127.0.0.1:0",
                 "compat.eureka", "true"));
-        node = Node.start(NodeConfig.parse(settings));
+        node = TestNodes.start(folder, settings);
         consul = TestingConsul.of(node);
         dns = new TestingDns(node.dnsAddress().orElseThrow());
         consul.register("{'Name':'ledger','Address':'10.0.0.7','Port':80,'Check':{'TTL':'1h','Status':'passing'}}");

@@ -60,13 +60,10 @@ final class ConceptNamesTest {
         TokenInbox.of(data).put(first.token());
         operator = first.text().reveal();
         Map<String, String> settings = new HashMap<>(Map.of(
-                "node.listen", "127.0.0.1:0",
-                "node.data-dir", data.toString(),
                 "lease.default", "1h",
-                "admission.mode", "observe",
                 "access.mode", "tokens"));
         settings.putAll(moreSettings);
-        node = Node.start(NodeConfig.parse(settings));
+        node = TestNodes.start(data, settings);
         web = new TestingWeb(node.httpAddress().orElseThrow());
         await().until(() -> send("GET", "/v1/tokens", "", operator).status() == 200);
         register("both", "stripe", 1, "'wallet'");

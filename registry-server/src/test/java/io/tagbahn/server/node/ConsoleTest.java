@@ -45,7 +45,7 @@ final class ConsoleTest {
 
     @BeforeEach
     void start() {
-        node = Node.start(NodeConfig.parse(Map.of("node.listen", "127.0.0.1:0", "node.data-dir", folder.toString())));
+        node = TestNodes.start(folder);
         web = new TestingWeb(node.httpAddress().orElseThrow());
     }
 

@@ -50,13 +50,11 @@ final class ConsulApiTest {
         TokenInbox.of(folder).put(first.token());
         Map<String, String> settings = new HashMap<>(TestingConsul.SETTINGS);
         settings.putAll(Map.of(
-                "node.listen", "127.0.0.1:0",
-                "node.data-dir", folder.toString(),
                 "dns.listen", "127.0.0.1:0",
                 "lease.default", "1h",
                 "access.mode", "tokens",
                 "access.anonymous", "read"));
-        node = Node.start(NodeConfig.parse(settings));
+        node = TestNodes.start(folder, settings);
         consul = TestingConsul.of(node).with(first.text().reveal());
         dns = new TestingDns(node.dnsAddress().orElseThrow());
         await().until(() -> own("GET", "tokens", "").status() == 200
@@ -369,9 +367,8 @@ final class ConsulApiTest {
         Token.Created first = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
         TokenInbox.of(data).put(first.token());
         Map<String, String> settings = new HashMap<>(TestingConsul.SETTINGS);
-        settings.putAll(
-                Map.of("node.listen", "127.0.0.1:0", "node.data-dir", data.toString(), "access.mode", "tokens"));
-        try (Node closed = Node.start(NodeConfig.parse(settings))) {
+        settings.put("access.mode", "tokens");
+        try (Node closed = TestNodes.start(data, settings)) {
             TestingConsul admin = TestingConsul.of(closed).with(first.text().reveal());
             await().until(() -> own(admin, "GET", "tokens", "").status() == 200
                     && admin.get("status/leader").status() == 200);

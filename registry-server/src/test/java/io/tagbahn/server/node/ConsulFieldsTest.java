@@ -15,7 +15,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -66,9 +65,7 @@ final class ConsulFieldsTest {
 
     @BeforeAll
     static void start() throws IOException {
-        Map<String, String> settings = new HashMap<>(TestingConsul.SETTINGS);
-        settings.putAll(Map.of("node.listen", "127.0.0.1:0", "node.data-dir", folder.toString()));
-        node = Node.start(NodeConfig.parse(settings));
+        node = TestNodes.start(folder, TestingConsul.SETTINGS);
         consul = TestingConsul.of(node).from("127.0.0.1");
         backend = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         backend.createContext("/", ConsulFieldsTest::serve);

@@ -47,13 +47,11 @@ final class ConsulIdsTest {
         TokenInbox.of(folder).put(first.token());
         Map<String, String> settings = new HashMap<>(TestingConsul.SETTINGS);
         settings.putAll(Map.of(
-                "node.listen", "127.0.0.1:0",
-                "node.data-dir", folder.toString(),
                 "dns.listen", "127.0.0.1:0",
                 "compat.eureka", "true",
                 "access.mode", "tokens",
                 "access.anonymous", "read"));
-        node = Node.start(NodeConfig.parse(settings));
+        node = TestNodes.start(folder, settings);
         dns = new TestingDns(node.dnsAddress().orElseThrow());
         admin = TestingConsul.of(node).with(first.text().reveal());
         await().until(() -> own(admin, "GET", "/v1/tokens", "").status() == 200

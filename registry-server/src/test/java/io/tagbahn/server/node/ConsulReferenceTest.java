@@ -87,11 +87,9 @@ final class ConsulReferenceTest {
         Map<String, String> settings = new HashMap<>(TestingConsul.SETTINGS);
         settings.putAll(Map.of(
                 "node.id", "n1",
-                "node.listen", "127.0.0.1:0",
-                "node.data-dir", folder.toString(),
                 "dns.listen", "127.0.0.1:0",
                 "lease.default", "1h"));
-        node = Node.start(NodeConfig.parse(settings));
+        node = TestNodes.start(folder, settings);
         consul = TestingConsul.of(node);
         dns = new TestingDns(node.dnsAddress().orElseThrow());
         await().until(() -> consul.get("status/leader").status() == 200);

@@ -284,7 +284,7 @@ class DnsFaultsTest {
 
     @Test
     void exhaustedQuotaIsReportedAndCounted() {
-        at.restart(Map.of("quota.calls-per-second", "1", "quota.burst", "2"));
+        at.restart(Map.of("admission.mode", "enforce", "quota.calls-per-second", "1", "quota.burst", "2"));
         at.caller().register(instance("i1", "books", "10.0.0.1", 80));
         int refused = 0;
         for (int i = 0; i < 1_000 && refused == 0; i++) {

@@ -97,11 +97,9 @@ final class DnsNamespacesTest {
     @Test
     void theListAlsoLimitsAnOpenNode(@TempDir Path folder) {
         Map<String, String> settings = Map.of(
-                "node.listen", "127.0.0.1:0",
-                "node.data-dir", folder.toString(),
                 "dns.listen", "127.0.0.1:0",
                 "dns.namespaces", "prod");
-        try (Node node = Node.start(NodeConfig.parse(settings));
+        try (Node node = TestNodes.start(folder, settings);
                 TestingCaller caller = new TestingCaller(node.address());
                 TestingDns dns = new TestingDns(node.dnsAddress().orElseThrow())) {
             caller.register(instance("cards-1", "cards", "10.0.0.1", 80));

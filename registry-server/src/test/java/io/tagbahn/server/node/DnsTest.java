@@ -19,7 +19,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -75,7 +74,7 @@ class DnsTest {
         assertThat(data(at.dns().udp("_grpc._tcp.books.service.tagbahn.", Type.SRV)))
                 .hasSize(1);
 
-        TestingWeb web = new TestingWeb(at.node().httpAddress().orElseThrow(), Optional.of(Duration.ofSeconds(20)));
+        TestingWeb web = new TestingWeb(at.node().httpAddress().orElseThrow());
         assertThat(web.get("/v1/callers?without=i1").json().findValuesAsText("query"))
                 .containsExactly("books");
         assertThat(web.get("/v1/callers?without=i2").json().get("callers")).isEmpty();
@@ -85,7 +84,7 @@ class DnsTest {
     void aCallerThatAsksForOneFamilyDependsOnTheAddressesOfThatFamily() {
         at.caller().register(instance("i4", "atlases", "10.0.0.1", 8_080));
         at.caller().register(instance("i6", "atlases", "2001:db8::1", 8_080));
-        TestingWeb web = new TestingWeb(at.node().httpAddress().orElseThrow(), Optional.of(Duration.ofSeconds(20)));
+        TestingWeb web = new TestingWeb(at.node().httpAddress().orElseThrow());
         Function<String, List<String>> stranded =
                 id -> web.delete("/v1/instances/" + id + "?dryRun").json().findValuesAsText("query");
 
@@ -183,7 +182,7 @@ class DnsTest {
 
     /** Waits, because the index of names follows a registration with a short delay. */
     private void awaitSrv(List<String> names, int code, String... records) {
-        await().pollDelay(Duration.ZERO).atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
+        await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
             for (String name : names) {
                 Answer answer = at.dns().udp(name, Type.SRV);
                 assertThat(answer.code()).as(name).isEqualTo(code);

@@ -45,14 +45,11 @@ class DrainingEverywhereTest {
 
     @Test
     void drainingAndRecoveryAreImmediatelyVisibleThroughEveryApi(@TempDir Path folder) throws IOException {
-        NodeConfig config = NodeConfig.parse(Map.of(
-                "node.listen", "127.0.0.1:0",
-                "node.data-dir", folder.toString(),
-                "http.listen", "127.0.0.1:0",
+        Map<String, String> settings = Map.of(
                 "dns.listen", "127.0.0.1:0",
                 "sparql.copy-age", "1h", // so that cache expiry does not explain a change
-                "dns.concepts", "works=" + OBRAS + "#Obra"));
-        try (Node node = Node.start(config);
+                "dns.concepts", "works=" + OBRAS + "#Obra");
+        try (Node node = TestNodes.start(folder, settings);
                 TestingCaller caller = new TestingCaller(node.address());
                 TestingDns dns = new TestingDns(node.dnsAddress().orElseThrow())) {
             TestingWeb web = new TestingWeb(node.httpAddress().orElseThrow());

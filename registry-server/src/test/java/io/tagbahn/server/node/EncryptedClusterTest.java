@@ -10,7 +10,6 @@ import io.tagbahn.server.security.KeyFolder;
 import io.tagbahn.server.security.TestingKeys;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -21,8 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("new-jdk")
 @Tag("slow")
 final class EncryptedClusterTest {
-
-    private static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
     @TempDir
     private Path folder;
@@ -36,7 +33,7 @@ final class EncryptedClusterTest {
     }
 
     private void start(GossipingNodes nodes, String id, Path keys, String... seeds) {
-        nodes.start(id, "127.0.0.1:0", settings(keys, seeds));
+        nodes.start(id, settings(keys, seeds));
     }
 
     @Test
@@ -69,7 +66,7 @@ final class EncryptedClusterTest {
             for (KeyFolder.Step step : List.of(KeyFolder.Step.ADDED, KeyFolder.Step.SWITCHED, KeyFolder.Step.AT_REST)) {
                 long before = reloads(nodes, "a");
                 assertThat(keys.rotate()).isEqualTo(step);
-                await().atMost(WAIT_MAX).until(() -> reloads(nodes, "a") > before && reloads(nodes, "b") > 0);
+                await().until(() -> reloads(nodes, "a") > before && reloads(nodes, "b") > 0);
                 start(nodes, "c", keys.of("c"), nodes.address("a"));
                 nodes.awaitAgreement();
                 nodes.kill("c");

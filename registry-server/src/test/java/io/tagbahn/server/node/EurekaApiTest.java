@@ -47,14 +47,13 @@ final class EurekaApiTest {
     static void start() throws IOException {
         Token.Created admin = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
         TokenInbox.of(folder).put(admin.token());
-        node = Node.start(NodeConfig.parse(Map.of(
-                "compat.eureka", "true",
-                "compat.consul", "true",
-                "admission.mode", "observe",
-                "node.listen", "127.0.0.1:0",
-                "node.data-dir", folder.toString(),
-                "lease.default", "1h",
-                "access.mode", "tokens")));
+        node = TestNodes.start(
+                folder,
+                Map.of(
+                        "compat.eureka", "true",
+                        "compat.consul", "true",
+                        "lease.default", "1h",
+                        "access.mode", "tokens"));
         eureka = TestingEureka.of(node).with(admin.text().reveal());
         await().until(() -> eureka.status("GET", "apps") == 200);
     }

@@ -21,8 +21,7 @@ final class EurekaClusterTest {
 
     EurekaClusterTest(@TempDir Path folder) {
         this.folder = folder;
-        cluster = new TestingCluster(
-                folder, 2, Map.of("compat.eureka", "true", "compat.eureka-warm-up", "1h", "admission.mode", "observe"));
+        cluster = new TestingCluster(folder, 2, Map.of("compat.eureka", "true", "compat.eureka-warm-up", "1h"));
     }
 
     @AfterEach

@@ -17,7 +17,6 @@ import io.tagbahn.thrift.WatchQuery;
 import io.tagbahn.thrift.WatchResult;
 import io.tagbahn.thrift.WatchTarget;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -59,8 +58,7 @@ class ExpiryPausedTest {
                     CompletableFuture.supplyAsync(() -> caller.watch(films), task -> new Thread(task).start());
             caller.register(
                     new RegisterQuery(instance("dead", "books", "10.0.0.1", 80), List.of(BOOK)).setLeaseMillis(2_000));
-            await().atMost(Duration.ofSeconds(30))
-                    .until(() -> cluster.ids().stream().allMatch(id -> isPaused(cluster.node(id))));
+            await().until(() -> cluster.ids().stream().allMatch(id -> isPaused(cluster.node(id))));
 
             assertThat(marked.join().isChanged()).isTrue();
             assertThat(marked.join().getTags().getDegradedReason()).isEqualTo(DegradedReason.EXPIRY_PAUSED);

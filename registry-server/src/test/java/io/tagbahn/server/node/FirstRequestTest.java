@@ -14,10 +14,9 @@ final class FirstRequestTest {
 
     @Test
     void singleNodeHasItsDataWhenStartReturns(@TempDir Path folder) {
-        NodeConfig config = NodeConfig.parse(
-                Map.of("node.listen", "127.0.0.1:0", "node.data-dir", folder.toString(), "node.drain", "0s"));
+
         for (String path : List.of("/v1/watch?tag=s", "/v1/watch?concept=urn:c", "/v1/catalog", "/v1/instances")) {
-            try (Node node = Node.start(config)) {
+            try (Node node = TestNodes.start(folder, Map.of("node.drain", "0s"))) {
                 // A request takes long enough to hide the race, so the state is checked first.
                 assertThat(node.cluster().ownership().coverage().covers("s")).isTrue();
                 assertThat(node.status().ready()).isTrue();

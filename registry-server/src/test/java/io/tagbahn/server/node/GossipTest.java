@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
-import io.tagbahn.net.SystemError;
 import static io.tagbahn.server.node.TestingCaller.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.model.NotReady;
+import io.tagbahn.net.SystemError;
 import io.tagbahn.server.swim.SwimCounter;
 import io.tagbahn.thrift.CallContext;
 import io.tagbahn.thrift.MemberState;
@@ -76,7 +76,6 @@ final class GossipTest {
                         .setLeaseMillis(3_600_000));
             }
             nodes.kill("a");
-            // An outgoing connection may have taken the port after the client port.
             nodes.start("a", listen, Map.of("cluster.listen", "127.0.0.1:0"));
             try (TestingCaller a = nodes.caller("a")) {
                 // It refuses lookups until it has the fallback lists, and its first result is not empty.
@@ -106,22 +105,14 @@ final class GossipTest {
             // A restart establishes the id at once, however young the cluster is.
             String address = nodes.address("b");
             nodes.kill("b");
-            nodes.start(
-                    "a",
-                    seed,
-                    Map.of(
-                            "cluster.listen",
-                            "127.0.0.1:0",
-                            "node.data-dir",
-                            folder.resolve("a2").toString()));
-            nodes.start("b", address, Map.of("cluster.listen", "127.0.0.1:0", "cluster.seeds", seed));
+            nodes.start("a", seed, anyMemberPort);
+            nodes.start("b", address, Map.of("cluster.seeds", seed, "cluster.listen", "127.0.0.1:0"));
             nodes.awaitAgreement();
             nodes.kill("a");
 
             Node foreign = nodes.start("foreign", seed, anyMemberPort);
-            await().atMost(Duration.ofSeconds(30))
-                    .until(() ->
-                            nodes.node("b").memberCounts().join().getOrDefault(SwimCounter.FOREIGN_MESSAGES, 0L) > 0);
+            await().until(() ->
+                    nodes.node("b").memberCounts().join().getOrDefault(SwimCounter.FOREIGN_MESSAGES, 0L) > 0);
             try (TestingCaller caller = nodes.caller("foreign")) {
                 assertThat(GossipingNodes.alive(caller)).containsExactly("foreign");
             }
@@ -141,8 +132,7 @@ final class GossipTest {
         try (TestingCaller caller = nodes.caller(node)) {
             caller.register(instance("i", "books", "10.0.0.1", 80), "urn:x");
         }
-        return await().atMost(Duration.ofSeconds(30))
-                .until(() -> nodes.node(node).status().clusterId(), Optional::isPresent)
+        return await().until(() -> nodes.node(node).status().clusterId(), Optional::isPresent)
                 .orElseThrow();
     }
 
@@ -157,8 +147,7 @@ final class GossipTest {
             String forMembers = nodes.node("c").memberAddress().orElseThrow().toString();
             nodes.kill("c");
             try (TestingCaller a = nodes.caller("a")) {
-                await().atMost(Duration.ofSeconds(30))
-                        .until(() -> GossipingNodes.member(a, "c").getState() == MemberState.DEAD);
+                await().until(() -> GossipingNodes.member(a, "c").getState() == MemberState.DEAD);
                 nodes.awaitAgreement();
                 long incarnation = GossipingNodes.member(a, "c").getIncarnation();
                 // No seeds: the persisted members are enough.
@@ -227,7 +216,10 @@ final class GossipTest {
                         OutputStream out = socket.getOutputStream()) {
                     out.write(bytes);
                 } catch (IOException closedOnUs) {
-                    assertThat(closedOnUs).as("seed %d", seed).matches(error -> SystemError.connectionReset().matches(error) || SystemError.brokenPipe().matches(error));
+                    assertThat(closedOnUs)
+                            .as("seed %d", seed)
+                            .matches(error -> SystemError.connectionReset().matches(error)
+                                    || SystemError.brokenPipe().matches(error));
                 }
             }
             await().atMost(Duration.ofSeconds(10))
@@ -244,7 +236,7 @@ final class GossipTest {
     void nodeOfAnotherClusterIsNotAdmitted() {
         try (GossipingNodes nodes = new GossipingNodes(folder)) {
             nodes.start("a");
-            nodes.start("b", "127.0.0.1:0", Map.of("cluster.name", "other"));
+            nodes.start("b", Map.of("cluster.name", "other"));
             int port = nodes.node("a").memberAddress().orElseThrow().port();
             assertThatThrownBy(() -> {
                         try (TestingCaller a = nodes.caller("a")) {
@@ -261,12 +253,13 @@ final class GossipTest {
 
     @Test
     void nonLoopbackNodeNeedsExplicitPermissionToJoin() {
-        assertThatThrownBy(() -> Node.start(NodeConfig.parse(Map.of(
-                        "node.listen", "0.0.0.0:0",
-                        "node.advertise", "127.0.0.1:1",
-                        "access.mode", "open",
-                        "cluster.seeds", "127.0.0.1:2",
-                        "node.data-dir", folder.toString()))))
+        assertThatThrownBy(() -> TestNodes.start(
+                        folder,
+                        Map.of(
+                                "node.listen", "0.0.0.0:0",
+                                "node.advertise", "127.0.0.1:1",
+                                "access.mode", "open",
+                                "cluster.seeds", "127.0.0.1:2")))
                 .isInstanceOf(InvalidConfig.class)
                 .hasMessageContaining("cluster.plain");
     }

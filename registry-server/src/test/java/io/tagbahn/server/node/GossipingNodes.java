@@ -18,8 +18,6 @@ import java.util.stream.Collectors;
 /** In-process nodes that gossip over sockets. */
 final class GossipingNodes implements AutoCloseable {
 
-    private static final Duration WAIT_MAX = Duration.ofSeconds(40);
-
     private final Path folder;
     private final Map<String, Node> nodes = new TreeMap<>();
 
@@ -29,29 +27,24 @@ final class GossipingNodes implements AutoCloseable {
 
     /** Starts a node on a free port. */
     Node start(String id, String... seeds) {
-        return start(id, "127.0.0.1:0", Map.of("cluster.seeds", String.join(",", seeds)));
+        return start(id, Map.of("cluster.seeds", String.join(",", seeds)));
     }
 
-    Node start(String id, String listen, Map<String, String> more) {
-        Map<String, String> settings = new HashMap<>(Map.of(
-                "node.id",
-                id,
-                "node.listen",
-                listen,
-                "node.drain",
-                "1s",
-                "cluster.settle",
-                "300ms",
-                "cluster.handover",
-                "10s",
-                "node.data-dir",
-                folder.resolve(id).toString()));
+    Node start(String id, Map<String, String> more) {
+        Map<String, String> settings = new HashMap<>(Map.of("node.id", id, "cluster.handover", "10s"));
         settings.putAll(more);
-        Node node = Node.start(NodeConfig.parse(settings));
+        Node node = TestNodes.start(folder.resolve(id), settings);
         synchronized (nodes) {
             nodes.put(id, node);
         }
         return node;
+    }
+
+    /** Starts a node at the Thrift address of one that has stopped. */
+    Node start(String id, String listen, Map<String, String> more) {
+        Map<String, String> settings = new HashMap<>(more);
+        settings.put("node.listen", listen);
+        return start(id, settings);
     }
 
     Node node(String id) {
@@ -93,7 +86,6 @@ final class GossipingNodes implements AutoCloseable {
         for (String id : running) {
             try (TestingCaller caller = caller(id)) {
                 await().alias("what " + id + " sees")
-                        .atMost(WAIT_MAX)
                         .pollInterval(Duration.ofMillis(50))
                         .until(() -> node(id).status().ready() && alive(caller).equals(running));
             }

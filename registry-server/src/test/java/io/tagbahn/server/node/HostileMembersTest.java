@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
-import io.tagbahn.net.SystemError;
 import static io.tagbahn.server.node.TestingCaller.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.tagbahn.net.SystemError;
 import io.tagbahn.server.security.BadKeys;
 import io.tagbahn.server.security.ClusterKeys;
 import io.tagbahn.server.security.KeyFolder;
@@ -20,7 +20,6 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +37,6 @@ final class HostileMembersTest {
 
     private static final String CLUSTER = "tagbahn";
     private static final List<String> IDS = List.of("a", "b", "c");
-    private static final Duration WAIT_MAX = Duration.ofSeconds(20);
     private static final int ROUNDS = 20;
 
     @TempDir
@@ -55,7 +53,7 @@ final class HostileMembersTest {
             if (encrypted) {
                 settings.put("cluster.keys-dir", keys.of(id).toString());
             }
-            nodes.start(id, "127.0.0.1:0", settings);
+            nodes.start(id, settings);
         }
         nodes.awaitAgreement();
         return nodes;
@@ -113,7 +111,7 @@ final class HostileMembersTest {
 
     private static void awaitCount(GossipingNodes nodes, String counter, long atLeast) {
         for (String id : IDS) {
-            await().alias(counter + " at " + id).atMost(WAIT_MAX).until(() -> count(nodes, id, counter) >= atLeast);
+            await().alias(counter + " at " + id).until(() -> count(nodes, id, counter) >= atLeast);
         }
     }
 
@@ -190,9 +188,8 @@ final class HostileMembersTest {
                             .as("seed %d", seed)
                             .hasSize(1);
                 }
-                await().atMost(WAIT_MAX)
-                        .until(() -> count(nodes, id, "peer.closed.not-tls") >= 5
-                                && count(nodes, id, "packets.unopened") + count(nodes, id, "packets.unsealed") >= 50);
+                await().until(() -> count(nodes, id, "peer.closed.not-tls") >= 5
+                        && count(nodes, id, "packets.unopened") + count(nodes, id, "packets.unsealed") >= 50);
             }
             nodes.awaitAgreement();
         }
@@ -203,7 +200,9 @@ final class HostileMembersTest {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.getOutputStream().write(bytes);
         } catch (IOException closedOnUs) {
-            assertThat(closedOnUs).matches(error -> SystemError.connectionReset().matches(error) || SystemError.brokenPipe().matches(error));
+            assertThat(closedOnUs)
+                    .matches(error -> SystemError.connectionReset().matches(error)
+                            || SystemError.brokenPipe().matches(error));
         }
     }
 

@@ -67,7 +67,6 @@ class HotKeyAndQuotaTest {
             for (String id : all) {
                 nodes.start(
                         id,
-                        "127.0.0.1:0",
                         id.equals("a") ? two : Map.of("cluster.replicas", "2", "cluster.seeds", nodes.address("a")));
             }
             nodes.awaitAgreement();
@@ -84,7 +83,7 @@ class HotKeyAndQuotaTest {
                     .orElseThrow();
             try (TestingCaller caller = nodes.caller(asked)) {
                 // Detecting a hot key takes a second, in which a fast machine completes a whole round.
-                await().atMost(Duration.ofMinutes(3)).pollDelay(Duration.ZERO).untilAsserted(() -> {
+                await().atMost(Duration.ofMinutes(3)).untilAsserted(() -> {
                     List<Long> before = peerCalls(nodes, owners);
                     askAtOnce(caller);
                     List<Long> after = peerCalls(nodes, owners);
@@ -128,7 +127,12 @@ class HotKeyAndQuotaTest {
 
     @Test
     void aCallerHasOneQuotaAtAllNodes() {
-        start(2, Map.of("quota.calls-per-second", "50", "quota.burst", "50"), "a", "b", "c");
+        start(
+                2,
+                Map.of("admission.mode", "enforce", "quota.calls-per-second", "50", "quota.burst", "50"),
+                "a",
+                "b",
+                "c");
         LeaseGrant grant = register();
         TagDiscoveryQuery query = new TagDiscoveryQuery(List.of(TAG)).setContext(new CallContext().setCaller("greedy"));
         int let = 0;

@@ -60,11 +60,11 @@ final class HttpAccessTest {
         Token.Created first = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
         TokenInbox.of(folder).put(first.token());
         full = first.text().reveal();
-        node = Node.start(NodeConfig.parse(Map.of(
-                "node.listen", "127.0.0.1:0",
-                "node.data-dir", folder.toString(),
-                "lease.default", "1h",
-                "access.mode", "tokens")));
+        node = TestNodes.start(
+                folder,
+                Map.of(
+                        "lease.default", "1h",
+                        "access.mode", "tokens"));
         web = new TestingWeb(node.httpAddress().orElseThrow());
         await().until(() -> get("/v1/tokens", full).status() == 200);
         String asked = "{'scopes':['read','register'],'limits':{'names':['shop'],'concepts':['" + NS + "Book']}}";
@@ -255,8 +255,7 @@ final class HttpAccessTest {
                 "/v1/watch?concept=http://example.org/works%23Novel"
             })
     void tagOutsideTheLimitsIsHidden(String path) {
-        await().pollDelay(Duration.ZERO)
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(get(path, full).response().body()).contains(NS + "Work"));
         Answer answer = get(path, limited);
         assertThat(answer.status()).isEqualTo(200);
@@ -337,12 +336,17 @@ final class HttpAccessTest {
             TokenInbox.of(directory).put(created.token());
             tokens.add(created.text().reveal());
         }
-        try (Node metered = Node.start(NodeConfig.parse(Map.of(
-                "node.listen", "127.0.0.1:0",
-                "node.data-dir", directory.toString(),
-                "quota.calls-per-second", "1",
-                "quota.burst", "5",
-                "access.mode", "tokens")))) {
+        try (Node metered = TestNodes.start(
+                directory,
+                Map.of(
+                        "admission.mode",
+                        "enforce",
+                        "quota.calls-per-second",
+                        "1",
+                        "quota.burst",
+                        "5",
+                        "access.mode",
+                        "tokens"))) {
             TestingWeb at = new TestingWeb(metered.httpAddress().orElseThrow());
             BiFunction<String, String, String> call = (token, caller) -> at.send(at.request("/v1/members")
                             .header("tagbahn-token", token)

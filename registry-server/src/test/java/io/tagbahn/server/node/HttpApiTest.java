@@ -53,7 +53,7 @@ final class HttpApiTest {
 
     @BeforeEach
     void start() {
-        node = Node.start(NodeConfig.parse(Map.of("node.listen", "127.0.0.1:0", "node.data-dir", folder.toString())));
+        node = TestNodes.start(folder);
         web = new TestingWeb(node.httpAddress().orElseThrow());
         caller = new TestingCaller(node.address());
     }
@@ -403,12 +403,17 @@ final class HttpApiTest {
     @Test
     void exhaustedQuotaDelaysAllButLeaseCalls() throws IOException {
         stop();
-        node = Node.start(NodeConfig.parse(Map.of(
-                "node.listen", "127.0.0.1:0",
-                "node.data-dir", folder.toString(),
-                "http.threads", "1",
-                "quota.calls-per-second", "1",
-                "quota.burst", "2")));
+        node = TestNodes.start(
+                folder,
+                Map.of(
+                        "http.threads",
+                        "1",
+                        "admission.mode",
+                        "enforce",
+                        "quota.calls-per-second",
+                        "1",
+                        "quota.burst",
+                        "2"));
         web = new TestingWeb(node.httpAddress().orElseThrow());
         caller = new TestingCaller(node.address());
         List<Answer> refusals = new ArrayList<>();

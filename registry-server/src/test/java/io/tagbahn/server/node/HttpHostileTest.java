@@ -14,7 +14,6 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,17 +45,15 @@ final class HttpHostileTest {
 
     @BeforeAll
     static void start() {
-        node = Node.start(NodeConfig.parse(Map.of(
-                "node.listen", "127.0.0.1:0",
-                "node.data-dir", folder.toString(),
-                // Hundreds of pipelined requests are a real queue, which a busy machine would shed.
-                "admission.mode", "observe",
-                "http.head-timeout", "400ms",
-                "http.stalled-timeout", "400ms",
-                "http.idle-timeout", "700ms",
-                "http.head-bytes", "4KiB",
-                "http.body-bytes", "128KiB",
-                "http.connections", "20")));
+        node = TestNodes.start(
+                folder,
+                Map.of(
+                        "http.head-timeout", "400ms",
+                        "http.stalled-timeout", "400ms",
+                        "http.idle-timeout", "700ms",
+                        "http.head-bytes", "4KiB",
+                        "http.body-bytes", "128KiB",
+                        "http.connections", "20"));
         web = new TestingWeb(node.httpAddress().orElseThrow());
     }
 
@@ -336,7 +333,6 @@ final class HttpHostileTest {
             if (i % FUZZ_REQUESTS_PER_CHECK == 0) {
                 // Connections whose close the node has not yet seen may exhaust its limit.
                 await("health with seed " + seed + " after request " + i)
-                        .pollDelay(Duration.ZERO)
                         .ignoreException(SocketException.class)
                         .untilAsserted(() -> assertThat(statuses(answerTo("GET /health/ready HTTP/1.0\r\n\r\n")))
                                 .containsExactly(200));
@@ -349,18 +345,9 @@ final class HttpHostileTest {
 
     @Test
     void wildcardListenerRejectsOtherHostNamesIfConfigured(@TempDir Path own) throws IOException {
-        Map<String, String> settings = Map.of(
-                "node.listen",
-                "127.0.0.1:0",
-                "node.data-dir",
-                own.toString(),
-                "http.listen",
-                "0.0.0.0:0",
-                "access.mode",
-                "open",
-                "http.local-names-only",
-                "true");
-        try (Node open = Node.start(NodeConfig.parse(settings));
+        Map<String, String> settings =
+                Map.of("http.listen", "0.0.0.0:0", "access.mode", "open", "http.local-names-only", "true");
+        try (Node open = TestNodes.start(own, settings);
                 Socket socket = new Socket(
                         InetAddress.getLoopbackAddress(),
                         open.httpAddress().orElseThrow().getPort())) {

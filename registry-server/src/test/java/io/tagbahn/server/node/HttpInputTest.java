@@ -35,17 +35,7 @@ final class HttpInputTest {
 
     @BeforeAll
     static void start() {
-        node = Node.start(NodeConfig.parse(Map.of(
-                "node.listen",
-                "127.0.0.1:0",
-                "node.data-dir",
-                folder.toString(),
-                "admission.mode",
-                "observe",
-                "sparql.copy-age",
-                "0s",
-                "sparql.time",
-                "1m")));
+        node = TestNodes.start(folder, Map.of("sparql.copy-age", "0s", "sparql.time", "1m"));
         web = new TestingWeb(node.httpAddress().orElseThrow());
     }
 

@@ -41,15 +41,7 @@ final class HttpStandardsTest {
 
     @BeforeAll
     static void start() {
-        node = Node.start(NodeConfig.parse(Map.of(
-                "node.listen",
-                "127.0.0.1:0",
-                "node.data-dir",
-                folder.toString(),
-                "admission.mode",
-                "observe",
-                "http.allowed-hosts",
-                "Registry.shop.example")));
+        node = TestNodes.start(folder, Map.of("http.allowed-hosts", "Registry.shop.example"));
         web = new TestingWeb(node.httpAddress().orElseThrow());
     }
 

@@ -12,7 +12,6 @@ import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,13 +34,11 @@ final class HttpStreamsTest {
 
     @BeforeEach
     void start() {
-        node = Node.start(NodeConfig.parse(Map.of(
-                "node.listen", "127.0.0.1:0",
-                "node.data-dir", folder.toString(),
-                "node.drain", "3s",
-                // Otherwise a slow machine sheds some readers, and they do not reconnect.
-                "admission.mode", "observe",
-                "http.stalled-timeout", "2s")));
+        node = TestNodes.start(
+                folder,
+                Map.of(
+                        "node.drain", "3s",
+                        "http.stalled-timeout", "2s"));
         web = new TestingWeb(node.httpAddress().orElseThrow());
     }
 
@@ -116,8 +113,7 @@ final class HttpStreamsTest {
             web.delete("/v1/instances/a");
             assertThat(instances(reader.next("change"))).isEqualTo(1);
         }
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> node.counters().join().getOrDefault("http.streams-open", -1L) == 0L);
+        await().until(() -> node.counters().join().getOrDefault("http.streams-open", -1L) == 0L);
     }
 
     @Test
@@ -147,8 +143,7 @@ final class HttpStreamsTest {
             last = reader.id;
         }
         try (Reader reader = new Reader("/v1/watch?tag=s", last)) {
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> node.counters().join().getOrDefault("http.streams-open", -1L) == 1L);
+            await().until(() -> node.counters().join().getOrDefault("http.streams-open", -1L) == 1L);
             long before = node.counters().join().getOrDefault("http.events", -1L);
             register("b", "s");
             assertThat(instances(reader.next("change"))).isEqualTo(2);
@@ -221,8 +216,7 @@ final class HttpStreamsTest {
             for (int i = 0; i < 400; i++) {
                 readers.add(new Reader("/v1/watch?tag=s" + i % 20, ""));
             }
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> node.counters().join().getOrDefault("http.streams-open", -1L) == 400L);
+            await().until(() -> node.counters().join().getOrDefault("http.streams-open", -1L) == 400L);
             for (int i = 0; i < 100; i++) {
                 register("i" + i, "s" + i % 20);
                 assertThat(web.get("/health/live").status()).isEqualTo(200);
@@ -250,12 +244,11 @@ final class HttpStreamsTest {
     void aSlowReaderCostsNoMoreThanItsLastEventAndIsClosed() throws IOException {
         String metadata = "x".repeat(60_000);
         try (Reader reader = new Reader("/v1/watch?tag=s", "")) {
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> node.counters().join().getOrDefault("http.streams-open", -1L) == 1L);
+            await().until(() -> node.counters().join().getOrDefault("http.streams-open", -1L) == 1L);
             reader.socket.setReceiveBufferSize(4_096);
             AtomicInteger rounds = new AtomicInteger();
             AtomicInteger quietRounds = new AtomicInteger();
-            await().atMost(Duration.ofMinutes(1)).until(() -> {
+            await().until(() -> {
                 long before = node.counters().join().getOrDefault("http.events", -1L);
                 rounds.incrementAndGet();
                 for (int i = 0; i < 40; i++) {

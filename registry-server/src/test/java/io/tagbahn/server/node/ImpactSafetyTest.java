@@ -17,7 +17,6 @@ import io.tagbahn.thrift.SemanticQuery;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -330,7 +329,6 @@ final class ImpactSafetyTest {
 
     private Result ask(Caller caller, boolean isAllUp) {
         Reply reply = await().pollInSameThread()
-                .pollDelay(Duration.ZERO)
                 .until(caller.ask()::get, each -> each.status() != 503 && each.status() != 429);
         Set<Registered> excluded = new HashSet<>();
         for (String namespace : caller.excluded().isEmpty() ? List.<String>of() : NAMESPACES) {

@@ -89,9 +89,8 @@ class IncompleteResultsTest {
             Node node = cluster.node("n1");
             TokenInbox.of(folder.resolve("n1")).put(root.token());
             TestingWeb web = new TestingWeb(node.httpAddress().orElseThrow());
-            Function<String, TestingWeb.Answer> get = path -> web.send(web.request(path)
-                    .header("tagbahn-token", root.text().reveal())
-                    .header("tagbahn-deadline-millis", "30000"));
+            Function<String, TestingWeb.Answer> get = path -> web.send(
+                    web.request(path).header("tagbahn-token", root.text().reveal()));
             TestingCluster.eventually(() -> get.apply("/v1/instances").status() == 200);
             try (AccessCaller operator = new AccessCaller(node, root.text().reveal());
                     AccessCaller blog =

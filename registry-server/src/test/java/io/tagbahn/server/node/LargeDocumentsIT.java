@@ -199,14 +199,7 @@ class LargeDocumentsIT {
     void nodeWithLessMemoryNeitherFetchesNorOpensWhatDoesNotFit() throws IOException {
         String document = "<#a> <#b> 'a long text" + " and more".repeat(1_300_000) + "' .";
         Path large = folder.resolve("large");
-        Map<String, String> settings = Map.of(
-                "node.listen",
-                "127.0.0.1:0",
-                "node.data-dir",
-                large.resolve("data").toString(),
-                "admission.mode",
-                "observe");
-        try (Node first = Node.start(NodeConfig.parse(settings));
+        try (Node first = TestNodes.start(large.resolve("data"));
                 TestingCaller caller = new TestingCaller(first.address(), PATIENCE);
                 SmallHeapNode small = new SmallHeapNode(
                                 folder.resolve("small"), 64, "cluster.seeds=" + first.advertised())

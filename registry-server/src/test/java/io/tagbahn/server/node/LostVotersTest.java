@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,8 +28,7 @@ class LostVotersTest {
     }
 
     private static void awaitDurableChange(TestingCluster cluster) {
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> createNamespace(cluster).status() < 300);
+        await().until(() -> createNamespace(cluster).status() < 300);
     }
 
     @Test
@@ -39,11 +37,10 @@ class LostVotersTest {
             cluster.begin("n1");
             TestingWeb web = new TestingWeb(cluster.node("n1").httpAddress().orElseThrow());
             String instance = "{'service':'cards','host':'10.0.0.1','port':80,'persistent':true}";
-            await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertThat(web.put("/v1/instances/cards-1", instance)
-                                    .response()
-                                    .body())
-                            .contains("only 1 of 3 nodes", "cluster.lost-nodes"));
+            await().untilAsserted(() -> assertThat(web.put("/v1/instances/cards-1", instance)
+                            .response()
+                            .body())
+                    .contains("only 1 of 3 nodes", "cluster.lost-nodes"));
             assertThat(folder.resolve("n1/voters")).doesNotExist();
 
             cluster.start("n2");

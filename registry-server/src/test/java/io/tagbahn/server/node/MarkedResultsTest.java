@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -41,12 +40,11 @@ class MarkedResultsTest {
 
     private void start(String recovery, Duration downtime) {
         Map<String, String> settings = new HashMap<>(TestingConsul.SETTINGS);
-        settings.putAll(Map.of("node.listen", "127.0.0.1:0", "node.drain", "0s", "node.data-dir", folder.toString()));
+        settings.put("node.drain", "0s");
         settings.putAll(Map.of("dns.listen", "127.0.0.1:0", "dns.ttl", "30s", "lease.default", recovery));
         settings.putAll(Map.of("compat.eureka", "true", "compat.eureka-warm-up", "0s"));
-        node = Node.start(
-                NodeConfig.parse(settings),
-                new Node.Sources(System::nanoTime, () -> Instant.now().plus(downtime), new SecureRandom()));
+        node = TestNodes.start(
+                folder, settings, System::nanoTime, () -> Instant.now().plus(downtime));
         web = new TestingWeb(node.httpAddress().orElseThrow());
         dns = new TestingDns(node.dnsAddress().orElseThrow());
         consul = TestingConsul.of(node);

@@ -46,12 +46,7 @@ class MetricsTest {
     }
 
     private void start(Map<String, String> more) {
-        Map<String, String> all = new java.util.HashMap<>(Map.of(
-                "node.listen", "127.0.0.1:0",
-                "node.data-dir", folder.toString(),
-                "http.listen", "127.0.0.1:0"));
-        all.putAll(more);
-        node = Node.start(NodeConfig.parse(all));
+        node = TestNodes.start(folder, more);
         caller = new TestingCaller(node.address());
     }
 

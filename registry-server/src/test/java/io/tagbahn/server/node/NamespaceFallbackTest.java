@@ -38,14 +38,13 @@ class NamespaceFallbackTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) {
-        node = Node.start(NodeConfig.parse(Map.of(
-                "node.listen", "127.0.0.1:0",
-                "dns.listen", "127.0.0.1:0",
-                "node.data-dir", folder.toString(),
-                "compat.consul", "true",
-                "compat.eureka", "true",
-                "admission.mode", "observe",
-                "lease.default", "1h")));
+        node = TestNodes.start(
+                folder,
+                Map.of(
+                        "dns.listen", "127.0.0.1:0",
+                        "compat.consul", "true",
+                        "compat.eureka", "true",
+                        "lease.default", "1h"));
         web = new TestingWeb(node.httpAddress().orElseThrow());
         thrift = new TestingCaller(node.address());
         dns = new TestingDns(node.dnsAddress().orElseThrow());
@@ -95,10 +94,8 @@ class NamespaceFallbackTest {
 
     private static void expect(AccessReads.Read read, String namespace, String name, String port) {
         List<String> expected = isListing(read) || port.isEmpty() ? List.of() : List.of(port);
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(
-                        () -> assertThat(read.send().apply(in(namespace), name).ports())
-                                .isEqualTo(expected));
+        await().untilAsserted(() ->
+                assertThat(read.send().apply(in(namespace), name).ports()).isEqualTo(expected));
     }
 
     @ParameterizedTest

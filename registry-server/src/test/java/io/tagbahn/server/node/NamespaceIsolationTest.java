@@ -49,11 +49,9 @@ class NamespaceIsolationTest {
               invoice-reminder: {is-a: invoice-payment}
             """;
     private static final Map<String, String> SETTINGS = Map.of(
-            "node.listen", "127.0.0.1:0",
             "dns.listen", "127.0.0.1:0",
             "compat.consul", "true",
             "compat.eureka", "true",
-            "admission.mode", "observe",
             "lease.default", "1h");
 
     private final List<Runnable> closers = new ArrayList<>();
@@ -67,9 +65,7 @@ class NamespaceIsolationTest {
         cluster.startAndSettle("one", "two");
         cluster.ids().forEach(id -> nodes.add(client(cluster.node(id))));
         for (String namespace : NAMESPACES) {
-            Map<String, String> settings = new HashMap<>(SETTINGS);
-            settings.put("node.data-dir", folder.resolve(namespace).toString());
-            Node reference = Node.start(NodeConfig.parse(settings));
+            Node reference = TestNodes.start(folder.resolve(namespace), SETTINGS);
             closers.add(reference::close);
             references.put(namespace, client(reference));
             succeed(nodes.get(0).http("PUT", "namespaces/" + namespace, "{}"));
@@ -198,7 +194,6 @@ class NamespaceIsolationTest {
         Client client = in(namespace, random);
         await().pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(20))
-                .atMost(Duration.ofSeconds(30))
                 .pollInSameThread()
                 .untilAsserted(
                         () -> assertThat(view.apply(client)).as(what).isEqualTo(view.apply(reference(namespace))));

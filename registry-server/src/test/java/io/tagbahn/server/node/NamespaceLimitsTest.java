@@ -8,7 +8,6 @@ import static org.awaitility.Awaitility.await;
 import io.tagbahn.server.node.AccessShop.Client;
 import io.tagbahn.server.node.AccessShop.Reply;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,8 +23,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A preview namespace that runs into a limit or a heuristic of the node changes no result in production. */
 class NamespaceLimitsTest {
-
-    private static final Duration WAIT = Duration.ofSeconds(30);
 
     @TempDir
     private Path folder;
@@ -78,7 +75,7 @@ class NamespaceLimitsTest {
         start(Map.of("lease.self-preservation-min", "3", "lease.self-preservation-hold", "10"), nodes);
         succeed(register("prod", "alive", 600_000));
         IntStream.range(0, 12).forEach(i -> succeed(register("preview", "cards-" + i, 1_500)));
-        await().atMost(WAIT).until(() -> get("preview", "instances").text().contains("EXPIRY_PAUSED"));
+        await().until(() -> get("preview", "instances").text().contains("EXPIRY_PAUSED"));
 
         for (String path : List.of(
                 "instances",
@@ -95,7 +92,7 @@ class NamespaceLimitsTest {
                     .doesNotContain("EXPIRY_PAUSED");
         }
         succeed(register("prod", "dead", 1_000));
-        await().atMost(WAIT).until(() -> get("prod", "instances/dead").status() == 404);
+        await().until(() -> get("prod", "instances/dead").status() == 404);
         assertThat(get("preview", "services/cards-11/instances").text()).contains("EXPIRY_PAUSED");
     }
 
@@ -138,10 +135,9 @@ class NamespaceLimitsTest {
 
     @Test
     void callersOfTheSameNameHaveAQuotaInEachNamespace() {
-        start(Map.of("quota.calls-per-second", "1", "quota.burst", "20"), "a");
-        await().atMost(WAIT)
-                .until(() -> IntStream.range(0, 30)
-                        .anyMatch(i -> get("preview", "services").status() == 429));
+        start(Map.of("admission.mode", "enforce", "quota.calls-per-second", "1", "quota.burst", "20"), "a");
+        await().until(() ->
+                IntStream.range(0, 30).anyMatch(i -> get("preview", "services").status() == 429));
 
         IntStream.range(0, 5).forEach(i -> succeed(get("prod", "services")));
     }

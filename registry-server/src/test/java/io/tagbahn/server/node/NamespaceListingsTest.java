@@ -40,10 +40,8 @@ final class NamespaceListingsTest {
         Map<String, String> settings = new HashMap<>(TestingConsul.SETTINGS);
         settings.putAll(Map.of(
                 "compat.eureka", "true",
-                "node.listen", "127.0.0.1:0",
-                "node.data-dir", folder.toString(),
                 "lease.default", "1h"));
-        node = Node.start(NodeConfig.parse(settings));
+        node = TestNodes.start(folder, settings);
         consul = TestingConsul.of(node);
         web = consul.web();
         await().until(() -> consul.get("status/leader").status() == 200);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.tagbahn.testsupport.FreePorts;
 import io.tagbahn.thrift.InstanceStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,13 +38,13 @@ class NodeLifecycleTest {
     @Test
     void nodeDoesNotStartIfItsOntologyIndexIsUnreadable() throws IOException {
         Path ontologies = Files.createFile(folder.resolve("ontologies"));
-        assertThatThrownBy(() -> Node.start(config()))
+        assertThatThrownBy(() -> TestNodes.start(folder))
                 .isInstanceOf(UncheckedIOException.class)
                 .hasMessageContaining("stored ontologies")
                 .hasMessageContaining(ontologies.toString());
         awaitNoThreads();
         Files.delete(ontologies);
-        Node.start(config()).close();
+        TestNodes.start(folder).close();
     }
 
     private static Set<String> threads() {
@@ -65,8 +66,8 @@ class NodeLifecycleTest {
 
     @Test
     void twoNodesCannotShareADataDirectory() {
-        try (Node first = Node.start(config())) {
-            assertThatThrownBy(() -> Node.start(config()))
+        try (Node first = TestNodes.start(folder)) {
+            assertThatThrownBy(() -> TestNodes.start(folder))
                     .isInstanceOf(UncheckedIOException.class)
                     .hasMessageContaining("in use by another node")
                     .hasMessageContaining(folder.toString());
@@ -74,27 +75,27 @@ class NodeLifecycleTest {
                 assertThat(caller.status().isReady()).isTrue();
             }
         }
-        Node.start(config()).close();
+        TestNodes.start(folder).close();
     }
 
     @Test
     void idBelongsToTheDataDirectory() {
-        Node.start(config("node.id", "one")).close();
+        TestNodes.start(folder, Map.of("node.id", "one")).close();
 
-        try (Node again = Node.start(config())) {
+        try (Node again = TestNodes.start(folder)) {
             assertThat(again.id()).isEqualTo("one");
         }
-        assertThatThrownBy(() -> Node.start(config("node.id", "two")))
+        assertThatThrownBy(() -> TestNodes.start(folder, Map.of("node.id", "two")))
                 .isInstanceOf(InvalidConfig.class)
                 .hasMessageContaining("belongs to node one");
     }
 
     @Test
     void corruptIdIsRejected() throws IOException {
-        Node.start(config()).close();
+        TestNodes.start(folder).close();
         for (String damage : new String[] {"", "\n", "no id", "\u0000\u0001"}) {
             Files.writeString(folder.resolve("node-id"), damage);
-            assertThatThrownBy(() -> Node.start(config()))
+            assertThatThrownBy(() -> TestNodes.start(folder))
                     .isInstanceOf(UncheckedIOException.class)
                     .hasMessageContaining("node-id is damaged")
                     .hasMessageContaining(folder.toString());
@@ -103,19 +104,20 @@ class NodeLifecycleTest {
 
     @Test
     void portInUseIsReportedAndLeaksNothing(@TempDir Path other) {
-        try (Node first = Node.start(config())) {
+        try (Node first = TestNodes.start(folder)) {
             String taken = "127.0.0.1:" + first.address().getPort();
-            assertThatThrownBy(() -> Node.start(config("node.listen", taken, "node.data-dir", other.toString())))
+            assertThatThrownBy(() ->
+                            TestNodes.start(folder, Map.of("node.listen", taken, "node.data-dir", other.toString())))
                     .isInstanceOf(UncheckedIOException.class)
                     .hasMessageContaining("cannot bind");
         }
         awaitNoThreads();
-        Node.start(config("node.data-dir", other.toString())).close();
+        TestNodes.start(folder, Map.of("node.data-dir", other.toString())).close();
     }
 
     @Test
     void closedNodeLeavesNoThreadsAndMayBeClosedAgain() {
-        Node node = Node.start(config());
+        Node node = TestNodes.start(folder);
         assertThat(threads()).contains("registry-writer");
         node.close();
         node.close();
@@ -125,13 +127,9 @@ class NodeLifecycleTest {
 
     @Test
     void portsAreFreeAsSoonAsTheNodeHasStopped() {
-        int port = 0;
-        int memberPort = 0;
+        int port = FreePorts.next();
         for (int i = 0; i < 25; i++) {
-            try (Node node = Node.start(
-                    config("node.listen", "127.0.0.1:" + port, "cluster.listen", "127.0.0.1:" + memberPort))) {
-                port = node.address().getPort();
-                memberPort = node.memberAddress().orElseThrow().port();
+            try (Node node = TestNodes.start(folder, port, Map.of())) {
                 assertThat(node.status().ready()).isTrue();
             }
         }
@@ -139,7 +137,7 @@ class NodeLifecycleTest {
 
     @Test
     void corruptStatusFileIsRejectedRatherThanDropped() throws IOException {
-        try (Node node = Node.start(config());
+        try (Node node = TestNodes.start(folder);
                 TestingCaller caller = new TestingCaller(node.address())) {
             caller.register(TestingCaller.instance("i", "s", "10.0.0.1", 80));
             caller.setStatus("i", InstanceStatus.DRAINING, "a reason");
@@ -149,18 +147,18 @@ class NodeLifecycleTest {
         assertThat(whole).contains("DRAINING\t").contains("\ti\ta reason\n");
         Files.writeString(file, whole.substring(0, whole.length() - 4));
 
-        assertThatThrownBy(() -> Node.start(config()))
+        assertThatThrownBy(() -> TestNodes.start(folder))
                 .isInstanceOf(UncheckedIOException.class)
                 .hasMessageContaining("operator-statuses");
         Files.writeString(file, whole);
-        Node.start(config()).close();
+        TestNodes.start(folder).close();
     }
 
     @Test
     void clearedOverrideStaysClearedIfACrashLeftTheOlderFile() throws IOException {
         Path file = folder.resolve("operator-statuses");
         String drained;
-        try (Node node = Node.start(config());
+        try (Node node = TestNodes.start(folder);
                 TestingCaller caller = new TestingCaller(node.address())) {
             caller.register(TestingCaller.instance("i", "s", "10.0.0.1", 80));
             caller.setStatus("i", InstanceStatus.DRAINING, null);
@@ -170,7 +168,7 @@ class NodeLifecycleTest {
         assertThat(file).as("readable by older versions").hasContent("tagbahn operator statuses 2\nend 0\n");
         Files.writeString(file, drained);
 
-        try (Node node = Node.start(config());
+        try (Node node = TestNodes.start(folder);
                 TestingCaller caller = new TestingCaller(node.address())) {
             caller.register(TestingCaller.instance("i", "s", "10.0.0.1", 80));
             assertThat(caller.discover("s")).hasSize(1);

@@ -30,7 +30,6 @@ import io.tagbahn.thrift.TagDiscoveryQuery;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -55,7 +54,7 @@ class NodeTest {
 
     @BeforeEach
     void start() {
-        node = Node.start(config(Map.of()));
+        node = TestNodes.start(folder);
         caller = new TestingCaller(node.address());
     }
 
@@ -65,16 +64,9 @@ class NodeTest {
         node.close();
     }
 
-    private NodeConfig config(Map<String, String> more) {
-        Map<String, String> all =
-                new HashMap<>(Map.of("node.listen", "127.0.0.1:0", "node.data-dir", folder.toString()));
-        all.putAll(more);
-        return NodeConfig.parse(all);
-    }
-
     private void restart(Map<String, String> more) {
         stop();
-        node = Node.start(config(more));
+        node = TestNodes.start(folder, more);
         caller = new TestingCaller(node.address());
     }
 
@@ -306,8 +298,7 @@ class NodeTest {
         assertThat(caller.owners("plain")).containsExactly(id);
         assertThat(caller.members(null)).singleElement().satisfies(member -> {
             assertThat(member.getId()).isEqualTo(id);
-            assertThat(member.getAddress())
-                    .isEqualTo("127.0.0.1:" + node.address().getPort());
+            assertThat(member.getAddress()).isEqualTo(TestNodes.address(node));
             assertThat(member.getRingShare()).isEqualTo(1.0);
         });
         NodeStatus status = caller.status();

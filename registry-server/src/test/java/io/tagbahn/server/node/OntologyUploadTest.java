@@ -8,7 +8,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
@@ -34,8 +33,7 @@ final class OntologyUploadTest {
 
     @BeforeAll
     static void start() {
-        node = Node.start(NodeConfig.parse(
-                Map.of("node.listen", "127.0.0.1:0", "node.data-dir", folder.toString(), "admission.mode", "observe")));
+        node = TestNodes.start(folder);
         web = new TestingWeb(node.httpAddress().orElseThrow());
     }
 

@@ -11,7 +11,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What the HTTP port answers after a revocation and without a majority. {@code FreshnessSimulationTest} has the pauses. */
 final class OutdatedCopiesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final GossipingNodes nodes;
     private final String operator;
@@ -50,8 +48,7 @@ final class OutdatedCopiesTest {
         Map<String, String> settings = new HashMap<>(TestingConsul.SETTINGS);
         settings.putAll(
                 Map.of("access.mode", accessMode, "cluster.plain", "true", "cluster.seeds", String.join(",", seeds)));
-        return new TestingWeb(
-                nodes.start(id, "127.0.0.1:0", settings).httpAddress().orElseThrow());
+        return new TestingWeb(nodes.start(id, settings).httpAddress().orElseThrow());
     }
 
     /** Starts two voters, so that neither is a majority, and returns the first. */
@@ -61,10 +58,9 @@ final class OutdatedCopiesTest {
         for (TestingWeb web : List.of(first, second)) {
             awaitStatus(web, "/v1/instances", 200);
         }
-        await().atMost(PATIENCE)
-                .until(() -> Stream.of("a", "b")
-                        .map(id -> nodes.node(id).cluster().context().quorum())
-                        .allMatch(quorum -> quorum.isMajority(Set.of("a", "b")) && !quorum.isMajority(Set.of("a"))));
+        await().until(() -> Stream.of("a", "b")
+                .map(id -> nodes.node(id).cluster().context().quorum())
+                .allMatch(quorum -> quorum.isMajority(Set.of("a", "b")) && !quorum.isMajority(Set.of("a"))));
         return first;
     }
 
@@ -77,7 +73,7 @@ final class OutdatedCopiesTest {
     }
 
     private TestingWeb.Answer awaitStatus(TestingWeb web, String path, int status) {
-        return await().alias(path).atMost(PATIENCE).until(() -> get(web, path), answer -> answer.status() == status);
+        return await().alias(path).until(() -> get(web, path), answer -> answer.status() == status);
     }
 
     @Test
@@ -98,7 +94,7 @@ final class OutdatedCopiesTest {
                 web.client().send(stream, HttpResponse.BodyHandlers.ofLines()).body()) {
             Iterator<String> lines = body.iterator();
             assertThat(lines.hasNext()).isTrue();
-            await().atMost(PATIENCE).until(() -> get(web, "/metrics").waitingPolls() == 1);
+            await().until(() -> get(web, "/metrics").waitingPolls() == 1);
 
             String revocation = "/v1/tokens/" + reader.split("_", -1)[1];
             assertThat(web.send(request(web, revocation, operator).DELETE()).status())
@@ -120,9 +116,8 @@ final class OutdatedCopiesTest {
 
         start("new"); // as a seed, it spares the restarted node the wait for its former peer
         TestingWeb alone = start("a", nodes.address("new"));
-        await().atMost(PATIENCE)
-                .until(() -> get(alone, "/v1/tokens").response().body().contains("has not met a majority"));
-        await().atMost(PATIENCE).until(nodes.node("a").cluster()::isReady);
+        await().until(() -> get(alone, "/v1/tokens").response().body().contains("has not met a majority"));
+        await().until(nodes.node("a").cluster()::isReady);
         assertThat(alone.get("/health/ready").status()).isEqualTo(503);
         assertThat(alone.get("/health/live").status()).isEqualTo(200);
 
@@ -136,10 +131,8 @@ final class OutdatedCopiesTest {
     void restartedNodeWithoutAMajorityServesConsulTheInstancesThatItKnows() {
         accessMode = "open";
         TestingWeb web = startPair();
-        await().atMost(PATIENCE)
-                .until(() -> web.put(
-                                        "/v1/instances/db-1",
-                                        "{'service': 'db', 'host': '10.0.0.2', 'port': 1, 'persistent': true}")
+        await().until(() ->
+                web.put("/v1/instances/db-1", "{'service': 'db', 'host': '10.0.0.2', 'port': 1, 'persistent': true}")
                                 .status()
                         == 200);
         nodes.kill("b");
@@ -147,10 +140,8 @@ final class OutdatedCopiesTest {
 
         TestingWeb alone = start("a");
 
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(
-                                alone.get("/v1/health/service/db").response().body())
-                        .contains("db-1"));
+        await().untilAsserted(() ->
+                assertThat(alone.get("/v1/health/service/db").response().body()).contains("db-1"));
         assertThat(alone.get("/v1/health/service/cards").status()).isBetween(500, 503);
         assertThat(alone.get("/v1/catalog/services").status()).isBetween(500, 503);
         assertThat(alone.get("/metrics").response().body()).contains("tagbahn_degraded{cause=\"no_majority\"} 1");
@@ -165,17 +156,16 @@ final class OutdatedCopiesTest {
         assertThat(before.header("x-consul-knownleader")).isEqualTo("true");
 
         nodes.kill("b");
-        await().atMost(PATIENCE)
-                .until(() -> !nodes.node("a").cluster().context().quorum().isReachable());
+        await().until(() -> !nodes.node("a").cluster().context().quorum().isReachable());
 
-        await().atMost(PATIENCE).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             TestingWeb.Answer refused = get(web, health + "?consistent");
             assertThat(refused.status()).isBetween(500, 503);
             assertThat(refused.response().body()).contains("a consistent read needs a majority");
         });
         String blocking = "?wait=10ms&index=" + before.header("x-consul-index");
         for (String query : List.of("", "?stale", blocking)) {
-            await().atMost(PATIENCE).untilAsserted(() -> {
+            await().untilAsserted(() -> {
                 TestingWeb.Answer stale = get(web, health + query);
                 assertThat(stale.status()).isEqualTo(200);
                 assertThat(stale.header("x-consul-knownleader")).isEqualTo("false");

@@ -4,9 +4,8 @@ package io.tagbahn.server.node;
 import static io.tagbahn.server.node.TestingCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.testsupport.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -32,10 +31,7 @@ class PersistentRegistrationTest {
 
     @Test
     void registrationsAndDeletionsSurviveARestartOfAllNodes() throws IOException {
-        int closedPort;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            closedPort = socket.getLocalPort();
-        }
+        int closedPort = FreePorts.next();
         String checked = DB.replace("5432", String.valueOf(closedPort))
                 + ", 'check': {'kind': 'TCP', 'intervalMillis': 500, 'down': 1}";
         try (TestingCluster cluster = new TestingCluster(folder, 2, Map.of())) {

@@ -15,11 +15,9 @@ import io.tagbahn.thrift.ChangeInstancesQuery;
 import io.tagbahn.wire.WireInstanceChange;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -48,17 +46,10 @@ final class ProportionalReadsTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) {
-        cluster = new TestingCluster(
-                folder,
-                3,
-                Map.of(
-                        "admission.mode", "observe",
-                        "cluster.peer-timeout", "20s",
-                        "lease.default", "1h"));
+        cluster = new TestingCluster(folder, 3, Map.of("lease.default", "1h"));
         cluster.startAndSettle("n1", "n2", "n3", "n4");
         nodes = cluster.ids().stream()
-                .map(id -> new TestingWeb(
-                        cluster.node(id).httpAddress().orElseThrow(), Optional.of(Duration.ofMinutes(1))))
+                .map(id -> new TestingWeb(cluster.node(id).httpAddress().orElseThrow()))
                 .toList();
         TestingWeb web = nodes.get(0);
         ok(web.send(web.request("/v1/ontologies/" + TestingWeb.encoded("https://shop.example/ns"))

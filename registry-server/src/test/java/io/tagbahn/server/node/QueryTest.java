@@ -76,7 +76,7 @@ final class QueryTest {
     }
 
     private static TestingWeb.Answer send(String path, String body) {
-        HttpRequest.Builder request = web.request(path).header("tagbahn-deadline-millis", "30000");
+        HttpRequest.Builder request = web.request(path);
         return web.send(
                 body.isEmpty()
                         ? request

@@ -6,11 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Conditional changes of instances that reach different nodes of five at the same time. */
 final class RacingDrainsTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private static TestingCluster cluster;
     private static List<TestingWeb> nodes;
@@ -28,10 +25,10 @@ final class RacingDrainsTest {
     @BeforeAll
     static void start(@TempDir Path folder) {
         // On a busy machine, neither shed load nor a slow peer may decide a race.
-        cluster = new TestingCluster(folder, 3, Map.of("admission.mode", "observe", "cluster.peer-timeout", "20s"));
+        cluster = new TestingCluster(folder, 3, Map.of());
         cluster.startAndSettle("n1", "n2", "n3", "n4", "n5");
         nodes = cluster.ids().stream()
-                .map(id -> new TestingWeb(cluster.node(id).httpAddress().orElseThrow(), Optional.of(PATIENCE)))
+                .map(id -> new TestingWeb(cluster.node(id).httpAddress().orElseThrow()))
                 .toList();
     }
 

@@ -7,10 +7,8 @@ import static org.awaitility.Awaitility.await;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -21,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Conditional changes of the ontologies that reach different nodes at the same time. */
 final class RacingUploadsTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private TestingCluster cluster;
     private List<TestingWeb> nodes;
@@ -31,7 +28,7 @@ final class RacingUploadsTest {
         cluster = new TestingCluster(folder, 3, Map.of());
         cluster.startAndSettle("n1", "n2", "n3");
         nodes = cluster.ids().stream()
-                .map(id -> new TestingWeb(cluster.node(id).httpAddress().orElseThrow(), Optional.of(PATIENCE)))
+                .map(id -> new TestingWeb(cluster.node(id).httpAddress().orElseThrow()))
                 .toList();
     }
 
@@ -53,9 +50,7 @@ final class RacingUploadsTest {
 
     private void upload(String name, String concepts) {
         TestingWeb node = nodes.get(0);
-        await().atMost(PATIENCE)
-                .pollDelay(Duration.ZERO)
-                .pollInSameThread()
+        await().pollInSameThread()
                 .until(
                         () -> node.send(put(node, name, "", concepts)),
                         answer -> answer.status() == 200
@@ -95,8 +90,7 @@ final class RacingUploadsTest {
                                 "{'service':'cards','host':'10.0.0.1','port':1,'leaseMillis':3600000}")
                         .status())
                 .isIn(200, 201);
-        await().atMost(PATIENCE)
-                .until(() -> nodes.get(0).get("/v1/query?all=payment").status() == 200);
+        await().until(() -> nodes.get(0).get("/v1/query?all=payment").status() == 200);
         int safeWinners = 0;
         int matchWinners = 0;
         for (int round = 0; round < rounds; round++) {
@@ -110,9 +104,7 @@ final class RacingUploadsTest {
             assertThat(ifSafe).as("round %d", round).isSubsetOf(200, 409, 503).isNotEqualTo(List.of(200, 200));
             safeWinners += ifSafe.contains(200) ? 1 : 0;
 
-            String tag = await().atMost(PATIENCE)
-                    .pollDelay(Duration.ZERO)
-                    .until(() -> nodes.get(0).get(path("shop")), answer -> answer.status() == 200)
+            String tag = await().until(() -> nodes.get(0).get(path("shop")), answer -> answer.status() == 200)
                     .header("etag");
             String label = "payment: {label: round " + round;
             List<Integer> ifMatch = race(
@@ -130,10 +122,8 @@ final class RacingUploadsTest {
         TestingWeb node = nodes.get(0);
         upload("shop", "payment:");
         cluster.kill("n3");
-        await().atMost(PATIENCE)
-                .until(() -> node.send(put(node, "shop", "", "two:").header("if-match", "*"))
-                                .status()
-                        == 200);
+        await().until(() ->
+                node.send(put(node, "shop", "", "two:").header("if-match", "*")).status() == 200);
         cluster.kill("n2");
 
         TestingWeb.Answer refused = node.send(put(node, "shop", "", "one:").header("if-match", "*"));

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
-import org.junit.jupiter.api.Tag;
 import static io.tagbahn.server.node.TestingCaller.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -21,10 +20,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,7 +68,7 @@ class RegistrationEdgeCasesTest {
 
     @BeforeEach
     void start() {
-        node = Node.start(NodeConfig.parse(Map.of("node.listen", "127.0.0.1:0", "node.data-dir", folder.toString())));
+        node = TestNodes.start(folder);
         caller = new TestingCaller(node.address());
     }
 
@@ -199,17 +198,17 @@ class RegistrationEdgeCasesTest {
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "::ffff:127.0.0.1"})
     void returnedAddressCanBeCalled(String loopback) throws Exception {
-            Instance registered = instance("i", "s", loopback, 1);
-            try (ServerSocket service = new ServerSocket(0, 1, InetAddress.getByName(loopback))) {
-                caller.register(registered.setPort(service.getLocalPort()));
-                ServicePeer peer = caller.discover("s").get(0);
-                byte[] address = peer.getIp().isSetIpv4()
-                        ? ByteBuffer.allocate(4).putInt(peer.getIp().getIpv4()).array()
-                        : peer.getIp().getIpv6();
-                try (Socket socket = new Socket(InetAddress.getByAddress(address), peer.getPort())) {
-                    assertThat(socket.isConnected()).isTrue();
-                }
+        Instance registered = instance("i", "s", loopback, 1);
+        try (ServerSocket service = new ServerSocket(0, 1, InetAddress.getByName(loopback))) {
+            caller.register(registered.setPort(service.getLocalPort()));
+            ServicePeer peer = caller.discover("s").get(0);
+            byte[] address = peer.getIp().isSetIpv4()
+                    ? ByteBuffer.allocate(4).putInt(peer.getIp().getIpv4()).array()
+                    : peer.getIp().getIpv6();
+            try (Socket socket = new Socket(InetAddress.getByAddress(address), peer.getPort())) {
+                assertThat(socket.isConnected()).isTrue();
             }
+        }
     }
 
     @Test

@@ -9,13 +9,11 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,7 +34,7 @@ final class ReleasedRestartTest {
         JsonNode recorded =
                 new ObjectMapper().readTree(fixture.resolve("callers.json").toFile());
         try (Node node = restart(fixture, folder.resolve("data"))) {
-            TestingWeb web = new TestingWeb(node.httpAddress().orElseThrow(), Optional.of(Duration.ofSeconds(20)));
+            TestingWeb web = new TestingWeb(node.httpAddress().orElseThrow());
             await().until(() -> web.get("/health/ready").status() == 200);
 
             assertThat(rows(web.get("/v1/callers").json())).isNotEmpty().containsAll(rows(recorded));
@@ -72,12 +70,6 @@ final class ReleasedRestartTest {
                 Files.readString(fixture.resolve("single-stopped-at")).strip());
         InstantSource clock =
                 InstantSource.offset(InstantSource.system(), Duration.between(Instant.now(), stopped.plusSeconds(5)));
-        NodeConfig config = NodeConfig.parse(Map.of(
-                "node.data-dir", data.toString(),
-                "node.listen", "127.0.0.1:0",
-                "node.drain", "0s",
-                "cluster.listen", "127.0.0.1:0",
-                "http.listen", "127.0.0.1:0"));
-        return Node.start(config, new Node.Sources(System::nanoTime, clock, new SecureRandom()));
+        return TestNodes.start(data, Map.of("node.drain", "0s"), System::nanoTime, clock);
     }
 }

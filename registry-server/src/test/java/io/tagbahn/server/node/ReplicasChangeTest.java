@@ -19,10 +19,7 @@ class ReplicasChangeTest {
     private Path folder;
 
     private static void start(GossipingNodes nodes, String id, String replicas, String seed) {
-        nodes.start(
-                id,
-                "127.0.0.1:0",
-                Map.of("http.listen", "127.0.0.1:0", "cluster.replicas", replicas, "cluster.seeds", seed));
+        nodes.start(id, Map.of("http.listen", "127.0.0.1:0", "cluster.replicas", replicas, "cluster.seeds", seed));
         nodes.awaitAgreement();
     }
 

@@ -4,9 +4,8 @@ package io.tagbahn.server.node;
 import static io.tagbahn.server.node.TestingCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.testsupport.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** What nodes say after all of them have stopped, over HTTP and with real disks. */
 class RestartTest {
     private static final String DB = "{'service': 'db', 'host': '127.0.0.1', 'port': 5432, 'persistent': true}";
-    private static final String ANY_PORT = "127.0.0.1:0";
 
     @TempDir
     private Path folder;
@@ -32,7 +30,7 @@ class RestartTest {
     @Test
     void resultsOfConsulChecksSurviveACrashOfTheOnlyNode() {
         try (GossipingNodes nodes = new GossipingNodes(folder)) {
-            TestingConsul consul = TestingConsul.of(nodes.start("a", ANY_PORT, TestingConsul.SETTINGS));
+            TestingConsul consul = TestingConsul.of(nodes.start("a", TestingConsul.SETTINGS));
             for (String id : List.of("passed", "warned", "failed", "silent")) {
                 consul.register("{'ID': '" + id + "', 'Name': 'cart', 'Port': 80, 'Check': {'TTL': '1h'}}");
             }
@@ -42,7 +40,7 @@ class RestartTest {
             consul.put("agent/check/fail/service:failed?note=out+of+memory", "");
             nodes.kill("a");
 
-            TestingConsul restarted = TestingConsul.of(nodes.start("a", ANY_PORT, TestingConsul.SETTINGS));
+            TestingConsul restarted = TestingConsul.of(nodes.start("a", TestingConsul.SETTINGS));
 
             eventually(() -> restarted.get("health/service/cart").status() == 200);
             assertThat(restarted.json("health/service/cart?passing").findValues("Service"))
@@ -61,10 +59,7 @@ class RestartTest {
 
     @Test
     void verdictOfAPersistentInstanceSurvivesARestartOfTheOnlyNode() throws IOException {
-        int closedPort;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            closedPort = socket.getLocalPort();
-        }
+        int closedPort = FreePorts.next();
         try (GossipingNodes nodes = new GossipingNodes(folder)) {
             TestingWeb web = web(nodes.start("a"));
             web.put(
@@ -126,7 +121,7 @@ class RestartTest {
 
             nodes.kill("c");
             Map<String, String> settings = Map.of("cluster.seeds", nodes.address("new"), "cluster.lost-nodes", "a,b");
-            TestingWeb survivor = web(nodes.start("c", ANY_PORT, settings));
+            TestingWeb survivor = web(nodes.start("c", settings));
 
             eventually(() -> survivor.put("/v1/instances/added", DB)
                             .json()

@@ -19,14 +19,12 @@ import io.tagbahn.wire.WireInstanceChange;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -49,7 +47,6 @@ final class SafeChangeOracleTest {
     private static final int CRASH_ROUND = 6;
     private static final int RESTART_ROUND = 8;
     private static final int STEPS = 12;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private record Registered(String id, String service, String tag, String version) {}
 
@@ -79,8 +76,6 @@ final class SafeChangeOracleTest {
                 folder,
                 3,
                 Map.of(
-                        "admission.mode",
-                        "observe",
                         "compat.consul",
                         "true",
                         "compat.eureka",
@@ -139,17 +134,14 @@ final class SafeChangeOracleTest {
 
     private Answer send(String node, String method, String path, String body, String... headers) {
         TestingWeb web = webs.computeIfAbsent(
-                node, id -> new TestingWeb(cluster.node(id).httpAddress().orElseThrow(), Optional.of(PATIENCE)));
+                node, id -> new TestingWeb(cluster.node(id).httpAddress().orElseThrow()));
         HttpRequest.Builder request = web.request(path)
                 .method(method, TestingWeb.body(body))
                 .header("content-type", body.startsWith("ontology") ? "application/yaml" : "application/json");
         if (headers.length > 0) {
             request.headers(headers);
         }
-        return await().atMost(PATIENCE)
-                .pollDelay(Duration.ZERO)
-                .pollInSameThread()
-                .until(() -> web.send(request), answer -> !answer.isRetryable());
+        return await().pollInSameThread().until(() -> web.send(request), answer -> !answer.isRetryable());
     }
 
     private void put(String path, String body) {
@@ -263,7 +255,6 @@ final class SafeChangeOracleTest {
     private void ask(Caller caller, String path) {
         // A node whose copy lags may refuse the lookup, or not find the name yet.
         await(path)
-                .atMost(PATIENCE)
                 .pollInSameThread()
                 .until(
                         () -> send(caller.node(), "GET", path, "", "tagbahn-caller", caller.name())

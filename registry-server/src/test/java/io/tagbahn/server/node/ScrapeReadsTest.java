@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,12 +24,10 @@ final class ScrapeReadsTest {
 
     @Test
     void aScrapeStopsReadingAServiceThatIsUpAndStillFindsAnUnmetCaller(@TempDir Path folder) {
-        try (TestingCluster cluster =
-                new TestingCluster(folder, 3, Map.of("admission.mode", "observe", "lease.default", "1h"))) {
+        try (TestingCluster cluster = new TestingCluster(folder, 3, Map.of("lease.default", "1h"))) {
             cluster.startAndSettle("n1");
             Cluster node = cluster.node("n1").cluster();
-            TestingWeb web =
-                    new TestingWeb(cluster.node("n1").httpAddress().orElseThrow(), Optional.of(Duration.ofMinutes(1)));
+            TestingWeb web = new TestingWeb(cluster.node("n1").httpAddress().orElseThrow());
             addWorkers(node);
             web.put("/v1/instances/mail-0", "{'service':'mail','host':'10.0.0.2','port':25}");
             ask(web, "worker");

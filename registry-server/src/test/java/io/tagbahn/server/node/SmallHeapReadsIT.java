@@ -214,9 +214,7 @@ class SmallHeapReadsIT {
                         head -> head.statusCode() == 500
                                 ? HttpResponse.BodySubscribers.ofString(StandardCharsets.UTF_8)
                                 : HttpResponse.BodySubscribers.replacing(""));
-        if (response.statusCode() == 500
-                && path.startsWith("/v1/health/")
-                && TestingWeb.isRetryable(response)) {
+        if (response.statusCode() == 500 && path.startsWith("/v1/health/") && TestingWeb.isRetryable(response)) {
             System.out.println(path + " was refused: " + response.body());
             return 503;
         }

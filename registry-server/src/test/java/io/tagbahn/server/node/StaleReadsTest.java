@@ -63,7 +63,7 @@ class StaleReadsTest {
 
     /** Waits until the cache answers a series of reads with a number of confirmations in the given range. */
     private void awaitHits(Runnable read, double confirmationsMin, double confirmationsMax) {
-        await().atMost(Duration.ofMinutes(1)).pollDelay(Duration.ZERO).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             double hits = metric("hits");
             double confirmations = metric("confirmations");
             IntStream.range(0, READS).forEach(i -> read.run());

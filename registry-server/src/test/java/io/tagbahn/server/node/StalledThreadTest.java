@@ -32,20 +32,15 @@ final class StalledThreadTest {
 
     StalledThreadTest(@TempDir Path folder) {
         others = new GossipingNodes(folder);
-        node = Node.start(
-                NodeConfig.parse(Map.of(
+        node = TestNodes.startWithDefaults(
+                folder.resolve("a"),
+                Map.of(
                         "node.id",
                         "a",
-                        "node.listen",
-                        ANY_PORT,
                         "node.drain",
                         "0s",
-                        "node.data-dir",
-                        folder.resolve("a").toString(),
                         "cluster.settle",
                         "300ms",
-                        "http.listen",
-                        ANY_PORT,
                         "compat.consul",
                         "true",
                         "compat.eureka",
@@ -53,8 +48,8 @@ final class StalledThreadTest {
                         "compat.eureka-warm-up",
                         "0s",
                         "dns.listen",
-                        ANY_PORT)),
-                new Node.Sources(this::nanoTime, this::instant, new SecureRandom()));
+                        ANY_PORT),
+                new Node.Sources(this::nanoTime, this::instant, new SecureRandom(), Duration.ZERO));
         web = new TestingWeb(node.httpAddress().orElseThrow());
         eventually(
                 () -> web.put("/v1/instances/kept", "{'service':'cards','host':'127.0.0.1','port':2,'persistent':true}")
@@ -152,12 +147,11 @@ final class StalledThreadTest {
 
     @Test
     void noNodeListsAnInstanceWhoseDeregistrationAStalledWriterMissed() {
-        String seed = node.advertised().toString();
+        Map<String, String> joining =
+                Map.of("cluster.seeds", node.advertised().toString(), "cluster.peer-timeout", "1s");
         TestingWeb other =
-                new TestingWeb(others.start("b", ANY_PORT, Map.of("cluster.seeds", seed, "http.listen", ANY_PORT))
-                        .httpAddress()
-                        .orElseThrow());
-        others.start("c", seed);
+                new TestingWeb(others.start("b", joining).httpAddress().orElseThrow());
+        others.start("c", joining);
         eventually(() -> node.cluster().view().currentRing().size() == 3
                 && others.node("b").cluster().view().currentRing().size() == 3
                 && other.put("/v1/instances/old", "{'service':'cards','host':'127.0.0.1','port':1}")

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,8 +19,7 @@ final class SummaryTest {
 
     @Test
     void summaryIsSearchedSortedAndPaged(@TempDir Path folder) {
-        try (Node node = Node.start(
-                NodeConfig.parse(Map.of("node.listen", "127.0.0.1:0", "node.data-dir", folder.toString())))) {
+        try (Node node = TestNodes.start(folder)) {
             TestingWeb web = new TestingWeb(node.httpAddress().orElseThrow());
             register(web, "1", "cart", ",'tags':['prod']");
             register(web, "2", "cart", "");

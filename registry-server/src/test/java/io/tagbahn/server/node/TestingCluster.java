@@ -12,11 +12,7 @@ import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
 import io.tagbahn.server.cluster.view.ReplicaPlan;
 import io.tagbahn.server.ring.RingMember;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -43,12 +39,8 @@ final class TestingCluster implements AutoCloseable {
     TestingCluster(Path folder, int replicas, Map<String, String> more) {
         this.folder = folder;
         this.settings = new HashMap<>(Map.of(
-                "node.listen", "127.0.0.1:0",
-                "node.drain", "1s",
                 "cluster.replicas", String.valueOf(replicas),
-                "cluster.settle", "1s",
                 "cluster.repair-interval", "500ms",
-                "cluster.peer-timeout", "3s",
                 "cluster.handover", "20s"));
         settings.putAll(more);
     }
@@ -176,8 +168,7 @@ final class TestingCluster implements AutoCloseable {
         Map<String, String> all = new HashMap<>(settings);
         all.putAll(own);
         all.put("node.id", id);
-        all.put("node.data-dir", directory(id).toString());
-        Node node = Node.start(NodeConfig.parse(all), Node.Sources.system(), self -> {
+        Node node = TestNodes.start(folder.resolve(id), all, self -> {
             synchronized (roster) {
                 roster.put(self.id(), self);
             }
@@ -186,14 +177,6 @@ final class TestingCluster implements AutoCloseable {
         });
         nodes.put(id, node);
         callers.put(id, new TestingCaller(node.address()));
-    }
-
-    private Path directory(String id) {
-        try {
-            return Files.createDirectories(folder.resolve(id));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /** Waits until all nodes are ready and see each other as ready. */
@@ -208,9 +191,7 @@ final class TestingCluster implements AutoCloseable {
     }
 
     static void eventually(Supplier<Boolean> condition) {
-        await().atMost(Duration.ofSeconds(30))
-                .pollInterval(Duration.ofMillis(20))
-                .until(condition::get);
+        await().until(condition::get);
     }
 
     /** Stops a node abruptly and notifies the others. */

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 record TestingConsul(TestingWeb web, String address, String token) {
 
     static final Map<String, String> SETTINGS =
-            Map.of("compat.consul", "true", "compat.trusted-proxies", "127.0.0.0/8", "admission.mode", "observe");
+            Map.of("compat.consul", "true", "compat.trusted-proxies", "127.0.0.0/8");
 
     static TestingConsul of(Node node) {
         return new TestingConsul(new TestingWeb(node.httpAddress().orElseThrow()), "10.0.0.1", "");

@@ -1,15 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
+import io.tagbahn.testsupport.ClassCleanup;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -29,18 +25,16 @@ final class TestingDnsNode implements BeforeEachCallback, AfterEachCallback {
     }
 
     @Override
-    public void beforeEach(ExtensionContext context) throws IOException {
-        running = started(Files.createTempDirectory("tagbahn-dns"), Map.of());
+    public void beforeEach(ExtensionContext context) {
+        running = started(ClassCleanup.newDirectory(), Map.of());
     }
 
     private Running started(Path folder, Map<String, String> more) {
-        Map<String, String> all = new HashMap<>(Map.of(
-                "node.listen", "127.0.0.1:0",
-                "node.data-dir", folder.toString(),
-                "dns.listen", "127.0.0.1:0"));
+        Map<String, String> all = new HashMap<>(Map.of("dns.listen", "127.0.0.1:0"));
+
         all.putAll(settings);
         all.putAll(more);
-        Node node = Node.start(NodeConfig.parse(all));
+        Node node = TestNodes.start(folder, all);
         return new Running(
                 folder,
                 node,
@@ -77,18 +71,7 @@ final class TestingDnsNode implements BeforeEachCallback, AfterEachCallback {
     }
 
     @Override
-    public void afterEach(ExtensionContext context) throws IOException {
+    public void afterEach(ExtensionContext context) {
         stop();
-        try (Stream<Path> files = Files.walk(running().folder())) {
-            files.sorted(Comparator.reverseOrder()).forEach(TestingDnsNode::delete);
-        }
-    }
-
-    private static void delete(Path file) {
-        try {
-            Files.delete(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

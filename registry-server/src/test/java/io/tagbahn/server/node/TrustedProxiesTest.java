@@ -21,14 +21,21 @@ final class TrustedProxiesTest {
     private Path folder;
 
     private Node start(String trusted) {
-        return Node.start(NodeConfig.parse(Map.of(
-                "node.listen", "127.0.0.1:0",
-                "node.data-dir", folder.toString(),
-                "compat.consul", "true",
-                "compat.eureka", "true",
-                "compat.trusted-proxies", trusted,
-                "quota.calls-per-second", "1",
-                "quota.burst", "2")));
+        return TestNodes.start(
+                folder,
+                Map.of(
+                        "compat.consul",
+                        "true",
+                        "compat.eureka",
+                        "true",
+                        "compat.trusted-proxies",
+                        trusted,
+                        "admission.mode",
+                        "enforce",
+                        "quota.calls-per-second",
+                        "1",
+                        "quota.burst",
+                        "2"));
     }
 
     private static Answer get(TestingWeb web, String path, String forwardedFor) {

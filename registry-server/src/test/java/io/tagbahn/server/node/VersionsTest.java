@@ -23,7 +23,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class VersionsTest {
 
     private static final int LATER = ProtocolVersion.CURRENT + 1;
-    private static final Duration WAIT_MAX = Duration.ofSeconds(20);
 
     @TempDir
     private Path folder;
@@ -131,7 +129,7 @@ final class VersionsTest {
                     socket.send(new DatagramPacket(
                             death, death.length, InetAddress.getLoopbackAddress(), forMembers.port()));
                 }
-                await().atMost(WAIT_MAX).until(() -> count(nodes) > bad);
+                await().until(() -> count(nodes) > bad);
                 nodes.awaitAgreement();
                 assertThat(a.members(null)).extracting(member -> member.getId()).containsExactlyInAnyOrder("a", "b");
             }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,12 +27,8 @@ final class VoterMetricsTest {
     }
 
     private static void awaitVoters(TestingWeb web, double voters, double absent) {
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(web.get("/metrics")
-                                .response()
-                                .body()
-                                .lines()
-                                .filter(line -> line.startsWith("tagbahn_voters")))
-                        .contains("tagbahn_voters " + voters, "tagbahn_voters_absent " + absent));
+        await().untilAsserted(() -> assertThat(
+                        web.get("/metrics").response().body().lines().filter(line -> line.startsWith("tagbahn_voters")))
+                .contains("tagbahn_voters " + voters, "tagbahn_voters_absent " + absent));
     }
 }

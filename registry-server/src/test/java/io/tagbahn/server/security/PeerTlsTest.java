@@ -43,7 +43,6 @@ final class PeerTlsTest {
 
     private static final Duration DEADLINE = Duration.ofSeconds(20);
     private static final Duration HANDSHAKE_MAX = Duration.ofMillis(500);
-    private static final Duration WAIT_MAX = Duration.ofSeconds(20);
     private static final int CONNECTIONS_MAX = 20;
 
     @TempDir
@@ -128,7 +127,6 @@ final class PeerTlsTest {
 
     private static void awaitCloses(RpcServer server, CloseReason reason, long atLeast) {
         await().alias(reason + " of " + server.stats())
-                .atMost(WAIT_MAX)
                 .until(() -> server.stats().closes(reason) >= atLeast);
     }
 
@@ -233,7 +231,7 @@ final class PeerTlsTest {
                     .as("an alert, and the end")
                     .hasSizeLessThan(50);
         }
-        await().atMost(WAIT_MAX).until(() -> server.stats().connectionsOpen() == 0);
+        await().until(() -> server.stats().connectionsOpen() == 0);
     }
 
     /** The first message of a client. */
@@ -253,7 +251,7 @@ final class PeerTlsTest {
                 new Socket(server.address().getAddress(), server.address().getPort())) {
             slow.setTcpNoDelay(true);
             int[] at = {0};
-            await().atMost(WAIT_MAX).pollInterval(Duration.ofMillis(50)).until(() -> {
+            await().pollInterval(Duration.ofMillis(50)).until(() -> {
                 try {
                     slow.getOutputStream().write(hello[at[0]++ % 100]);
                 } catch (IOException closed) {
@@ -261,7 +259,7 @@ final class PeerTlsTest {
                 }
                 return server.stats().closes(CloseReason.FIRST_FRAME_TIMEOUT) == 1;
             });
-            await().atMost(WAIT_MAX).until(() -> server.stats().closes(CloseReason.FIRST_FRAME_TIMEOUT) == 1);
+            await().until(() -> server.stats().closes(CloseReason.FIRST_FRAME_TIMEOUT) == 1);
         }
     }
 
@@ -296,7 +294,7 @@ final class PeerTlsTest {
         }
         assertThat(server.stats().closes(CloseReason.NOT_TLS) + server.stats().closes(CloseReason.TLS_FAILED))
                 .isGreaterThan(20);
-        await().atMost(WAIT_MAX).until(() -> server.stats().connectionsOpen() == 1);
+        await().until(() -> server.stats().connectionsOpen() == 1);
     }
 
     @Test
@@ -311,7 +309,7 @@ final class PeerTlsTest {
         }
         awaitCloses(server, CloseReason.CONNECTION_LIMIT, CONNECTIONS_MAX);
         assertThat(ask(client, new byte[] {1})).hasSize(1);
-        await().atMost(WAIT_MAX).until(() -> server.stats().connectionsOpen() == 1);
+        await().until(() -> server.stats().connectionsOpen() == 1);
         for (Socket socket : sockets) {
             socket.close();
         }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.router.http;
 
-import static io.tagbahn.router.http.ProxyFixture.PATIENCE;
 import static io.tagbahn.router.http.ProxyFixture.open;
 import static io.tagbahn.router.http.ProxyFixture.plain;
 import static io.tagbahn.router.http.ProxyFixture.raw;
 import static io.tagbahn.router.http.ProxyFixture.readAll;
 import static io.tagbahn.router.http.ProxyFixture.readUntil;
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -125,8 +125,7 @@ final class BadClientsTest {
     @Test
     void trickledHeadIsCutOff() throws IOException {
         try (Socket socket = open(strict.address("http"), "GET / HTTP/1.1\r\nA: ")) {
-            await().atMost(PATIENCE)
-                    .pollInterval(BRIEF.dividedBy(10))
+            await().pollInterval(BRIEF.dividedBy(10))
                     .untilAsserted(() -> assertThatThrownBy(
                                     () -> socket.getOutputStream().write('a'))
                             .isInstanceOf(IOException.class));

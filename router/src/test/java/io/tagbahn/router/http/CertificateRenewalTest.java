@@ -38,8 +38,7 @@ final class CertificateRenewalTest {
                     .write(file);
 
             // A handshake that fails meanwhile fails the test.
-            await().atMost(ProxyFixture.PATIENCE)
-                    .pollInterval(Duration.ofMillis(300))
+            await().pollInterval(Duration.ofMillis(300))
                     .until(() -> subject(router.address("http"), authority).equals("CN=second"));
             String metric = "tagbahn_router_certificate_expiry_timestamp_seconds{listener=\"http\",peer=";
             assertThat(fixture.metrics(router))

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.router.http;
 
-import static io.tagbahn.router.http.ProxyFixture.PATIENCE;
 import static io.tagbahn.router.http.ProxyFixture.instance;
 import static io.tagbahn.router.http.ProxyFixture.on;
 import static io.tagbahn.router.http.ProxyFixture.plain;
 import static io.tagbahn.router.http.ProxyFixture.request;
 import static io.tagbahn.router.http.ProxyFixture.saying;
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -75,8 +75,7 @@ final class FailoverTest {
 
         near.deregister();
 
-        await().atMost(PATIENCE)
-                .until(() -> fixture.call(router, "tiers", "GET", "").body().equals("zone /"));
+        await().until(() -> fixture.call(router, "tiers", "GET", "").body().equals("zone /"));
     }
 
     @Test
@@ -102,8 +101,7 @@ final class FailoverTest {
         List<CompletableFuture<HttpResponse<String>>> responses = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             responses.add(fixture.sendAsync(request(router.address("http"), "/").header("Tagbahn-Service", "stuck")));
-            await().atMost(PATIENCE)
-                    .pollInterval(Duration.ofMillis(5))
+            await().pollInterval(Duration.ofMillis(5))
                     .until(() -> waiting.size()
                                     + responses.stream()
                                             .filter(CompletableFuture::isDone)
@@ -128,7 +126,7 @@ final class FailoverTest {
                         fixture.sendAsync(request(router.address("http"), "/").header("Tagbahn-Service", "burst")))
                 .limit(64)
                 .toList();
-        await().atMost(PATIENCE).until(() -> near.size() + far.size() == responses.size());
+        await().until(() -> near.size() + far.size() == responses.size());
         Stream.concat(near.stream(), far.stream())
                 .forEach(request -> request.response().end());
 
@@ -258,7 +256,7 @@ final class FailoverTest {
         fixture.backend("silent", request -> request.response().closeHandler(cancelled::complete));
         Router impatient = fixture.router("routes: [{to: {service: silent}, timeout: 200ms}]");
 
-        await().atMost(PATIENCE).until(() -> fixture.get(impatient, "/").statusCode() == 504 && cancelled.isDone());
+        await().until(() -> fixture.get(impatient, "/").statusCode() == 504 && cancelled.isDone());
     }
 
     @Test
@@ -270,11 +268,10 @@ final class FailoverTest {
         assertThat(arrived).succeedsWithin(PATIENCE);
 
         CompletableFuture<Void> closed = CompletableFuture.runAsync(leaving::close, task -> new Thread(task).start());
-        await().atMost(PATIENCE)
-                .until(() -> fixture.sendAsync(request(leaving.address("admin"), "/health"))
-                                .join()
-                                .statusCode()
-                        == 503);
+        await().until(() -> fixture.sendAsync(request(leaving.address("admin"), "/health"))
+                        .join()
+                        .statusCode()
+                == 503);
         assertThat(closed).isNotDone();
         arrived.join().response().end("done");
 

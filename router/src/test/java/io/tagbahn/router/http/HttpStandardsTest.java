@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.router.http;
 
-import static io.tagbahn.router.http.ProxyFixture.PATIENCE;
 import static io.tagbahn.router.http.ProxyFixture.plain;
 import static io.tagbahn.router.http.ScriptedInstance.Version.HTTP_1;
 import static io.tagbahn.router.http.ScriptedInstance.Version.HTTP_2;
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -103,11 +103,11 @@ final class HttpStandardsTest {
         try (Http1Wire wire = connect()) {
             wire.write(instance.request("POST /"));
             assertThat(arrived).succeedsWithin(PATIENCE);
-            await().during(Duration.ofMillis(1_200)).atMost(PATIENCE).until(() -> !cancelled.isDone());
+            await().during(Duration.ofMillis(1_200)).until(() -> !cancelled.isDone());
         }
 
         assertThat(cancelled).succeedsWithin(PATIENCE);
-        await().atMost(PATIENCE).until(() -> fixture.metrics(router).contains("requests_active 0"));
+        await().until(() -> fixture.metrics(router).contains("requests_active 0"));
         assertThat(fixture.metrics(router)).contains("status=\"499\"").doesNotContain("status=\"504\"");
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.router.http;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -44,7 +45,7 @@ final class NamespaceRoutingTest {
                 fixture.registry.inNamespace("preview"),
                 RouterConfig.defaults(),
                 List.of(HttpListener.factory(ProxyFixture.plain().withRoutes(routes))));
-        assertThat(router.awaitReady(ProxyFixture.PATIENCE)).isTrue();
+        assertThat(router.awaitReady(PATIENCE)).isTrue();
     }
 
     @AfterAll
@@ -95,7 +96,7 @@ final class NamespaceRoutingTest {
     @Test
     void routerInAnUnknownNamespaceDoesNotStart() {
         try (Router lost = Router.start(fixture.registry.inNamespace("stagin"), RouterConfig.defaults(), List.of())) {
-            assertThatThrownBy(() -> lost.awaitReady(ProxyFixture.PATIENCE))
+            assertThatThrownBy(() -> lost.awaitReady(PATIENCE))
                     .isInstanceOf(NotFound.class)
                     .hasMessageContaining("did you mean 'staging'");
         }
@@ -111,7 +112,7 @@ final class NamespaceRoutingTest {
     }
 
     private static void callUntilServedBy(String namespace) {
-        long deadlineNanos = System.nanoTime() + ProxyFixture.PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
         HttpResponse<String> response;
         do {
             response = fixture.call(router, "cards", "POST", "");

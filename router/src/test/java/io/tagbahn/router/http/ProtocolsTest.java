@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.router.http;
 
-import static io.tagbahn.router.http.ProxyFixture.PATIENCE;
 import static io.tagbahn.router.http.ProxyFixture.instance;
 import static io.tagbahn.router.http.ProxyFixture.join;
 import static io.tagbahn.router.http.ProxyFixture.open;
@@ -9,6 +8,7 @@ import static io.tagbahn.router.http.ProxyFixture.plain;
 import static io.tagbahn.router.http.ProxyFixture.raw;
 import static io.tagbahn.router.http.ProxyFixture.readUntil;
 import static io.tagbahn.router.http.ProxyFixture.request;
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -162,7 +162,7 @@ final class ProtocolsTest {
                 plain().withDefaultTarget(Targets.service("chat")));
 
         // On a busy machine, connecting may take longer than the timeout.
-        await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> {
+        await().ignoreExceptions().untilAsserted(() -> {
             HttpClientRequest call =
                     stream(impatient, HttpMethod.POST, "chat").putHeader("content-type", "application/grpc");
             Buffer received = Buffer.buffer();
@@ -213,13 +213,12 @@ final class ProtocolsTest {
 
         join(socket.connect(own.address("http").getPort(), "127.0.0.1", "/"));
         socket.writeTextMessage("hello");
-        await().atMost(PATIENCE).until(() -> received.equals(List.of("welcome", "hello!")));
+        await().until(() -> received.equals(List.of("welcome", "hello!")));
         join(socket.close());
 
         assertThat(closed).succeedsWithin(PATIENCE);
         assertThat(disconnected).succeedsWithin(PATIENCE);
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(fixture.metrics(own)).contains("status=\"101\"", "requests_active 0"));
+        await().untilAsserted(() -> assertThat(fixture.metrics(own)).contains("status=\"101\"", "requests_active 0"));
     }
 
     @Test

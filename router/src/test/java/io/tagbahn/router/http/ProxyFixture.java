@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.router.http;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tagbahn.client.CallConfig;
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;
-import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Locality;
@@ -16,7 +16,7 @@ import io.tagbahn.router.Listener;
 import io.tagbahn.router.Router;
 import io.tagbahn.router.RouterConfig;
 import io.tagbahn.server.node.Node;
-import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.node.TestNodes;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
@@ -35,7 +35,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -48,7 +47,6 @@ import java.util.concurrent.TimeUnit;
 /** A node, backends and routers on free loopback ports. */
 final class ProxyFixture implements AutoCloseable {
 
-    static final Duration PATIENCE = Duration.ofSeconds(30);
     static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
@@ -61,14 +59,8 @@ final class ProxyFixture implements AutoCloseable {
 
     ProxyFixture(Path folder) {
         this.folder = folder;
-        this.node = Node.start(NodeConfig.parse(Map.of(
-                "node.listen", "127.0.0.1:0",
-                "cluster.listen", "127.0.0.1:0",
-                "node.drain", "0s",
-                "node.data-dir", folder.resolve("node").toString())));
-        this.registry = RegistryClient.connect(RegistryClientConfig.defaults()
-                .withRegistries("127.0.0.1:" + node.address().getPort())
-                .withCall(CallConfig.defaults().withReadTimeout(PATIENCE).withWriteTimeout(PATIENCE)));
+        this.node = TestNodes.start(folder.resolve("node"), Map.of("node.drain", "0s"));
+        this.registry = TestClients.connect(TestNodes.address(node));
     }
 
     static <T> T join(Future<T> future) {

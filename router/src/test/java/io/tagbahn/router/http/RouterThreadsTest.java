@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.router.http;
 
-import static io.tagbahn.router.http.ProxyFixture.PATIENCE;
 import static io.tagbahn.router.http.ProxyFixture.plain;
 import static io.tagbahn.router.http.ProxyFixture.request;
 import static io.tagbahn.router.http.ProxyFixture.saying;
@@ -52,19 +51,19 @@ final class RouterThreadsTest {
         fixture.backend("cards", saying("cards"));
         Path routes = fixture.routes("routes: [{match: {prefix: /}, to: {service: cards}}]");
         Router router = fixture.router(RouterConfig.defaults(), plain().withRoutes(routes));
-        await().atMost(PATIENCE).until(() -> get(router, "http", "/pay").equals("200 cards /pay"));
+        await().until(() -> get(router, "http", "/pay").equals("200 cards /pay"));
         CompletableFuture<Void> released = new CompletableFuture<>();
         try {
             Objects.requireNonNull(fixture.registry.threads().get(thread)).execute(released::join);
 
-            await().atMost(PATIENCE).until(() -> get(router, "admin", "/health").equals("503 stalled"));
+            await().until(() -> get(router, "admin", "/health").equals("503 stalled"));
             assertThat(get(router, "admin", "/health/live")).isEqualTo("200 live");
             assertThat(get(router, "admin", "/metrics")).contains("\ntagbahn_threads_stalled 1");
             assertThat(get(router, "http", "/pay")).isEqualTo("200 cards /pay");
         } finally {
             released.complete(null);
         }
-        await().atMost(PATIENCE).until(() -> get(router, "admin", "/health").equals("200 ready"));
+        await().until(() -> get(router, "admin", "/health").equals("200 ready"));
     }
 
     @Test
@@ -75,7 +74,7 @@ final class RouterThreadsTest {
             Router router =
                     fixture.router(RouterConfig.defaults().withAccessLog(accessLog), plain().withRoutes(routes));
             try (BlockingRecorder calls = new BlockingRecorder()) {
-                await().atMost(PATIENCE).until(() -> get(router, "http", "/pay").equals("200 cards /pay"));
+                await().until(() -> get(router, "http", "/pay").equals("200 cards /pay"));
                 assertThat(get(router, "admin", "/metrics")).startsWith("200 ");
 
                 assertThat(calls.on("vert.x-eventloop-.*|router-timer|tagbahn-client-(io-[-0-9]+|timer)", folder))

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.router.http;
 
-import static io.tagbahn.router.http.ProxyFixture.PATIENCE;
 import static io.tagbahn.router.http.ProxyFixture.instance;
 import static io.tagbahn.router.http.ProxyFixture.plain;
 import static io.tagbahn.router.http.ProxyFixture.raw;
 import static io.tagbahn.router.http.ProxyFixture.request;
 import static io.tagbahn.router.http.ProxyFixture.saying;
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -156,7 +156,7 @@ final class RoutingTest {
         Router router = fixture.router("routes:\n  - to: {statement: '" + horror.replace("%s", "Obra") + "'}");
 
         Set<String> seen = new HashSet<>();
-        await().atMost(PATIENCE).pollInterval(Duration.ofMillis(1)).until(() -> {
+        await().pollInterval(Duration.ofMillis(1)).until(() -> {
             seen.add(fixture.get(router, "/").body());
             return seen.size() >= 2;
         });
@@ -192,11 +192,11 @@ final class RoutingTest {
         Router router = fixture.router("routes: [{to: {service: cards}}]");
 
         fixture.routes("routes: [{to: {servise: orders}}]");
-        await().atMost(PATIENCE).until(() -> fixture.metrics(router).contains("reload_failures_total 1"));
+        await().until(() -> fixture.metrics(router).contains("reload_failures_total 1"));
         assertThat(fixture.get(router, "/").body()).isEqualTo("cards /");
 
         fixture.routes("routes: [{to: {service: orders}}]");
-        await().atMost(PATIENCE).until(() -> fixture.get(router, "/").body().equals("orders /"));
+        await().until(() -> fixture.get(router, "/").body().equals("orders /"));
     }
 
     @Test
@@ -230,9 +230,8 @@ final class RoutingTest {
 
         // The proxy appends the client's address. What comes before it is the client's own claim.
         AtomicInteger claims = new AtomicInteger();
-        await().atMost(PATIENCE)
-                .until(() -> get(router, "/", host, "X-Forwarded-For: a" + claims.incrementAndGet() + ", 192.0.2.1")
-                        .startsWith("HTTP/1.1 429"));
+        await().until(() -> get(router, "/", host, "X-Forwarded-For: a" + claims.incrementAndGet() + ", 192.0.2.1")
+                .startsWith("HTTP/1.1 429"));
 
         assertThat(get(router, "/", host, "X-Forwarded-For: 192.0.2.2", "X-Forwarded-Proto: https"))
                 .contains("x-forwarded-for: 192.0.2.2, 127.0.0.1\n", "x-forwarded-proto: https\n");
@@ -243,7 +242,7 @@ final class RoutingTest {
         Router router = fixture.router(RouterConfig.defaults(), plain().withDefaultTarget(Targets.service("loop")));
         fixture.register(instance("loop", router.address("http").getPort()));
 
-        await().atMost(PATIENCE).until(() -> fixture.get(router, "/").statusCode() == 508);
+        await().until(() -> fixture.get(router, "/").statusCode() == 508);
     }
 
     @Test
@@ -265,8 +264,8 @@ final class RoutingTest {
     void rateLimitAppliesToEachTarget() throws IOException {
         Router router = fixture.router("routes: [{match: {prefix: /slow}, to: {service: cards}, rate-limit: 1}]");
 
-        HttpResponse<String> limited = await().atMost(PATIENCE)
-                .until(() -> fixture.get(router, "/slow"), response -> response.statusCode() == 429);
+        HttpResponse<String> limited =
+                await().until(() -> fixture.get(router, "/slow"), response -> response.statusCode() == 429);
 
         assertThat(limited.headers().firstValue("Retry-After")).contains("1");
         assertThat(fixture.call(router, "orders", "GET", "").statusCode()).isEqualTo(200);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.router.tchannel;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -94,7 +95,7 @@ class HyperbahnEndpointsTest extends RouterFixture {
         update(instance, "unad", "films");
 
         assertThat(discover(caller, "urn:Film", 1).isSetNoPeersAvailable()).isTrue();
-        await().atMost(PATIENCE).until(() -> {
+        await().until(() -> {
             caller.call("urn:Film", "");
             return caller.read() instanceof Frame.Failure failure && failure.code() == ErrorCode.DECLINED;
         });
@@ -144,7 +145,7 @@ class HyperbahnEndpointsTest extends RouterFixture {
         backend.accept().expectSilence();
         assertThat(names("mortal")).hasSize(1);
         backend.close();
-        await().atMost(PATIENCE).until(() -> names("mortal").isEmpty());
+        await().until(() -> names("mortal").isEmpty());
     }
 
     @Test

@@ -245,7 +245,7 @@ class RelayTest extends RouterFixture {
         Router router = start(RouterConfig.defaults().withRateLimit(new RateLimit(1, 0)), TChannelConfig.on(ANY_PORT));
         Peer caller = caller(router.address(TChannelListener.PROTOCOL));
 
-        await().atMost(PATIENCE).until(() -> {
+        await().until(() -> {
             caller.call("limited", "");
             return caller.read() instanceof Frame.Failure failure && failure.code() == ErrorCode.BUSY;
         });

@@ -1,21 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.router.tchannel;
 
-import io.tagbahn.client.CallConfig;
 import io.tagbahn.client.RegistryClient;
-import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Tag;
 import io.tagbahn.net.Addresses;
 import io.tagbahn.router.Router;
 import io.tagbahn.router.RouterConfig;
 import io.tagbahn.server.node.Node;
-import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.node.TestNodes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -28,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** One registry node for a test class, and routers, instances and callers that are closed after each test. */
 abstract class RouterFixture {
 
-    static final Duration PATIENCE = Duration.ofMillis(Peer.PATIENCE_MILLIS);
     static final InetSocketAddress ANY_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     static RegistryClient registry;
@@ -38,14 +35,8 @@ abstract class RouterFixture {
 
     @BeforeAll
     static void startRegistry(@TempDir Path folder) {
-        node = Node.start(NodeConfig.parse(Map.of(
-                "node.listen", "127.0.0.1:0",
-                "cluster.listen", "127.0.0.1:0",
-                "http.listen", "off",
-                "node.data-dir", folder.toString())));
-        registry = RegistryClient.connect(RegistryClientConfig.defaults()
-                .withRegistries(Addresses.format(node.address()))
-                .withCall(CallConfig.defaults().withReadTimeout(PATIENCE).withWriteTimeout(PATIENCE)));
+        node = TestNodes.start(folder, Map.of("http.listen", "off"));
+        registry = RegistryClient.connect(TestClients.config().withRegistries(Addresses.format(node.address())));
     }
 
     @AfterAll

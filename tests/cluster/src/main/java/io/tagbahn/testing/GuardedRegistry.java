@@ -1,16 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.testing;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.client.RegistryClient;
-import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.client.TestClients;
 import io.tagbahn.client.TlsConfig;
 import io.tagbahn.model.NewToken;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.model.TokenRequest;
 import io.tagbahn.server.access.Token;
+import io.tagbahn.server.node.RegistryCluster;
 import io.tagbahn.server.node.disk.TokenInbox;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +20,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -31,7 +32,6 @@ import java.util.concurrent.TimeUnit;
 /** An in-process node that requires TLS and tokens, with an operator client. */
 public final class GuardedRegistry implements AutoCloseable {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String ALIAS = "node";
     private static final String PASSWORD = "changeit";
 
@@ -42,7 +42,7 @@ public final class GuardedRegistry implements AutoCloseable {
     private GuardedRegistry(RegistryCluster cluster, Path authority, String operatorToken) {
         this.cluster = cluster;
         this.authority = authority;
-        this.operator = RegistryClient.connect(RegistryClientConfig.defaults()
+        this.operator = RegistryClient.connect(TestClients.config()
                 .withRegistries(cluster.addresses())
                 .withTls(TlsConfig.trusting(authority))
                 .withToken(operatorToken));
@@ -76,8 +76,7 @@ public final class GuardedRegistry implements AutoCloseable {
                 certificate,
                 first.toNewToken(List.of()).token());
         try {
-            await().atMost(PATIENCE)
-                    .ignoreExceptions()
+            await().ignoreExceptions()
                     .until(() -> !registry.operator.tokens().list().isEmpty());
         } catch (RuntimeException e) {
             registry.close();

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.testing;
 
+import io.tagbahn.server.node.RegistryCluster;
+import io.tagbahn.testsupport.FreePorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A cluster with one process per node. Nodes keep their addresses and data across restarts. */
 public final class RegistryProcesses implements AutoCloseable {
@@ -20,7 +23,11 @@ public final class RegistryProcesses implements AutoCloseable {
 
     /** Starts a cluster and waits until all nodes are ready. */
     public static RegistryProcesses start(Path folder, int size) {
-        RegistryProcesses cluster = new RegistryProcesses(folder, RegistryCluster.freeAddresses(size));
+        RegistryProcesses cluster = new RegistryProcesses(
+                folder,
+                Stream.generate(() -> "127.0.0.1:" + FreePorts.next())
+                        .limit(size)
+                        .toList());
         try {
             for (int place = 0; place < size; place++) {
                 cluster.nodes.add(cluster.run(place));
@@ -37,9 +44,17 @@ public final class RegistryProcesses implements AutoCloseable {
                 .filter(each -> each != place)
                 .mapToObj(addresses::get)
                 .toList();
-        String[] settings = RegistryCluster.settings(folder, place, addresses.get(place), seeds).entrySet().stream()
-                .map(setting -> setting.getKey() + '=' + setting.getValue())
-                .toArray(String[]::new);
+        String[] settings = {
+            RegistryCluster.dataDirectory(folder, place).toString(),
+            "node.id=node-" + place,
+            "node.listen=" + addresses.get(place),
+            "node.drain=1s",
+            "cluster.seeds=" + String.join(",", seeds),
+            "cluster.settle=1s",
+            "cluster.repair-interval=500ms",
+            "cluster.handover=10s",
+            "http.listen=off"
+        };
         return ChildProcess.start(folder, "node-process-" + place, NodeProcess.class, settings);
     }
 

@@ -20,10 +20,9 @@ import io.tagbahn.openapi.model.StatusChange;
 import io.tagbahn.openapi.model.StatusWord;
 import io.tagbahn.openapi.model.TokenRequest;
 import io.tagbahn.server.node.Node;
-import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.node.TestNodes;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -37,8 +36,7 @@ final class GeneratedClientTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) {
-        node = Node.start(NodeConfig.parse(
-                Map.of("node.listen", "127.0.0.1:0", "node.data-dir", folder.toString(), "admission.mode", "observe")));
+        node = TestNodes.start(folder);
         CLIENT.updateBaseUri(
                 "http://127.0.0.1:" + node.httpAddress().orElseThrow().getPort());
         CLIENT.setReadTimeout(Duration.ofMinutes(1));

@@ -14,8 +14,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 class ExampleTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-
     @RegisterExtension
     final TagbahnExtension tagbahn = new TagbahnExtension();
 
@@ -32,10 +30,10 @@ class ExampleTest {
         BookShop old = BookShop.open(registry, "old", drain);
         try (Reader reader = new Reader(registry, CallTarget.named("bookshop"))) {
             // The first call may time out while classes load.
-            await().atMost(PATIENCE).ignoreExceptions().until(() -> reader.read("x"), "old sells x"::equals);
+            await().ignoreExceptions().until(() -> reader.read("x"), "old sells x"::equals);
             try (SteadyCalls calls = new SteadyCalls(() -> reader.read("x"));
                     BookShop next = BookShop.open(registry, "next", drain)) {
-                await().atMost(PATIENCE).until(() -> calls.answersByServer().containsKey("next sells x"));
+                await().until(() -> calls.answersByServer().containsKey("next sells x"));
                 old.close();
                 assertThat(next).isNotNull();
                 assertThat(calls.failures()).isEmpty();

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.transport;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.client.DirectExecutor;
 import io.tagbahn.client.RegistryClient;
-import io.tagbahn.client.TestNodes;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Unreachable;
@@ -65,7 +65,7 @@ class CallbacksTest {
         RegistryClient client = RegistryClient.connect("127.0.0.1:1");
         client.close();
         assertThat(client.statusAsync().toCompletableFuture())
-                .failsWithin(TestNodes.PATIENCE)
+                .failsWithin(PATIENCE)
                 .withThrowableThat()
                 .withCauseInstanceOf(Unreachable.class);
     }

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.transport;
 
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.client.SteppedTimer;
-import io.tagbahn.client.TestNodes;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.rpc.PingPace;
@@ -14,6 +15,7 @@ import io.tagbahn.rpc.RpcLimits;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.server.node.TestNodes;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.NodeStatus;
 import java.net.InetAddress;
@@ -73,12 +75,12 @@ class ThriftPollsTest {
     private long secondDeadlineMillis(Duration delay, NodeStatus status) {
         startPoll();
         timer.run(Duration.ofSeconds(1).plus(delay));
-        TestNodes.await().until(() -> pings.size() == 1);
+        await().until(() -> pings.size() == 1);
         assertThat(pings.get(0).deadlineMillis()).isEqualTo(1_500);
         pings.get(0).response().complete(new Discovery.status_result().setSuccess(status));
-        TestNodes.await().until(() -> !pace.busySilence().isZero());
+        await().until(() -> !pace.busySilence().isZero());
         timer.run(Duration.ofSeconds(1));
-        TestNodes.await().until(() -> pings.size() == 2);
+        await().until(() -> pings.size() == 2);
         return pings.get(1).deadlineMillis();
     }
 
@@ -99,10 +101,10 @@ class ThriftPollsTest {
 
     @Test
     void nodeWithFewConnectionsAsksForTheFastestPace(@TempDir Path folder) {
-        try (Node node = TestNodes.start(folder, 0);
+        try (Node node = TestNodes.start(folder);
                 RpcClient client = connect(node.address())) {
             CompletableFuture<Discovery.status_result> result = client.call(
-                            "status", new Discovery.status_args(), Discovery.status_result::new, TestNodes.PATIENCE)
+                            "status", new Discovery.status_args(), Discovery.status_result::new, PATIENCE)
                     .toCompletableFuture();
             assertThat(result.join().getSuccess().getPingMillis()).isEqualTo(1_000);
         }

@@ -69,6 +69,7 @@ public final class RequestGuard {
     private final CurrentOntologies closure;
     private final String node;
     private final LongSupplier ticker;
+    private final Duration timeoutMin;
     private final Namespaces namespaces = new Namespaces();
     private final Denials denials = new Denials();
     private final DenialLog denialLog = new DenialLog(this);
@@ -82,13 +83,15 @@ public final class RequestGuard {
     /**
      * @param access authenticates tokens
      * @param node this node's id
+     * @param timeoutMin the least timeout of a request that has no deadline
      */
-    public RequestGuard(Access access, NodeData data, String node, LongSupplier ticker) {
+    public RequestGuard(Access access, NodeData data, String node, LongSupplier ticker, Duration timeoutMin) {
         this.access = access;
         this.data = data;
         this.closure = new CurrentOntologies(data);
         this.node = node;
         this.ticker = ticker;
+        this.timeoutMin = timeoutMin;
         this.callers = new CallerRecord(new CallerRecord.Sources(
                 access, namespaces, data::cluster, this::closure, ticker, this::checkDeadline));
         namespaces.onChange(polls::endDenied);
@@ -297,8 +300,9 @@ public final class RequestGuard {
             }
         }
         long arrivalNanos = ticker.getAsLong();
-        return Span.carried(
-                        closure.await(context.deadline().orElse(defaultTimeout).dividedBy(2)))
+        return Span.carried(closure.await(context.deadline()
+                        .orElse(atLeastMinimum(defaultTimeout))
+                        .dividedBy(2)))
                 .thenCompose(released -> run(deductWait(arrivalNanos, context), permission, defaultTimeout, call));
     }
 
@@ -312,7 +316,7 @@ public final class RequestGuard {
         }
         try {
             return call.start(
-                    ticker.getAsLong() + nanos(context.deadline().orElse(defaultTimeout)),
+                    ticker.getAsLong() + nanos(context.deadline().orElse(atLeastMinimum(defaultTimeout))),
                     new Gateway(this, caller, context));
         } catch (InvalidArgument e) {
             if (!UnknownName.caused(e)) {
@@ -320,6 +324,10 @@ public final class RequestGuard {
             }
             return data.withSuggestions(e).thenCompose(CompletableFuture::failedFuture);
         }
+    }
+
+    private Duration atLeastMinimum(Duration timeout) {
+        return timeout.compareTo(timeoutMin) < 0 ? timeoutMin : timeout;
     }
 
     private void checkPhase() {
@@ -340,7 +348,7 @@ public final class RequestGuard {
     /** Returns the deadline of a read that precedes a write. A home that hangs must not use up the write's time. */
     long preliminaryDeadline(long deadlineNanos) {
         long nowNanos = ticker.getAsLong();
-        return nowNanos + Math.min(READ_DEADLINE_DEFAULT.toNanos(), (deadlineNanos - nowNanos) / 2);
+        return nowNanos + Math.min(atLeastMinimum(READ_DEADLINE_DEFAULT).toNanos(), (deadlineNanos - nowNanos) / 2);
     }
 
     private static Overloaded deadlineExceeded() {

@@ -14,7 +14,7 @@ import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.node.Node;
-import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.node.TestNodes;
 import io.tagbahn.server.node.disk.TokenInbox;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.wire.WireErrors;
@@ -69,11 +69,7 @@ class OtherLanguagesIT {
 
     @BeforeEach
     void startNodes() {
-        node = Node.start(NodeConfig.parse(Map.of(
-                "node.listen",
-                "127.0.0.1:0",
-                "node.data-dir",
-                folder.resolve("data").toString())));
+        node = TestNodes.start(folder.resolve("data"));
         loops = EventLoops.start("errors", 1, System::nanoTime);
         nodeInTrouble = RpcServer.start(
                 loops,
@@ -123,17 +119,9 @@ class OtherLanguagesIT {
         Token.Created token = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());
         TokenInbox.of(data).put(token.token());
         node.close();
-        node = Node.start(NodeConfig.parse(Map.of(
-                "node.listen",
-                "127.0.0.1:0",
-                "node.data-dir",
-                data.toString(),
-                "access.mode",
-                "tokens",
-                "tls.cert",
-                certificate.toString(),
-                "tls.key",
-                certificate + ".key")));
+        node = TestNodes.start(
+                data,
+                Map.of("access.mode", "tokens", "tls.cert", certificate.toString(), "tls.key", certificate + ".key"));
         access.put("TAGBAHN_TOKEN", token.text().reveal());
         access.put("TAGBAHN_TLS_CA", certificate.toString());
         assertThat(run(client, command)).contains("watch update: 0 instances", "deregistered");
@@ -206,8 +194,7 @@ class OtherLanguagesIT {
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
-        builder.environment()
-                .put("TAGBAHN_REGISTRY", "127.0.0.1:" + node.address().getPort());
+        builder.environment().put("TAGBAHN_REGISTRY", TestNodes.address(node));
         builder.environment()
                 .put("TAGBAHN_ERRORS", "127.0.0.1:" + nodeInTrouble.address().getPort());
         builder.environment()

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.health.probe;
 
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
@@ -282,9 +282,11 @@ class NettyProberTest {
 
     @Test
     void nameThatDoesNotResolveFailsAndOnlyAnAnswerProvesTheNetwork() throws Exception {
-String noSuchName = catchThrowable(() -> InetAddress.getAllByName("gone..invalid")).getMessage();
+        String noSuchName =
+                catchThrowable(() -> InetAddress.getAllByName("gone..invalid")).getMessage();
         NettyProber.Resolver resolver = name -> {
-            throw new UnknownHostException(name + ": " + (name.equals("gone") ? noSuchName : "Temporary failure in name resolution"));
+            throw new UnknownHostException(
+                    name + ": " + (name.equals("gone") ? noSuchName : "Temporary failure in name resolution"));
         };
         try (NettyProber unresolved = new NettyProber(HERE, 8, resolver)) {
             assertThat(found(unresolved, instance(new HealthProbe.Tcp(), "gone", 80)))

@@ -61,7 +61,7 @@ class OntologyServiceTest {
     });
     private final ServiceLimits limits = new ServiceLimits(10, 10, 10, ServiceLimits.RESPONSE_BYTES_MIN);
     private final RequestGuard guard =
-            new RequestGuard(Access.open(), SingleNodeCluster.data(cluster, meaning), "n", nanos::get);
+            new RequestGuard(Access.open(), SingleNodeCluster.data(cluster, meaning), "n", nanos::get, Duration.ZERO);
 
     private final OntologyService service = new OntologyService(guard, limits);
     private final CompletableFuture<Void> held = new CompletableFuture<>();
@@ -129,7 +129,7 @@ class OntologyServiceTest {
 
         held.complete(null);
         // The second change waits on a timer before it asks for the lock again.
-        Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> {
+        Awaitility.await().until(() -> {
             List.copyOf(timers).stream().filter(timers::remove).forEach(Runnable::run);
             return second.toCompletableFuture().isDone();
         });

@@ -69,8 +69,8 @@ class RegistryServiceTest {
             });
     private final InferenceEngine meaning = SingleNodeCluster.meaning(System::nanoTime);
     private final Cluster cluster = SingleNodeCluster.of(replica, System::nanoTime, InstantSource.system());
-    private final RequestGuard guard =
-            new RequestGuard(Access.open(), SingleNodeCluster.data(cluster, meaning), "n", System::nanoTime);
+    private final RequestGuard guard = new RequestGuard(
+            Access.open(), SingleNodeCluster.data(cluster, meaning), "n", System::nanoTime, Duration.ZERO);
     private final RegistryService service =
             new RegistryService(guard, new NodeInfo("n", "1", System.nanoTime(), () -> 1, Optional::empty), LIMITS);
     private final DiscoveryService discovery = new DiscoveryService(guard, LIMITS);

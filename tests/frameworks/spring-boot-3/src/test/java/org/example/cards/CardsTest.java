@@ -8,7 +8,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.tagbahn.client.SemanticIndex;
 import io.tagbahn.junit.TagbahnExtension;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -32,16 +31,13 @@ class CardsTest {
 
     @Test
     void checkoutKeepsWorkingWhileTheRegistryIsDown(@Autowired Cards cards, @Autowired MeterRegistry meters) {
-        await().atMost(Duration.ofSeconds(60))
-                .ignoreExceptions()
-                .until(() -> cards.checkout().block(), "paid by card"::equals);
+        await().ignoreExceptions().until(() -> cards.checkout().block(), "paid by card"::equals);
         // Inference in the client runs Jena on the library versions that Spring Boot manages.
         assertThat(SemanticIndex.over(tagbahn.client())
                         .discover("https://shop.example/ns#payment")
                         .instances())
                 .hasSize(1);
-        await().atMost(Duration.ofSeconds(60))
-                .ignoreExceptions()
+        await().ignoreExceptions()
                 .until(() ->
                         meters.get("tagbahn.client.registration.alive").gauge().value() == 1);
 
