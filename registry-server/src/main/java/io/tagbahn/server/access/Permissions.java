@@ -9,12 +9,12 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.PartialHeartbeat;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.ServiceName;
-import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.description.DescriptionText;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -280,24 +280,13 @@ public final class Permissions {
                         && !isForeign(limits, instance.serviceName().value()))
                 .map(limits -> tags.stream()
                         .filter(tag -> !allowsTag(limits, new TokenReach(limits, closure), instance, tag))
-                        .map(tag -> limitAllowing(tag, closure))
+                        .flatMap(new TokenReach(limits, closure)::limitsAllowing)
+                        .distinct()
                         .toList())
                 .min(Comparator.comparingInt(List::size))
                 .filter(missing -> !missing.isEmpty())
                 .map(missing -> "; the rule would need '" + abbreviate(String.join(" ", missing)) + "'")
                 .orElse("");
-    }
-
-    /** Returns the narrowest limit that allows a tag, as a rule spells it. */
-    private static String limitAllowing(Tag tag, Closure closure) {
-        String key = "tag";
-        if (tag instanceof Statement) {
-            key = "tag-prefix";
-        } else if (tag instanceof Iri iri && (closure.knows(iri) || !TokenReach.isNameLike(iri))) {
-            key = "concept";
-        }
-        String value = tag.spelling();
-        return key + "=" + (value.matches("[^\\s\",]*") ? value : '"' + value.replaceAll("[\"\\\\]", "\\\\$0") + '"');
     }
 
     /**
@@ -516,7 +505,7 @@ public final class Permissions {
     }
 
     static String abbreviate(Object value) {
-        String text = value.toString();
+        String text = DescriptionText.withOriginalNames(value.toString());
         return text.length() <= SHOWN_CHARS_MAX ? text : text.substring(0, SHOWN_CHARS_MAX) + "...";
     }
 }

@@ -2,6 +2,7 @@
 package io.tagbahn.server.access;
 
 import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Statement;
@@ -9,8 +10,10 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.description.OwnedIri;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Evaluates a token's limits against the ontologies. It answers three questions: what a registration may contain
@@ -21,6 +24,9 @@ import java.util.Optional;
  * with subject and object swapped (an inverse or symmetric property). {@code S a C} advertises C as a kind of S: C must
  * be within the limits, and S must be a superclass of C or within the limits itself, so that the statement cannot be
  * found under an unrelated term.
+ *
+ * <p>The nodes that a description owns count as its provider. A reasoner reads a description whole or not at all, so limits
+ * that cover the provider show all of its statements, whatever their objects.
  *
  * <p>Removing a concept takes nothing away: a removed term keeps its last place, and a removed concept its last members.
  * Moving a term out of the limits does, except from the registrations that are older than the change.
@@ -96,6 +102,7 @@ final class TokenReach {
      */
     private boolean reaches(Tag entry, List<Iri> placedAt) {
         return covers(entry)
+                || (entry instanceof Statement statement && coversProviderOf(statement.subject()))
                 || limits.names().contains(entry.spelling())
                 || (isNameLike(entry) && coversName(limits, entry.spelling()))
                 || coversAny(placedAt);
@@ -148,25 +155,76 @@ final class TokenReach {
         return shape.subject().filter(this::coversTerm).isPresent();
     }
 
-    /** A tag prefix covers the subject of a statement. It covers the object only if it extends into the object. */
     private boolean coversStatement(Statement statement) {
-        String spelling = statement.spelling();
+        return coversSubject(statement) && coversObject(statement);
+    }
+
+    private boolean coversSubject(Statement statement) {
         Iri subject = statement.subject();
-        boolean coversSubject = hasTagPrefix(spelling) || coversTerm(subject);
-        if (!(statement.object() instanceof Iri object)) {
-            return coversSubject;
+        return hasTagPrefix(statement.spelling())
+                || coversTerm(subject)
+                || coversProviderOf(subject)
+                || (statement.predicate().equals(Statement.RDF_TYPE)
+                        && statement.object() instanceof Iri type
+                        && (subject.equals(ANYTHING) || isUnder(type, subject)));
+    }
+
+    /** A tag prefix covers the object only if it extends into the object. An object that is not advertised needs no limit. */
+    private boolean coversObject(Statement statement) {
+        if (!(statement.object() instanceof Iri object) || coversTerm(object)) {
+            return true;
         }
+        String spelling = statement.spelling();
         int objectAt = spelling.lastIndexOf('<') + 1;
-        boolean coversObject = coversTerm(object)
-                || limits.tagPrefixes().stream()
-                        .anyMatch(prefix -> prefix.length() > objectAt && spelling.startsWith(prefix));
-        if (statement.predicate().equals(Statement.RDF_TYPE)) {
-            return coversObject && (coversSubject || subject.equals(ANYTHING) || isUnder(object, subject));
+        if (limits.tagPrefixes().stream()
+                .anyMatch(prefix -> prefix.length() > objectAt && spelling.startsWith(prefix))) {
+            return true;
         }
-        return coversSubject
-                && (coversObject
-                        || !closure.answersExchanged(statement.predicate())
-                        || closure.history().wasOneWay(statement.predicate(), generation));
+        return !statement.predicate().equals(Statement.RDF_TYPE)
+                && (!closure.answersExchanged(statement.predicate())
+                        || closure.history().wasOneWay(statement.predicate(), generation)
+                        || providerOf(statement.subject())
+                                .equals(providerOf(object).or(() -> Optional.of(object))));
+    }
+
+    private boolean coversProviderOf(Iri node) {
+        return providerOf(node)
+                .filter(provider -> coversTerm(provider) || hasTagPrefix(provider.ntriples() + " "))
+                .isPresent();
+    }
+
+    /** Returns the original IRI of the provider whose description owns a node. */
+    private static Optional<Iri> providerOf(Iri node) {
+        try {
+            return OwnedIri.parse(node.value()).map(owned -> new Iri(owned.originalProvider()));
+        } catch (InvalidArgument e) {
+            return Optional.empty(); // the IRI only looks like a generated one
+        }
+    }
+
+    /** Returns the narrowest limits that would allow a denied tag, as a rule spells them. Those for a description outlast its digest. */
+    Stream<String> limitsAllowing(Tag tag) {
+        if (!(tag instanceof Statement statement)) {
+            boolean isConcept = tag instanceof Iri iri && (closure.knows(iri) || !isNameLike(iri));
+            return Stream.of(limit(isConcept ? "concept" : "tag", tag));
+        }
+        Optional<Iri> provider = providerOf(statement.subject());
+        if (provider.isEmpty()) {
+            return Stream.of(limit("tag-prefix", tag));
+        }
+        Stream.Builder<String> missing = Stream.builder();
+        if (!coversSubject(statement)) {
+            missing.add(limit("tag-prefix", provider.get()));
+        }
+        if (!coversObject(statement) && statement.object() instanceof Iri object) {
+            missing.add(limit("concept", object));
+        }
+        return missing.build();
+    }
+
+    private static String limit(String key, Tag tag) {
+        String value = tag.spelling();
+        return key + "=" + (value.matches("[^\\s\",]*") ? value : '"' + value.replaceAll("[\"\\\\]", "\\\\$0") + '"');
     }
 
     private boolean isUnder(Iri term, Iri concept) {
