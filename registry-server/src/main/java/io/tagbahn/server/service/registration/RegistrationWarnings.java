@@ -11,12 +11,15 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagWarning;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Concepts;
+import io.tagbahn.semantics.description.DescriptionText;
+import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.server.cluster.write.WriteResult;
 import io.tagbahn.server.protocol.OperatorOverride;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +35,8 @@ final class RegistrationWarnings {
     private final RegisterRequest request;
     private final Closure closure;
     private @Nullable Set<Iri> offered;
+    private @Nullable Set<String> messages;
+    private boolean hasDescription;
 
     RegistrationWarnings(RegisterRequest request, Closure closure) {
         this.request = request;
@@ -137,6 +142,19 @@ final class RegistrationWarnings {
                 tag.spelling(),
                 "looks like the concept " + name + (meant.size() > 1 ? " and " + (meant.size() - 1) + " more" : "")
                         + ", but does not join it; " + fix));
+    }
+
+    /**
+     * Returns whether a registration with a description has already had this warning for another tag. Its author wrote one
+     * document, and needs no warning for each use of a term.
+     */
+    boolean isRepeated(TagWarning warning) {
+        if (messages == null) {
+            messages = new HashSet<>();
+            hasDescription = request.tags().stream()
+                    .anyMatch(tag -> tag instanceof Statement statement && OwnedIri.isOwned(statement.subject()));
+        }
+        return hasDescription && !messages.add(DescriptionText.withOriginalNames(warning.message()));
     }
 
     /** Computed on demand, because few registrations have a tag that looks like a concept. */

@@ -161,6 +161,9 @@ public final class RegistryService {
                         likelyMistakes.ofConceptLike(tag).map(List::of).orElseGet(() -> closure.warnings(tag)));
             }
             for (TagWarning warning : tagWarnings) {
+                if (likelyMistakes.isRepeated(warning)) {
+                    continue;
+                }
                 bytes += Utf8.length(warning.tag()) + Utf8.length(warning.message()) + 2 * ServiceLimits.HEADER_BYTES;
                 if (warnings.size() == WARNINGS_MAX || bytes > limits.answerBytesMax() / 2) {
                     return warnings;
