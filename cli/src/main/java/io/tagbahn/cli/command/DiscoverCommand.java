@@ -266,7 +266,7 @@ public final class DiscoverCommand implements Callable<Integer> {
     private int runQuery() {
         if (subjects || inference == Inference.CLIENT || !ontologies.isEmpty() || reasoner.isGiven()) {
             throw new UsageError("a query over several terms runs in the registry and does not match subjects:"
-                    + " remove --subjects, --infer, --ontology, --reasoner and --with-tags");
+                    + " remove --subjects, --infer, --ontology, --without-ontology, --reasoner and --with-tags");
         }
         TermExpander terms = termOptions.terms();
         List<String> required = new ArrayList<>(tags);

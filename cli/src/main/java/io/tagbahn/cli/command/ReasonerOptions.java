@@ -5,11 +5,14 @@ import io.tagbahn.cli.console.HelpGroup;
 import io.tagbahn.cli.console.HelpGroup.Section;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.ReasoningLimits;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +24,7 @@ final class ReasonerOptions {
 
     private static final String REASONER = "--reasoner";
     private static final String WITH_TAGS = "--with-tags";
+    private static final String WITHOUT_ONTOLOGY = "--without-ontology";
     private static final String TIMEOUT = "--reasoner-timeout";
     private static final String FACTS = "--reasoner-facts";
 
@@ -33,6 +37,12 @@ final class ReasonerOptions {
     @Option(names = WITH_TAGS, description = "Let the reasoner also read the namespace's statement tags as facts.")
     private boolean withTags;
 
+    @Option(
+            names = WITHOUT_ONTOLOGY,
+            paramLabel = "IRI",
+            description = "Hide this ontology from the reasoner. Its stated hierarchy still matches. Repeatable.")
+    private List<String> hiddenOntologies = new ArrayList<>();
+
     @Option(names = TIMEOUT, paramLabel = "DURATION", description = "Stop the reasoner after this time (default: 60s).")
     private @Nullable Duration timeout;
 
@@ -43,14 +53,14 @@ final class ReasonerOptions {
     private @Nullable Integer facts;
 
     boolean isGiven() {
-        return reasoner != null || withTags;
+        return reasoner != null || withTags || !hiddenOntologies.isEmpty();
     }
 
     /** The selected reasoner; reads its rules file. */
     Optional<Reasoning> reasoning() {
         if (reasoner == null) {
-            if (withTags) {
-                throw new UsageError(WITH_TAGS + " needs " + REASONER);
+            if (isGiven()) {
+                throw new UsageError((withTags ? WITH_TAGS : WITHOUT_ONTOLOGY) + " needs " + REASONER);
             }
             if (timeout != null || facts != null) {
                 throw new UsageError((timeout != null ? TIMEOUT : FACTS) + " needs " + REASONER);
@@ -59,7 +69,18 @@ final class ReasonerOptions {
         }
         ReasoningLimits limits = limits();
         Reasoning reasoning = named(reasoner).withLimits(limits);
+        for (String ontology : hiddenOntologies) {
+            reasoning = reasoning.withoutOntology(ontologyIri(ontology));
+        }
         return Optional.of(withTags ? reasoning.withTags() : reasoning);
+    }
+
+    private static Iri ontologyIri(String text) {
+        try {
+            return new Iri(text.strip().replaceFirst("^<(.*)>$", "$1"));
+        } catch (InvalidArgument e) {
+            throw e.at(WITHOUT_ONTOLOGY);
+        }
     }
 
     private ReasoningLimits limits() {
