@@ -16,6 +16,7 @@ import { weightForm, weightText } from './weight.js';
  * @typedef {Instance & { ownStatus: string, operatorStatus?: string, operatorReason?: string, tags: string[], generation: number,
  *   leaseMillis: number, leaseLeftMillis: number, persistent?: boolean, health?: string, healthReason?: string,
  *   operatorChangedBy?: string, operatorChangedAtMillis?: number, failingSinceMillis?: number, actions?: string[],
+ *   description?: string, otherTags?: string[],
  *   weightOverride?: { ownWeight: number, reason?: string, changedBy?: string } }} Registration
  */
 
@@ -56,6 +57,7 @@ export async function details(id, signal, changed) {
   const trouble = new Trouble();
   const facts = h('dl', { class: 'facts' }, h('dt', null, 'Loading…'));
   const metadata = h('div');
+  const description = h('div');
   const tags = h('div');
   const closed = new AbortController();
   let most = PAGE;
@@ -70,9 +72,11 @@ export async function details(id, signal, changed) {
     const mark = JSON.stringify([found.tags, most]);
     if (mark !== shownTags) {
       shownTags = mark;
-      put(tags, h('h3', null, `Tags (${found.tags.length})`), h('ul', { class: 'plain' },
-        found.tags.slice(0, most).map(each => h('li', null, h('a', { href: link('query', { all: each }), title: each }, said(each, 'code'))))),
-      found.tags.length > most && button('More', () => {
+      const listed = found.otherTags ?? found.tags;
+      put(description, ...(found.description ? [h('h3', null, 'Description'), h('pre', { tabindex: 0 }, found.description)] : []));
+      put(tags, h('h3', null, `${found.description ? 'Other tags' : 'Tags'} (${listed.length})`), h('ul', { class: 'plain' },
+        listed.slice(0, most).map(each => h('li', null, h('a', { href: link('query', { all: each }), title: each }, said(each, 'code'))))),
+      listed.length > most && button('More', () => {
         most += PAGE;
         void show();
       }, { class: 'more' }));
@@ -84,7 +88,7 @@ export async function details(id, signal, changed) {
   };
   const operate = statusForm(id, refresh);
   const weigh = weightForm(path(id, '/weight'), refresh);
-  const open = dialog(id, [trouble.element, facts, operate, weigh.element, metadata, tags], 'details');
+  const open = dialog(id, [trouble.element, facts, operate, weigh.element, metadata, description, tags], 'details');
   open.addEventListener('close', () => closed.abort());
   signal.addEventListener('abort', () => open.close());
   await poll(closed.signal, AGAIN_MILLIS, show, problem => trouble.show(problem));

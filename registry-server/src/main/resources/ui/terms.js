@@ -5,6 +5,13 @@ import { keptPrefixes } from './kept.js';
 
 const TYPE = 'http://www.w3.org/1999/02/22-rdf-syntax-ns#type';
 
+/** A description states the types of nodes other than its provider with this predicate. */
+const NODE_TYPE = 'https://tagbahn.io/ns#type';
+const UNNAMED_PROVIDER = /^urn:tagbahn:provider(?:-r(.*))?$/;
+
+/** An IRI that a description has generated, as OwnedIri.java defines it. */
+const OWNED = /^(.+)(?:~d|\/~h)[0-9a-f]{20}-\d+(?:-(b\d+)|-r([\w.*%-]*))?$/;
+
 /** @type {[string, string][]} */
 const KNOWN = [
   ['rdf', 'http://www.w3.org/1999/02/22-rdf-syntax-ns#'],
@@ -94,8 +101,16 @@ export function short(term) {
     return term;
   }
   const iri = term.replace(/^<|>$/g, '');
-  if (iri === TYPE) {
+  if (iri === TYPE || iri === NODE_TYPE) {
     return 'a';
+  }
+  const [, provider, blank, relative] = OWNED.exec(iri) ?? [];
+  if (provider) {
+    return blank ? '_:' + blank : relative === undefined ? short(provider) : reference(relative);
+  }
+  const unnamed = UNNAMED_PROVIDER.exec(iri);
+  if (unnamed) {
+    return reference(unnamed[1] ?? '');
   }
   for (const [prefix, start] of prefixes()) {
     if (iri.startsWith(start) && iri.length > start.length) {
@@ -104,6 +119,15 @@ export function short(term) {
   }
   const last = /[#/:]([^#/:]+)[#/:]?$/.exec(iri);
   return last && iri !== last[1] ? last[1] : iri;
+}
+
+/** @param {string} encoded a percent-encoded relative IRI */
+function reference(encoded) {
+  try {
+    return '<' + decodeURIComponent(encoded) + '>';
+  } catch {
+    return '<' + encoded + '>';
+  }
 }
 
 /**

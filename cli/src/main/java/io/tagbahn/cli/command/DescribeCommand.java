@@ -14,6 +14,7 @@ import io.tagbahn.model.HealthCheck;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.ListedInstance;
+import io.tagbahn.semantics.description.DescriptionText;
 import io.tagbahn.text.Durations;
 import java.time.Duration;
 import java.time.Instant;
@@ -79,9 +80,18 @@ public final class DescribeCommand implements Callable<Integer> {
                 environment.out().json(toJson(found.get(0)));
             } else {
                 Table.print(environment.out(), rows(found.get(0)));
+                // A table would wrap long literals, and the result would not be Turtle.
+                turtle(found.get(0))
+                        .ifPresent(text -> environment
+                                .out()
+                                .line("Description:\n" + text.stripTrailing().replaceAll("(?md)^(?=.)", "  ")));
             }
         }
         return ExitCode.DONE;
+    }
+
+    private static Optional<String> turtle(ListedInstance listed) {
+        return DescriptionText.turtle(listed.tags(), Map.of());
     }
 
     private static List<List<String>> rows(ListedInstance listed) {
@@ -108,7 +118,7 @@ public final class DescribeCommand implements Callable<Integer> {
         add(rows, "Node", instance.locality().node());
         add(rows, "Zone", instance.locality().zone());
         add(rows, "Region", instance.locality().region());
-        add(rows, "Tags", listed.tags());
+        add(rows, "Tags", DescriptionText.otherTags(listed.tags()));
         add(rows, "Metadata", pairs(instance.metadata()));
         add(rows, "Generation", List.of(Long.toString(listed.generation())));
         return rows;
@@ -171,6 +181,7 @@ public final class DescribeCommand implements Callable<Integer> {
         document.addProperty(
                 "leaseMillis", listed.lease().map(Duration::toMillis).orElse(null));
         document.addProperty("generation", listed.generation());
+        document.addProperty("description", turtle(listed).orElse(null));
         return document;
     }
 

@@ -13,6 +13,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.semantics.Reasons;
+import io.tagbahn.semantics.description.DescriptionText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -158,7 +159,8 @@ record DiscoveryReport(List<Found> matches, DegradedReason degradedReason, List<
     }
 
     static String shown(String tag, TermExpander terms) {
-        return terms.abbreviate(tag.startsWith("<") || tag.indexOf(':') < 0 ? tag : "<" + tag + ">");
+        return terms.abbreviate(
+                tag.startsWith("<") || tag.indexOf(':') < 0 ? DescriptionText.withOriginalNames(tag) : "<" + tag + ">");
     }
 
     /** Says how a tag relates to a term, in the console's words. */

@@ -290,7 +290,7 @@ final class InstanceRoutes {
             Optional<List<String>> actions = wantsActions
                     ? Optional.of(registrations.allowedActions(call.context()).apply(found))
                     : Optional.empty();
-            return HttpReply.json(json -> JsonViews.registered(json, found, actions));
+            return HttpReply.json(json -> JsonViews.registeredInFull(json, found, actions));
         });
     }
 

@@ -17,6 +17,7 @@ import io.tagbahn.model.Member;
 import io.tagbahn.model.NodeStatus;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.TagWarning;
+import io.tagbahn.semantics.description.DescriptionText;
 import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.service.lookup.SemanticDiscoverResult;
@@ -158,6 +159,25 @@ final class JsonViews {
     static void registered(JsonGenerator json, RegistrationView registered, Optional<List<String>> actions)
             throws IOException {
         json.writeStartObject();
+        registrationFields(json, registered, actions);
+        json.writeEndObject();
+    }
+
+    /** Also writes the description, which would double the size of a listing. */
+    static void registeredInFull(JsonGenerator json, RegistrationView registered, Optional<List<String>> actions)
+            throws IOException {
+        json.writeStartObject();
+        registrationFields(json, registered, actions);
+        Optional<String> description = DescriptionText.turtle(registered.tags(), Map.of());
+        if (description.isPresent()) {
+            json.writeStringField("description", description.get());
+            texts(json, "otherTags", DescriptionText.otherTags(registered.tags()));
+        }
+        json.writeEndObject();
+    }
+
+    private static void registrationFields(
+            JsonGenerator json, RegistrationView registered, Optional<List<String>> actions) throws IOException {
         fields(json, registered.effective());
         json.writeStringField("status", registered.status().name());
         json.writeStringField("ownStatus", registered.instance().status().name());
@@ -188,7 +208,6 @@ final class JsonViews {
         if (actions.isPresent()) {
             texts(json, "actions", actions.get());
         }
-        json.writeEndObject();
     }
 
     private static void weightOverride(JsonGenerator json, ListedInstance.WeightInfo override) throws IOException {

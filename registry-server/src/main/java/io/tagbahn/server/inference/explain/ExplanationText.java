@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.inference.explain;
 
+import io.tagbahn.semantics.description.DescriptionText;
 import io.tagbahn.text.Plural;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -66,7 +67,7 @@ final class ExplanationText {
     }
 
     static String quoted(Object text) {
-        return "'" + abbreviated(text.toString()) + "'";
+        return "'" + abbreviated(DescriptionText.withOriginalNames(text.toString())) + "'";
     }
 
     static String abbreviated(String text) {
