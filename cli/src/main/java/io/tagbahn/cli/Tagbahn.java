@@ -31,6 +31,7 @@ import io.tagbahn.cli.command.ServicesCommand;
 import io.tagbahn.cli.command.SetStatusCommand;
 import io.tagbahn.cli.command.SetStatusCommand.Status;
 import io.tagbahn.cli.command.SetWeightCommand;
+import io.tagbahn.cli.command.ToTagsCommand;
 import io.tagbahn.cli.command.TokenCommand;
 import io.tagbahn.cli.command.WatchCommand;
 import io.tagbahn.cli.console.Environment;
@@ -191,6 +192,7 @@ final class Tagbahn {
         commands.put("instances", () -> new InstancesCommand(environment));
         commands.put("describe", () -> new DescribeCommand(environment));
         commands.put("concepts", () -> new ConceptsCommand(environment));
+        commands.put("to-tags", () -> new ToTagsCommand(environment));
         commands.put("names", () -> new NamesCommand(environment));
         commands.put("node", () -> new NodeCommand(environment));
         commands.put("members", () -> new MembersCommand(environment));

@@ -32,8 +32,10 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagWarning;
+import io.tagbahn.semantics.description.DescriptionText;
 import io.tagbahn.text.Durations;
 import io.tagbahn.text.Plural;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -73,6 +75,7 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  tagbahn register --name payments --address 10.0.0.5:8080 --concept card-payment",
+            "  tagbahn register --name acme --address 10.0.0.8:8080 --description acme.ttl",
             "  tagbahn register --name orders-db --address db.shop.example:5432 --persistent",
             "  tagbahn register --name web --address 10.0.0.5:8000 -- python3 -m http.server"
         })
@@ -137,6 +140,15 @@ public final class RegisterCommand implements Callable<Integer> {
             paramLabel = "FILE",
             description = "Add the tags in this file, one per line or as N-Triples. - reads standard input.")
     private @Nullable String tagsFile;
+
+    @Option(
+            names = "--description",
+            paramLabel = "FILE",
+            description = "Add the tags of the provider that this RDF file describes. - reads standard input.")
+    private @Nullable Path description;
+
+    @Mixin
+    private DescriptionOptions descriptionOptions = new DescriptionOptions();
 
     @Option(
             names = "--ttl",
@@ -232,6 +244,12 @@ public final class RegisterCommand implements Callable<Integer> {
         if (persistent && parsed.hasMatchedOption("--ttl")) {
             throw new UsageError("--persistent registers without a lease; omit --ttl");
         }
+        if (description == null && descriptionOptions.namesProvider()) {
+            throw new UsageError("--provider needs --description");
+        }
+        if (description != null && DescriptionOptions.isStandardInput(description) && "-".equals(tagsFile)) {
+            throw new UsageError("only one of --description and --tags-file can read standard input");
+        }
         if (command.isEmpty()) {
             return;
         }
@@ -291,6 +309,9 @@ public final class RegisterCommand implements Callable<Integer> {
                 environment.printWarning("--tags-file " + tagsFile + " contains no tags");
             }
             all.addAll(read);
+        }
+        if (description != null) {
+            all.addAll(descriptionOptions.tags(description, environment));
         }
         return List.copyOf(all);
     }
@@ -409,7 +430,8 @@ public final class RegisterCommand implements Callable<Integer> {
         long millis = TimeUnit.NANOSECONDS.toMillis(environment.nanos().getAsLong() - startNanos);
         warnings.stream()
                 .distinct()
-                .forEach(warning -> environment.printWarning(warning.tag() + ": " + warning.message()));
+                .forEach(warning -> environment.printWarning(
+                        DescriptionText.withOriginalNames(warning.tag() + ": " + warning.message())));
         if (json.isEnabled()) {
             environment.out().json(JsonOutput.of(grant, count, millis));
         } else {

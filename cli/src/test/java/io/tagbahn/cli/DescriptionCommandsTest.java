@@ -1,0 +1,249 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tagbahn.cli.TestingRun.Outcome;
+import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.Description;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the commands, the node's interfaces and limited tokens do with a description. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class DescriptionCommandsTest {
+
+    private static final String SHOP = "https://shop.example/ns#";
+    private static final String PREFIX = "@prefix : <" + SHOP + "> .\n";
+    private static final String EXAMPLES = "../examples/shop/";
+    private static final String ACME = EXAMPLES + "acme.ttl";
+    private static final String REGISTER = "register --once --ttl 1h --address 10.0.0.8:8080 ";
+    private static final String FAST =
+            "discover --concept fast-payment --with-tags --reasoner " + EXAMPLES + "fast.rules";
+
+    private Path folder;
+    private TestingShop shop;
+
+    @BeforeAll
+    void start(@TempDir Path temporary) {
+        folder = temporary;
+        shop = new TestingShop(folder, Map.of());
+        shop.succeed("ontology put " + EXAMPLES + "shop.yaml");
+        shop.succeed("ontology put " + EXAMPLES + "methods.ttl");
+        assertThat(shop.succeed(REGISTER + "--name acme --id acme-1 --tag eu --description " + ACME)
+                        .err())
+                .isEmpty();
+    }
+
+    @AfterAll
+    void stop() {
+        shop.close();
+    }
+
+    private String file(String turtle) throws IOException {
+        return Files.writeString(Files.createTempFile(folder, "provider", ".ttl"), PREFIX + turtle)
+                .toString();
+    }
+
+    private Outcome register(String token, String name, String turtle) throws IOException {
+        return TestingShop.run(
+                shop.node(), token, REGISTER + "--name " + name + " --id " + name + "-1 --description", file(turtle));
+    }
+
+    private String get(String path) throws IOException, InterruptedException {
+        return shop.get("http://127.0.0.1:" + shop.node().httpPort() + path);
+    }
+
+    /** Reads what {@code describe} prints as a description. */
+    private Description described(String token, String id) {
+        String out = TestingShop.run(shop.node(), token, "describe " + id).out();
+        assertThat(out).contains("Description:").doesNotContain("~", "\u001b");
+        return Description.read("printed.ttl", out.split("Description:", 2)[1].getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void printedTagsAndPrintedTurtleLoseNothing() throws IOException {
+        String turtle = "<> a :shipping ; :plan <#a> . <#a> :note 'two\\nlines \\u2028 \\u001b[0m \\u200b"
+                + " long".repeat(40) + "' .";
+        Description expected = Description.read(Path.of(file(turtle)));
+
+        Outcome printed = new TestingRun()
+                .input("\uFEFF" + PREFIX.replace("\n", "\r\n") + turtle)
+                .run("to-tags", "-");
+        assertThat(printed.out().lines().map(Tag::parse)).containsExactlyElementsOf(expected.tags());
+        assertThat(TestingRun.of("to-tags", "--json", file(turtle)).json().getAsJsonArray())
+                .map(tag -> Tag.parse(tag.getAsString()))
+                .containsExactlyElementsOf(expected.tags());
+
+        register(shop.root(), "post", turtle);
+        assertThat(described(shop.root(), "post-1")).isEqualTo(expected);
+    }
+
+    @Test
+    void providerChoosesAmongSeveralRoots() throws IOException {
+        String file = file(":one a :payment . :two a :shipping .");
+        Outcome refused = TestingRun.of("to-tags", file);
+        assertThat(refused.exitCode()).isEqualTo(2);
+        assertThat(refused.err()).contains("#one", "#two");
+
+        Outcome chosen = TestingRun.of("to-tags", file, "--provider", ":two");
+        assertThat(chosen.out()).contains("#two~");
+        assertThat(chosen.err()).hasLineCount(1).contains("#one");
+    }
+
+    @Test
+    void optionsThatWouldBeIgnoredAreRefused() {
+        Map.of(
+                        REGISTER + "--name x --provider :x",
+                        "--provider needs --description",
+                        REGISTER + "--name x --description - --tags-file -",
+                        "only one of",
+                        "discover --concept payment --without-ontology urn:x",
+                        "--without-ontology needs --reasoner")
+                .forEach((command, error) -> assertThat(TestingShop.run(shop.node(), shop.root(), command)
+                                .err())
+                        .contains(error));
+    }
+
+    @Test
+    void badFileNamesItsLineAndChangesNothing() throws IOException {
+        Outcome refused = register(shop.root(), "acme", ":acme-pay a :payment ;\n :settlementDays five .");
+
+        assertThat(refused.exitCode()).isEqualTo(2);
+        assertThat(refused.err()).contains(".ttl: line 3");
+        assertThat(described(shop.root(), "acme-1")).isEqualTo(Description.read(Path.of(ACME)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "describe acme-1",
+                FAST + " --explain",
+                "discover --all payment --all eu --explain",
+                "discover --concept payment --why acme"
+            })
+    void peopleSeeTheOriginalNames(String command) {
+        Outcome outcome = shop.succeed(command);
+        assertThat(outcome.out() + outcome.err()).contains("acme-pay").doesNotContain("~");
+    }
+
+    @Test
+    void jsonHasTheTurtleBesideTheExactTags() throws Exception {
+        String turtle = ":acme-pay a :card-payment";
+        assertThat(shop.succeed("describe acme-1 --json").out()).contains(turtle, "#acme-pay~");
+        assertThat(get("/v1/instances/acme-1")).contains(turtle, "#acme-pay~", "\"otherTags\":[\"eu\"]");
+    }
+
+    @Test
+    void onlyTheProviderMakesAHostMatch() throws Exception {
+        assertThat(register(
+                                shop.root(),
+                                "checkout",
+                                ":till a :product-search ; :needs [ a :payment ; :settlementDays 1 ], :bank . :bank a :card-payment .")
+                        .exitCode())
+                .isZero();
+        for (Outcome found : List.of(
+                shop.succeed("discover --concept payment --mode any --subjects"),
+                shop.succeed("discover --all payment"),
+                shop.succeed("discover --statement", "* a <" + SHOP + "payment>"),
+                shop.succeed("discover --concept payment --subjects --with-tags --reasoner rdfs"),
+                shop.succeed(FAST + " --subjects"))) {
+            assertThat(found.out()).contains("acme-1").doesNotContain("checkout");
+        }
+        String sparql =
+                "PREFIX tb: <https://tagbahn.io/ns#> SELECT * { ?instance tb:tag ?tag . { ?tag tb:satisfies 'payment' }"
+                        + " UNION { ?tag tb:concept <" + SHOP + "card-payment> } }";
+        for (String path : List.of(
+                "/v1/matches?concept=payment",
+                "/v1/query?all=payment",
+                "/v1/sparql?query=" + URLEncoder.encode(sparql, StandardCharsets.UTF_8))) {
+            assertThat(get(path)).as(path).contains("acme").doesNotContain("checkout");
+        }
+    }
+
+    @Test
+    void unknownTermOfSharedStatementsGetsOneWarning() throws IOException {
+        assertThat(register(shop.root(), "vans", ":van a :shipping ; :from :depot . :depot :gate 1, 2, 3 .")
+                        .err())
+                .containsOnlyOnce("no ontology knows <" + SHOP + "depot>")
+                .doesNotContain("~");
+    }
+
+    /** The ontology places {@code :direct-debit} under {@code :payment}. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "concept=payment",
+                "concept=card-payment tag-prefix=" + SHOP + "direct-",
+                "concept=card-payment tag-prefix=<" + SHOP + "direct-debit>"
+            })
+    void limitThatCoversTheProviderCoversItsDescription(String limits) throws IOException {
+        String token = shop.token("register,read name=debit " + limits);
+        String turtle = ":direct-debit a :card-payment ; :needs [ a :shipping ; :acceptedBy <#plan> ] .";
+
+        Outcome registered = register(token, "debit", turtle);
+        assertThat(registered.exitCode()).as(registered.err()).isZero();
+        assertThat(described(token, "debit-1")).isEqualTo(Description.read(Path.of(file(turtle))));
+
+        for (String outside : List.of(
+                ":direct-debit a :shipping .",
+                ":acme-pay a :card-payment .",
+                turtle + " :direct-debit :like :x . :x :fee 1 .")) {
+            assertThat(register(token, "debit", outside).err()).contains("may not register");
+        }
+    }
+
+    @Test
+    void callerReadsTheWholeDescriptionOfAProviderWithinItsLimits() {
+        String token = shop.token("read concept=fast-payment tag-prefix=" + SHOP + "acme-");
+        assertThat(TestingShop.run(shop.node(), token, FAST).out()).contains("acme-1");
+
+        assertThat(TestingShop.run(
+                                shop.node(),
+                                shop.token("read name=acme tag-prefix=" + SHOP + "giro-"),
+                                "describe acme-1")
+                        .out())
+                .contains("acme-1")
+                .doesNotContain("acme-pay");
+    }
+
+    @Test
+    void denialNamesLimitsThatAllowEveryVersion() throws IOException {
+        String rule = "register name=giro concept=payment ";
+        String turtle = ":giro-pay a :payment, :shipping ; :accepts :EUR ; :offers [ :fee 1 ] .";
+        String denial = register(shop.token(rule), "giro", turtle).err();
+        String advice = denial.replaceFirst("(?s).*would need '([^']*)'.*", "$1");
+
+        assertThat(denial).doesNotContain("~");
+        assertThat(advice.split(" ", -1))
+                .containsExactlyInAnyOrder(
+                        "tag-prefix=" + SHOP + "giro-pay", "concept=" + SHOP + "shipping", "concept=" + SHOP + "EUR");
+        assertThat(register(shop.token(rule + advice), "giro", turtle.replace('1', '2'))
+                        .exitCode())
+                .isZero();
+        assertThat(register(shop.token("register name=giro"), "giro", turtle).exitCode())
+                .isZero();
+    }
+
+    @Test
+    void hiddenOntologyDoesNotReachTheReasoner() {
+        String euro = "discover --concept euro-payment --reasoner owl --with-tags";
+        assertThat(shop.succeed(euro).out()).contains("acme-1");
+        assertThat(TestingShop.run(
+                                shop.node(), shop.root(), euro + " --without-ontology <https://shop.example/methods>")
+                        .exitCode())
+                .isEqualTo(1);
+    }
+}
