@@ -71,6 +71,11 @@ public final class Progress {
         return hasUsedCpu() ? Activity.COMPUTING : Activity.BLOCKED;
     }
 
+    /** Learns which thread the executor has. An unknown thread counts as computing, so its stall is noticed ten times later. */
+    void identifyThread() {
+        executor.ifPresent(this::probe);
+    }
+
     private void probe(Executor tasks) {
         if (probing.compareAndSet(false, true)) {
             try {

@@ -69,6 +69,7 @@ public final class Watchdog implements AutoCloseable {
 
     /** Watches a thread that may be blocked for as long as its own limit, if that is longer than the usual one. */
     public void watch(Progress thread, Duration ownLimit) {
+        thread.identifyThread();
         Duration longer = ownLimit.compareTo(limit) > 0 ? ownLimit : limit;
         threads.add(new Watched(thread, new ThreadStallDetector(longer, ticker.getAsLong())));
     }

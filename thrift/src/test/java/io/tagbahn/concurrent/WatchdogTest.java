@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,6 +71,19 @@ final class WatchdogTest {
         assertThat(events).containsExactly("worker stalled", "worker recovered");
         assertThat(watchdog.stalledCount()).isZero();
         assertThat(watchdog.isLive()).isTrue();
+    }
+
+    @Test
+    void threadThatBlocksBeforeTheFirstObservationIsReportedAsSoon() {
+        ExecutorService early = Executors.newSingleThreadExecutor();
+        watchdog.watch("early", early);
+        early.execute(permits::acquireUninterruptibly);
+        await().until(permits::hasQueuedThreads);
+
+        observe(20);
+        early.shutdown();
+
+        assertThat(events).contains("early stalled");
     }
 
     @Test
