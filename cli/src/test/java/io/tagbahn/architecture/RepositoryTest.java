@@ -44,7 +44,10 @@ final class RepositoryTest {
     @Test
     void internalTypesAndMembersAreHiddenFromTheJavadoc() {
         Pattern shown = Pattern.compile("(?m)(?<!@hidden\\s{1,20}\\*/\\n)^ *@Internal$");
-        assertThat(offenders("java", (file, text) -> shown.matcher(text).find()))
+        assertThat(offenders(
+                        "java",
+                        (file, text) -> text.contains("@Internal")
+                                && shown.matcher(text).find()))
                 .as("files with an @Internal that does not follow a Javadoc comment ending in @hidden")
                 .isEmpty();
     }

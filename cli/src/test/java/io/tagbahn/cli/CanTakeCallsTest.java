@@ -48,7 +48,7 @@ final class CanTakeCallsTest {
     enum Way {
         DRAINED("", "set-status draining", "is draining"),
         DISABLED("", "set-status out-of-service", "is out of service"),
-        FAILING(" --check tcp", "", "health check"),
+        FAILING(" --check tcp --check-interval 500ms", "", "health check"),
         WEIGHTLESS(" --weight 0", "", "has weight 0"),
         REVERTED("", "set-weight 0", "has weight 0");
 

@@ -25,6 +25,8 @@ import picocli.CommandLine.Model.OptionSpec;
 
 final class CommandSyntaxTest {
 
+    private static final CommandLine GRAMMAR = grammar();
+
     static CommandLine grammar() {
         Environment unused = new Environment(
                 InputStream.nullInputStream(),
@@ -37,12 +39,12 @@ final class CommandSyntaxTest {
     }
 
     static Stream<String> commands() {
-        return grammar().getSubcommands().keySet().stream();
+        return GRAMMAR.getSubcommands().keySet().stream();
     }
 
     @Test
     void commandsMatchTheContract() {
-        assertThat(grammar().getSubcommands().keySet())
+        assertThat(GRAMMAR.getSubcommands().keySet())
                 .contains(
                         "demo",
                         "serve",
@@ -65,7 +67,7 @@ final class CommandSyntaxTest {
         assertThat(help.exitCode()).isZero();
         assertThat(help.err()).isEmpty();
         assertThat(help.out()).startsWith("Usage: tagbahn " + command);
-        CommandLine grammar = requireNonNull(grammar().getSubcommands().get(command));
+        CommandLine grammar = requireNonNull(GRAMMAR.getSubcommands().get(command));
         for (OptionSpec option : grammar.getCommandSpec().options()) {
             assertThat(help.out()).contains(option.longestName());
             assertThat(option.description()).as(option.longestName()).isNotEmpty();

@@ -85,6 +85,8 @@ final class DamagedDirectoryTest {
     static void record() throws IOException {
         Path data = fixtures.resolve("stopped");
         try (TestingNode node = TestingNode.start(data)) {
+            // After a crash, the command would retry a lookup that finds nothing.
+            succeed(node, "register", "--persistent", "--name", "drained", "--address", "10.0.0.2:80", "--id", "up");
             String token = change(node, 1);
             copy(data, fixtures.resolve("earlier"));
             change(node, 2);

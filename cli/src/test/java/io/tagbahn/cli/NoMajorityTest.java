@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -47,6 +48,7 @@ final class NoMajorityTest {
     @Test
     void commandsGiveTheReasonOfTheNodeThatRuns(@TempDir Path folder) throws IOException {
         String token = stoppedPair(folder);
+        Files.delete(folder.resolve("node/peers")); // or the start would wait 30 s for the other node
         logged.clear();
         try (TestingNode alone = TestingNode.start(folder.resolve("node"), SETTINGS);
                 Socket first = notListening();
