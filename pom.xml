@@ -96,8 +96,8 @@
     <!-- JUnit tag expressions that select tests; the profiles "slow" and "all-tests" change them. -->
     <test.groups/>
     <test.excludedGroups>slow</test.excludedGroups>
-    <!-- The seeds that a test with @Seeds runs: first, others or all. -->
-    <test.seeds>first</test.seeds>
+    <!-- The cases that a test runs if it calls Suites.split, as @Seeds does: first, others or all. -->
+    <test.cases>first</test.cases>
     <!-- Failsafe does not read -DskipTests by itself. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
@@ -112,7 +112,7 @@
       Tests end before the C2 compiler would pay off. Only the allocation of a tracked buffer is recorded; remove
       targetRecords to see where a leaked buffer was used.
     -->
-    <test.jvmArgs>-Xmx${test.heap} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Dio.netty.leakDetection.level=${test.leakDetection} -Dio.netty.leakDetection.targetRecords=0 -XX:+EnableDynamicAgentLoading -Dtest.seeds=${test.seeds}</test.jvmArgs>
+    <test.jvmArgs>-Xmx${test.heap} -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Dio.netty.leakDetection.level=${test.leakDetection} -Dio.netty.leakDetection.targetRecords=0 -XX:+EnableDynamicAgentLoading -Dtest.cases=${test.cases}</test.jvmArgs>
   </properties>
 
   <dependencyManagement>
@@ -639,12 +639,12 @@
         <module>bench/micro</module>
       </modules>
     </profile>
-    <!-- Runs only the tests with @Tag("slow") and the further seeds of simulations, which the default build leaves out. -->
+    <!-- Runs only the tests with @Tag("slow") and the further cases of split tests, which the default build leaves out. -->
     <profile>
       <id>slow</id>
       <properties>
-        <test.groups>slow | seeded</test.groups>
-        <test.seeds>others</test.seeds>
+        <test.groups>slow | split</test.groups>
+        <test.cases>others</test.cases>
         <test.forks>2</test.forks>
         <test.excludedGroups/>
       </properties>
@@ -658,7 +658,7 @@
         </property>
       </activation>
       <properties>
-        <test.seeds>all</test.seeds>
+        <test.cases>all</test.cases>
         <test.excludedGroups/>
       </properties>
     </profile>

@@ -2,10 +2,12 @@
 package io.tagbahn.architecture;
 
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 
 /** Checks all architecture rules in one test class, because importing the classes takes longer than any rule. */
+@ArchTag("slow")
 @AnalyzeClasses(packages = "io.tagbahn", importOptions = ShippedClasses.class)
 final class ArchitectureTest {
 

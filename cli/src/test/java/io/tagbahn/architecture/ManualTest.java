@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the links between the manual's pages. */
+@Tag("slow")
 final class ManualTest {
 
     private static final Path ROOT = Path.of("..");

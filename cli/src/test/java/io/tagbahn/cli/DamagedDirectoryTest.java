@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -330,6 +331,7 @@ final class DamagedDirectoryTest {
         assertThat(warnings).isEmpty();
     }
 
+    @Tag("slow")
     @Test
     void directoryThatIsRemovedUnderARunningNodeIsWrittenAgainAndLocked() throws IOException {
         Path data = directory("stopped");

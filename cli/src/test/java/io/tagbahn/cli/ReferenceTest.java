@@ -16,10 +16,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the generated pages of docs/reference with the code. With {@code -Dreference.write}, it writes them first. */
+@Tag("slow")
 final class ReferenceTest {
 
     private static final Path REFERENCE = Path.of("..", "docs", "reference");

@@ -3,6 +3,7 @@ package io.tagbahn.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.testsupport.Suites;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -10,11 +11,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
+import java.util.stream.Stream;
 
 /** The fixtures that a released build produced. CONTRIBUTING.md says how to record them. */
 final class Released {
 
     static final String END_OF_EXPORT = "# end of export\n";
+
+    private static final List<String> NEWEST_FIRST =
+            List.of("74aad88b", "f9fd6a50", "d340ca40", "46d2cf7b", "f1ad5ac", "37a0be0", "4b4e41d");
 
     private Released() {}
 
@@ -53,5 +58,10 @@ final class Released {
         assertThat(lines(name).stream().filter(line -> !current.contains(line)))
                 .as("released in %s, but missing from this build", name)
                 .isEmpty();
+    }
+
+    /** Returns a release and all later ones. The default build gets the newest, and the slow suite gets the others. */
+    static Stream<String> since(String first) {
+        return Suites.split(1, NEWEST_FIRST.stream().limit(NEWEST_FIRST.indexOf(first) + 1L));
     }
 }

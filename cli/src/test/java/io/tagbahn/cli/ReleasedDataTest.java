@@ -20,6 +20,7 @@ import io.tagbahn.model.TokenInfo;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.testsupport.Suites;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -35,16 +36,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.assertj.core.groups.Tuple;
 import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A data directory and a client cache file that a release wrote (with tests/compatibility/record-data) open without loss. */
 @ParameterizedClass
-@ValueSource(strings = {"4b4e41d", "37a0be0", "f1ad5ac", "46d2cf7b", "d340ca40", "f9fd6a50", "74aad88b"})
+@MethodSource("releases")
+@Tag(Suites.SPLIT)
 final class ReleasedDataTest {
 
     private static final String SHOP = "http://example.org/shop";
@@ -66,6 +70,10 @@ final class ReleasedDataTest {
 
     ReleasedDataTest(String release) {
         fixture = Released.file(release);
+    }
+
+    static Stream<String> releases() {
+        return Released.since("4b4e41d");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.tagbahn.cli.TestingRun.Outcome;
+import io.tagbahn.testsupport.Suites;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,17 +20,20 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The files that the commands of a release read or wrote keep their meaning. */
 @ParameterizedClass
-@ValueSource(strings = {"37a0be0", "f1ad5ac", "46d2cf7b", "d340ca40", "f9fd6a50", "74aad88b"})
+@MethodSource("releases")
 @SuppressWarnings("NullAway.Init") // start() sets the node
+@Tag(Suites.SPLIT)
 final class ReleasedFilesTest {
 
     private static final Pattern ROUTER_READY = Pattern.compile("ready http=\\S+:(\\d+) admin=\\S+:(\\d+)\n");
@@ -39,6 +43,10 @@ final class ReleasedFilesTest {
 
     ReleasedFilesTest(String release) {
         fixture = Released.file(release);
+    }
+
+    static Stream<String> releases() {
+        return Released.since("37a0be0");
     }
 
     @BeforeEach

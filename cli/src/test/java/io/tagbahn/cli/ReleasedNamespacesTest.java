@@ -6,25 +6,32 @@ import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.testsupport.Suites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The namespaces, token rules, imported copies, check results and voters that a release stored open without loss. */
 @ParameterizedClass
-@ValueSource(strings = {"f1ad5ac", "46d2cf7b", "d340ca40", "f9fd6a50", "74aad88b"})
+@MethodSource("releases")
+@Tag(Suites.SPLIT)
 final class ReleasedNamespacesTest {
 
     private final Path fixture;
 
     ReleasedNamespacesTest(String release) {
         fixture = Released.file(release);
+    }
+
+    static Stream<String> releases() {
+        return Released.since("f1ad5ac");
     }
 
     @Test

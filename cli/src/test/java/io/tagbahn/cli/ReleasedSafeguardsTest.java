@@ -6,23 +6,31 @@ import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.testsupport.Suites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The history of concepts and the end mark of an export, as a release wrote them, still take effect. */
 @ParameterizedClass
-@ValueSource(strings = {"46d2cf7b", "d340ca40", "f9fd6a50", "74aad88b"})
+@MethodSource("releases")
+@Tag(Suites.SPLIT)
 final class ReleasedSafeguardsTest {
 
     private final Path fixture;
 
     ReleasedSafeguardsTest(String release) {
         fixture = Released.file(release);
+    }
+
+    static Stream<String> releases() {
+        return Released.since("46d2cf7b");
     }
 
     /** The token is limited to products. Only the history says that a chair was one, because its ontology is gone. */

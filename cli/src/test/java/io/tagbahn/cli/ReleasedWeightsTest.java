@@ -6,17 +6,20 @@ import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.server.node.Node;
+import io.tagbahn.testsupport.Suites;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The weight overrides that a release stored still apply, and keep their services. */
 @ParameterizedClass
-@ValueSource(strings = {"f9fd6a50", "74aad88b"})
+@MethodSource("releases")
+@Tag(Suites.SPLIT)
 final class ReleasedWeightsTest {
 
     private final Path fixture;
@@ -25,6 +28,10 @@ final class ReleasedWeightsTest {
     ReleasedWeightsTest(String release) {
         fixture = Released.file(release);
         storedServices = !release.equals("f9fd6a50");
+    }
+
+    static Stream<String> releases() {
+        return Released.since("f9fd6a50");
     }
 
     @Test

@@ -35,6 +35,7 @@ class OntologyParserTest {
     private static final String RDF_ROOT =
             "<rdf:RDF xmlns:rdf=\"http://www.w3.org/1999/02/22-rdf-syntax-ns#\" xmlns:e=\"http://example.org/t#\">\n";
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({
         "dbpedia-ontology.ttl, http://dbpedia.org/ontology/",

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ class LostNodesTest {
     @TempDir
     private Path folder;
 
+    @Tag("slow")
     @Test
     void watchesLeaveAFrozenNodeInAClientThatMakesNoOtherCalls() throws IOException {
         try (TestCluster cluster = new TestCluster(folder, 1, LONG_LEASES);

@@ -21,6 +21,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,6 +81,7 @@ class ManyCallsTest {
         return lookups.stream().map(CompletableFuture::join).toList();
     }
 
+    @Tag("slow")
     @Test
     void fiveThousandLookupsAndWatchesAllGetFreshResults() {
         try (RegistryClient client = RegistryClient.connect(limitedTo(1_024))) {

@@ -43,6 +43,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -113,6 +114,7 @@ class OutageAgreementTest {
         node.close();
     }
 
+    @Tag("slow")
     @Test
     void allWaysAgreeThroughAnOutageAndARestart() {
         follow(Duration.ofHours(1));

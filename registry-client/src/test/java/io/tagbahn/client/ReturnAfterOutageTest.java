@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -94,6 +95,7 @@ final class ReturnAfterOutageTest {
                                 client.kept.lookup(query).join().freshness().stale()));
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void refreshesReturnAtTheirUsualRateWithinOneInterval(long seed) {
@@ -115,6 +117,7 @@ final class ReturnAfterOutageTest {
                 new NotReady("stalled", Optional.empty()), new Overloaded("cold", Signal.STOP, Optional.empty()));
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @MethodSource("refusals")
     void refreshThatFailsAfterTheReturnDoesNotWaitAnotherInterval(RegistryException refusal) {

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +61,7 @@ final class TargetCacheTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void aRouteWithoutCallsIsNoCallerUntilItIsUsedAgain(@TempDir Path folder) {
         AtomicLong nanos = new AtomicLong();

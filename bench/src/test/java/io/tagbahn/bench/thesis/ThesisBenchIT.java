@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the experiments with a small input. */
-@org.junit.jupiter.api.Tag("slow")
 final class ThesisBenchIT {
 
     @TempDir
@@ -41,6 +40,7 @@ final class ThesisBenchIT {
         });
     }
 
+    @org.junit.jupiter.api.Tag("slow")
     @Test
     void coldRunsTimeEveryExperimentOfTheChosenSetupsInNewProcesses() {
         List<Tag> tags = ThesisBench.triples().subList(0, 40);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Protection of failing or overloaded hosts: circuit breaker, retry budget, throttle and ejection. */
@@ -146,6 +147,7 @@ final class CallerProtectionTest extends CallerFixture {
     }
 
     /** End to end: cancelled, interrupted and discarded probes release their permit. */
+    @Tag("slow")
     @Test
     void abandonedProbesReleaseTheirPermit() {
         for (int trial = 0; trial < 1_000; trial++) {

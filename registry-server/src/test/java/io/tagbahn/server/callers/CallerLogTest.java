@@ -128,6 +128,7 @@ final class CallerLogTest {
                 .containsExactly("cards");
     }
 
+    @Tag("slow")
     @Test
     void aFloodOfUnknownNamesPushesOutNoCallerAndLosesNothingThatMatters() {
         List<String> real = realCallers(PROD, 2_000);
@@ -302,6 +303,7 @@ final class CallerLogTest {
         assertThat(heapOfLog()).isBetween(MIB, 32 * MIB);
     }
 
+    @Tag("slow")
     @Test
     void aSmallHeapGivesTheRecordASixteenth() {
         log = new CallerLog(() -> nowMillis, 128 * MIB);

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Many records, each so large that only a few fit into one message between nodes. */
@@ -95,6 +96,7 @@ class BigRecordsTest {
         assertAllIsWhereItBelongs();
     }
 
+    @Tag("slow")
     @Test
     void misplacedLargeRecordsAreMoved() {
         start(6);
@@ -119,6 +121,7 @@ class BigRecordsTest {
                         assertThat(node.store.instanceCount()).as(node.id).isEqualTo(INSTANCES));
     }
 
+    @Tag("slow")
     @Test
     void largeRecordsAreTransferredOnJoinAndLeave() {
         start(3);

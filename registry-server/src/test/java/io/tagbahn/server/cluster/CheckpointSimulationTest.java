@@ -165,6 +165,7 @@ class CheckpointSimulationTest {
         }
     }
 
+    @org.junit.jupiter.api.Tag("slow")
     @ParameterizedTest
     @CsvSource({"3, true", "3, false", "5, true", "5, false"})
     void nodeThatStartsMinutesEarlyMakesNobodyDiscardACheckpoint(int nodes, boolean tokens) {

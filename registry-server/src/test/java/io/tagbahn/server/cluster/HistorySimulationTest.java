@@ -39,11 +39,9 @@ class HistorySimulationTest {
     }
 
     @Test
-    void oneSeedOfEachScenarioCausesNoViolation() {
+    void oneSeedOfEachRandomScenarioCausesNoViolation() {
         randomFaultsCauseNoViolation(FIRST_SEED);
         restartsOfTheWholeClusterCauseNoViolation(FIRST_SEED);
-        twoNodesKilledTogetherCauseNoViolation(3);
-        nodeThatServesRequestsWhileItLeavesCausesNoViolation(FIRST_SEED);
     }
 
     @Tag("slow")
@@ -137,6 +135,7 @@ class HistorySimulationTest {
         assertThat(report.mustHold()).isGreaterThan(1_000);
     }
 
+    @Tag("slow")
     @Seeds(count = 3)
     void restartsFromCheckpointsOfDifferentAgesCauseNoViolation(long seed) {
         HistoryScenario scenario = new HistoryScenario(seed, Math.min(3, 1 + (int) (seed % 4)));
@@ -151,6 +150,7 @@ class HistorySimulationTest {
     }
 
     /** The first seed has one replica, so that no other owner on the current ring can stand in. */
+    @Tag("slow")
     @Seeds(count = 3)
     void rollingRestartLeavesLookupsAndQueriesComplete(long seed) {
         HistoryScenario scenario = new HistoryScenario(seed, 1 + Math.floorMod(seed - 1, 3));
@@ -228,6 +228,7 @@ class HistorySimulationTest {
     }
 
     /** The partition begins when the former homes have just stopped getting heartbeats. */
+    @Tag("slow")
     @Test
     void formerHomeThatIsCutOffKeepsALiveInstance() {
         HistoryScenario scenario = new HistoryScenario(6, 3);
@@ -244,7 +245,7 @@ class HistorySimulationTest {
     /** The last node to join sends no writes to the owners on earlier rings, who become owners again after the kill. */
     @Tag("slow")
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {6, 13, 14})
+    @ValueSource(longs = {3, 6, 13, 14})
     void twoNodesKilledTogetherCauseNoViolation(long seed) {
         HistoryScenario scenario = new HistoryScenario(seed, 3);
         scenario.start();
@@ -263,7 +264,7 @@ class HistorySimulationTest {
     /** The other nodes stop sending it writes as soon as they hear that it has left. */
     @Tag("slow")
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {2, 3})
+    @ValueSource(longs = {1, 2, 3})
     void nodeThatServesRequestsWhileItLeavesCausesNoViolation(long seed) {
         HistoryScenario scenario = new HistoryScenario(seed, 3);
         scenario.start();
@@ -283,6 +284,7 @@ class HistorySimulationTest {
         assertThat(scenario.finish().violations()).isEmpty();
     }
 
+    @Tag("slow")
     @Test
     void clearedOverridesSurviveTheReturnOfALongAbsentNode() {
         HistoryScenario scenario = new HistoryScenario(1, 3);

@@ -42,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -238,6 +239,7 @@ final class ListingSimulationTest {
         }
     }
 
+    @Tag("slow")
     @ParameterizedTest(name = "seed {0}, {1} nodes, old: {2}")
     @CsvSource({"1, 5, ''", "2, 4, n3"})
     void everyNodeFindsTheSameLostInstances(long seed, int nodes, String old) {

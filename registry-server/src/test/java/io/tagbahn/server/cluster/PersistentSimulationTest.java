@@ -44,6 +44,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -69,6 +70,7 @@ class PersistentSimulationTest {
     /** The oracle: the result of each instance's last acknowledged write, and those of later writes that failed. */
     private final Map<InstanceId, Set<Integer>> allowed = new HashMap<>();
 
+    @Tag("slow")
     @Seeds(first = 0, count = 3)
     void lastAcknowledgedWriteHoldsInEveryOrder(long seed) {
         start(seed, 3 + (int) (seed % 3));

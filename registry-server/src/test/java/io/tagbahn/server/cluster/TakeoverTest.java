@@ -102,6 +102,7 @@ class TakeoverTest {
         assertThat(records(cluster, cluster.running())).isEqualTo(ClusterView.HOMES * INSTANCES);
     }
 
+    @org.junit.jupiter.api.Tag("slow")
     @ParameterizedTest
     @ValueSource(ints = {0, 50, 100, 200, 400, 1_000})
     void survivorsDoNotCopyEverythingWhenAReplacementJoins(int delayMillis) {

@@ -18,6 +18,7 @@ import io.tagbahn.server.node.AccessShop.Reply;
 import io.tagbahn.server.node.AccessWrites.Origin;
 import io.tagbahn.server.node.AccessWrites.Target;
 import io.tagbahn.server.node.AccessWrites.Write;
+import io.tagbahn.testsupport.Suites;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -371,13 +373,14 @@ final class AccessTableTest {
 
     // ------------------------------------------------------------ writes
 
+    /** The default build makes each write to one service, which some limited tokens may change and others may not. */
     static Stream<Arguments> writes() {
-        return Stream.concat(
-                AccessWrites.OF_INSTANCES.stream()
-                        .flatMap(write -> Stream.of("web", "cards", "invoices").map(name -> Arguments.of(write, name))),
-                AccessWrites.OF_THE_REGISTRY.stream().map(write -> Arguments.of(write, "")));
+        Stream<Arguments> ofInstances = Suites.split(1, Stream.of("cards", "web", "invoices"))
+                .flatMap(name -> AccessWrites.OF_INSTANCES.stream().map(write -> Arguments.of(write, name)));
+        return Stream.concat(ofInstances, AccessWrites.OF_THE_REGISTRY.stream().map(write -> Arguments.of(write, "")));
     }
 
+    @Tag(Suites.SPLIT)
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("writes")
     void aWriteTakesEffectOnlyIfTheTokenMayMakeIt(Write write, String service) {

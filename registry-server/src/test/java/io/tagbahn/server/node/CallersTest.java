@@ -563,6 +563,7 @@ final class CallersTest {
                 .toList();
     }
 
+    @Tag("slow")
     @Test
     void everyNodeListsAllCallersAfterARollingRestartAndAReplacement() {
         shop();
@@ -588,6 +589,7 @@ final class CallersTest {
         assertThat(callers(web(id), "").get("knownSinceMillis").asLong()).isEqualTo(knownSinceMillis);
     }
 
+    @Tag("slow")
     @Test
     void aPartThatIsLostWithItsDiskIsReportedForTheTimeBeforeTheLoss() throws IOException {
         TestingWeb web = shop();
@@ -608,6 +610,7 @@ final class CallersTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void aCrashOrADamagedFileIsReportedAndWhatWasSavedStays() throws IOException {
         ask(shop(), "checkout", "services/cards/instances");

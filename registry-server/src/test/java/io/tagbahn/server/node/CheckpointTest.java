@@ -29,6 +29,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -151,6 +152,7 @@ class CheckpointTest {
         assertThat(web.get("/v1/instances/down").json().path("status").asText()).isEqualTo("OUT_OF_SERVICE");
     }
 
+    @Tag("slow")
     @Test
     void afterACrashResultsAreMarkedUntilEveryRestoredLeaseIsRenewedOrHasExpired() {
         node.close();
@@ -170,6 +172,7 @@ class CheckpointTest {
         await().until(() -> mark().equals("NONE"));
     }
 
+    @Tag("slow")
     @Test
     void renewedLeaseMakesADrainSafeAmongManyRestoredOnes() {
         IntStream.rangeClosed(0, RestoredLeases.IDS_MAX).forEach(i -> register("cards-" + i));
@@ -275,6 +278,7 @@ class CheckpointTest {
         assertThat(mark()).isEqualTo("INCOMPLETE");
     }
 
+    @Tag("slow")
     @Test
     void heartbeatsWriteNothingButKeepTheCheckpointCurrent() throws IOException {
         Map<String, String> settings = Map.of("lease.tombstone", "6s");
@@ -325,6 +329,7 @@ class CheckpointTest {
         assertThat(mark()).isEqualTo("NONE");
     }
 
+    @Tag("slow")
     @Test
     void clientThatComesEarlyDoesNotEndTheStartupDelay() {
         register("late", "", 4_000);
@@ -336,6 +341,7 @@ class CheckpointTest {
         await().during(Duration.ofSeconds(4)).until(() -> ids("").contains("late"));
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void anyReportFromAConsulServiceShowsThatClientsReachTheNode(boolean registersAgain) {
@@ -482,6 +488,7 @@ class CheckpointTest {
         assertThat(renews("many-tags", generation)).isFalse();
     }
 
+    @Tag("slow")
     @Test
     void revokedTokenCannotRenewARestoredLease() throws IOException {
         node.close();

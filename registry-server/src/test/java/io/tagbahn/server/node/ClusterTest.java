@@ -40,6 +40,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -444,6 +445,7 @@ class ClusterTest {
     }
 
     /** One member accepts connections but never responds. {@code LateMessagesTest} shows that it then delays nothing. */
+    @Tag("slow")
     @Test
     void unresponsiveMemberIsDetectedAndFailsNoCall() throws IOException {
         // A node takes a stall of almost this length for a pause, so it must be longer than a garbage collection.

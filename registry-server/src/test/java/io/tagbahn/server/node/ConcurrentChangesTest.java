@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,6 +63,7 @@ final class ConcurrentChangesTest {
                 .containsAll(acknowledged);
     }
 
+    @Tag("slow")
     @Test
     void everyAcknowledgedEurekaMetadataKeyIsKept() {
         eureka("a").register("SHOP", "1", "");

@@ -455,6 +455,7 @@ class DnsTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void connectionThatReadsNoResponsesIsClosed() throws IOException {
         for (int i = 0; i < 300; i++) {

@@ -33,6 +33,8 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -100,14 +102,25 @@ final class ImpactSafetyTest {
         shop.close();
     }
 
+    @Tag("slow")
     @Seeds(count = 4)
     void safeChangesBreakNobodyAndBreakingOnesNameWhatChanges(long seed) {
+        assertThat(check(seed, ROUNDS)).containsExactlyInAnyOrder(true, false);
+    }
+
+    @Test
+    void verdictsOfTheFirstRoundsAreRight() {
+        assertThat(check(1, 2)).isNotEmpty();
+    }
+
+    /** Returns whether the changes were breaking. */
+    private Set<Boolean> check(long seed, int rounds) {
         populate(seed);
         Map<Asked, Result> before = askAll();
         Set<Attempt> allowedBefore = registerAll();
         Set<String> listedBefore = listing();
         Set<Boolean> verdicts = new HashSet<>();
-        for (int round = 0; round < ROUNDS; round++) {
+        for (int round = 0; round < rounds; round++) {
             String old = taxonomy.yaml() + ontology.turtle();
             boolean isTaxonomy = random.nextBoolean();
             if (isTaxonomy) {
@@ -159,7 +172,7 @@ final class ImpactSafetyTest {
             allowedBefore = allowedAfter;
             listedBefore = listedAfter;
         }
-        assertThat(verdicts).containsExactlyInAnyOrder(true, false);
+        return verdicts;
     }
 
     // ------------------------------------------------------------ the registry

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +50,7 @@ class LostServicesRestartTest {
         assertThat(lost(cluster, "n1")).containsExactly("cards");
     }
 
+    @Tag("slow")
     @Test
     void serviceStaysRetiredWhileTheNodeThatRetiredItIsDown() {
         try (TestingCluster cluster = new TestingCluster(folder, 3, Map.of())) {

@@ -125,6 +125,7 @@ class NodeLifecycleTest {
         awaitNoThreads();
     }
 
+    @Tag("slow")
     @Test
     void portsAreFreeAsSoonAsTheNodeHasStopped() {
         int port = FreePorts.next();

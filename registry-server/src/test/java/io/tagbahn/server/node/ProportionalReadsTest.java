@@ -24,10 +24,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Counts the records that four nodes copy for a question. Not every node is a home of every record, so the filters cross the network. */
+@Tag("slow")
 final class ProportionalReadsTest {
     private static final String TAXONOMY = """
             ontology: https://shop.example/ns

@@ -92,6 +92,7 @@ final class RacingDrainsTest {
         raceInRounds("wallet", 200);
     }
 
+    @Tag("slow")
     @Test
     void tenHostsOfTwentyAllSucceed() {
         registerAndCall("stock", 20);

@@ -35,6 +35,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Type;
 
@@ -94,10 +96,22 @@ final class SafeChangeOracleTest {
         cluster.close();
     }
 
+    @Tag("slow")
     @Seeds(count = 2)
     void acceptedChangesStrandNobodyAndRefusalsAreJustified(long seed) throws IOException {
+        check(seed, ROUNDS);
+        assertThat(outcomes).containsExactly("accepted", "gap", "reader", "stranded", "upload 200", "upload 409");
+    }
+
+    @Test
+    void verdictsOfTheFirstRoundsAreRight() throws IOException {
+        check(1, 2);
+        assertThat(outcomes).contains("accepted").hasSizeGreaterThan(1);
+    }
+
+    private void check(long seed, int rounds) throws IOException {
         random.setSeed(seed);
-        for (round = 0; round < ROUNDS; round++) {
+        for (round = 0; round < rounds; round++) {
             populate();
             injectFault();
             for (int step = 0; step < STEPS && !instances.isEmpty(); step++) {
@@ -115,7 +129,6 @@ final class SafeChangeOracleTest {
                 }
             }
         }
-        assertThat(outcomes).containsExactly("accepted", "gap", "reader", "stranded", "upload 200", "upload 409");
     }
 
     // ------------------------------------------------------------ the registry

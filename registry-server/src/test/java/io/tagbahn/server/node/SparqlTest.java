@@ -514,6 +514,7 @@ class SparqlTest {
                 "65536");
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(
             strings = {

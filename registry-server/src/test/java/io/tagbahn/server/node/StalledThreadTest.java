@@ -5,18 +5,20 @@ import static io.tagbahn.server.node.TestingCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.tagbahn.testsupport.Suites;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** One thread of a node hangs in the node's clock, while its other threads run. */
 final class StalledThreadTest {
@@ -101,21 +103,26 @@ final class StalledThreadTest {
         eventually(() -> web.get(path).status() == status);
     }
 
+    static Stream<String> threads() {
+        return Suites.split(
+                2,
+                Stream.of(
+                        "registry-writer",
+                        "rpc-",
+                        "dns-",
+                        "gossip-",
+                        "gossip-news",
+                        "cluster-timer",
+                        "health-",
+                        "watches",
+                        "mirror",
+                        "consul-queries",
+                        "eureka-fetches"));
+    }
+
+    @Tag(Suites.SPLIT)
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "registry-writer",
-                "rpc-",
-                "dns-",
-                "gossip-",
-                "gossip-news",
-                "cluster-timer",
-                "health-",
-                "watches",
-                "mirror",
-                "consul-queries",
-                "eureka-fetches"
-            })
+    @MethodSource("threads")
     void nodeRefusesReadsAndIsNotReadyUntilTheThreadRunsAgain(String thread) {
         awaitStatus(CARDS, 200);
 
@@ -145,6 +152,7 @@ final class StalledThreadTest {
         awaitStatus("/health/ready", 200);
     }
 
+    @Tag("slow")
     @Test
     void noNodeListsAnInstanceWhoseDeregistrationAStalledWriterMissed() {
         Map<String, String> joining =

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -204,6 +205,7 @@ final class WeightsTest {
         });
     }
 
+    @Tag("slow")
     @Test
     void atTheLimitTheInstanceThatHasBeenGoneTheLongestLosesItsOverride() {
         put("/v1/namespaces/pods", "{}");

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -172,6 +173,7 @@ final class PlannerTest {
                 .hasMessageStartingWith("topology.yaml:" + message);
     }
 
+    @Tag("slow")
     @Test
     void damagedFilesAreRefusedOrSurviveARoundTrip() {
         SplittableRandom random = new SplittableRandom(22);

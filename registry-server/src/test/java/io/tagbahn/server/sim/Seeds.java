@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.sim;
 
+import io.tagbahn.testsupport.Suites;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.support.ParameterDeclarations;
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
-@Tag("seeded")
+@Tag(Suites.SPLIT)
 @ParameterizedTest(name = "seed {0}")
 @ArgumentsSource(Seeds.Provider.class)
 public @interface Seeds {
@@ -31,21 +32,17 @@ public @interface Seeds {
     /** At least two, so that each suite has a seed. */
     int count();
 
-    /** Selects the seeds of the suite that the build names in {@code test.seeds}. */
+    /** Selects the seeds of the running suite. The default build leaves out a slow test, so the slow suite runs all of its seeds. */
     final class Provider implements ArgumentsProvider {
         @Override
         public Stream<Arguments> provideArguments(ParameterDeclarations parameters, ExtensionContext context) {
             Seeds seeds = context.getRequiredTestMethod().getAnnotation(Seeds.class);
             long first = Long.getLong("cluster.seed", seeds.first() - 1L) + 1;
             LongStream all = LongStream.range(first, first + Long.getLong("cluster.seeds", seeds.count()));
-            String suite =
-                    System.getProperty("cluster.seeds") == null ? System.getProperty("test.seeds", "all") : "all";
-            LongStream selected = switch (suite) {
-                case "first" -> all.limit(1);
-                case "others" -> all.skip(1);
-                default -> all;
-            };
-            return selected.mapToObj(Arguments::of);
+            Stream<Arguments> cases = all.mapToObj(Arguments::of);
+            boolean whole = System.getProperty("cluster.seeds") != null
+                    || context.getTags().contains("slow");
+            return whole ? cases : Suites.split(1, cases);
         }
     }
 }

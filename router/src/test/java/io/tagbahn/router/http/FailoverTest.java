@@ -36,6 +36,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -219,6 +220,7 @@ final class FailoverTest {
     }
 
     /** Otherwise a POST could race the instance's close at the announced time, and fail. */
+    @Tag("slow")
     @Test
     void idleConnectionIsClosedBeforeTheTimeThatTheInstanceAnnounces() {
         CompletableFuture<Void> closed = new CompletableFuture<>();

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +67,7 @@ final class RouterThreadsTest {
         await().until(() -> get(router, "admin", "/health").equals("200 ready"));
     }
 
+    @Tag("slow")
     @Test
     void eventLoopsNeverBlock() throws IOException {
         fixture.backend("cards", saying("cards"));

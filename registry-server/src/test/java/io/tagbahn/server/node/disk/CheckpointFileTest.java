@@ -33,6 +33,7 @@ import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -188,6 +189,7 @@ class CheckpointFileTest {
     }
 
     /** The checksums are right, so that the damage reaches the decoder. */
+    @Tag("slow")
     @Test
     void randomRecordsAreReadOrRefusedAsDamaged() throws IOException {
         SplittableRandom random = new SplittableRandom(SEED);
