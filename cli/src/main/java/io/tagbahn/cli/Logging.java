@@ -29,6 +29,9 @@ final class Logging {
     // The JSON-LD processor logs each defect of a document. The upload's own warnings report them in plain words.
     private static final Logger JSON_LD = Logger.getLogger("com.apicatalog");
 
+    // The commands print a description's warnings themselves.
+    private static final Logger DESCRIPTION = Logger.getLogger("io.tagbahn.semantics.Description");
+
     private Logging() {}
 
     /** The format of a log line. */
@@ -55,6 +58,7 @@ final class Logging {
         ROOT.addHandler(handler);
         ROOT.setLevel(level);
         JSON_LD.setLevel(Level.OFF);
+        DESCRIPTION.setLevel(Level.OFF);
     }
 
     private static final DateTimeFormatter TIME =

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
 /** Reads a provider's description for {@code register} and {@code to-tags}. */
@@ -36,10 +35,7 @@ final class DescriptionOptions {
     /** Returns the tags of a description, and prints its warnings. */
     List<Tag> tags(Path file, Environment environment) {
         Description description = isStandardInput(file) ? readStandardInput(environment) : read(file);
-        // With --verbose, the log has already shown them.
-        if (!LoggerFactory.getLogger(Description.class).isWarnEnabled()) {
-            description.warnings().forEach(environment::printWarning);
-        }
+        description.warnings().forEach(environment::printWarning);
         return description.tags();
     }
 
