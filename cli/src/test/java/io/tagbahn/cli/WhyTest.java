@@ -305,7 +305,6 @@ final class WhyTest {
                 .version(HttpClient.Version.HTTP_1_1)
                 .header("authorization", "Bearer " + token)
                 .header("content-type", "application/json")
-                .header("tagbahn-deadline-millis", "120000")
                 .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
                 .build();
         return HTTP.send(request, HttpResponse.BodyHandlers.ofString());

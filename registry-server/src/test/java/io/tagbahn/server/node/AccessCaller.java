@@ -63,7 +63,7 @@ final class AccessCaller implements AutoCloseable {
     private final @Nullable String token;
 
     AccessCaller(Node node, @Nullable String token) {
-        this.calls = new TestingCaller(node.address()).asksOnce();
+        this.calls = new TestingCaller(node.address());
         this.token = token;
     }
 

@@ -66,13 +66,13 @@ class CheckpointIT {
     @Test
     void noInterfaceLacksAnInstanceOrHoldsADeregisteredOneUnmarked() throws IOException {
         try (SmallHeapNode node = start();
-                TestingCaller caller = new TestingCaller(node.address())) {
+                TestingCaller caller = new TestingCaller(node.address()).retrying()) {
             IntStream.rangeClosed(1, INSTANCES).parallel().forEach(number -> register(caller, number));
             deregister(caller, 1);
             node.stop();
         }
         try (SmallHeapNode node = start();
-                TestingCaller caller = new TestingCaller(node.address())) {
+                TestingCaller caller = new TestingCaller(node.address()).retrying()) {
             assertAnswers(node, caller, false);
 
             register(caller, INSTANCES + 1);
@@ -82,7 +82,7 @@ class CheckpointIT {
             deregister(caller, 1 + SERVICES);
         } // kill -9
         try (SmallHeapNode node = start();
-                TestingCaller caller = new TestingCaller(node.address())) {
+                TestingCaller caller = new TestingCaller(node.address()).retrying()) {
             assertAnswers(node, caller, true);
         }
     }

@@ -35,7 +35,7 @@ final class ChurningNode {
                 "lease.min", "200ms",
                 "lease.default", "1s"));
         try (Node node = Node.start(config);
-                TestingCaller caller = new TestingCaller(node.address())) {
+                TestingCaller caller = new TestingCaller(node.address()).retrying()) {
             churn(caller, 0, WARM_UP); // the warm-up also loads classes and allocates buffers
             out.println("before " + heapBytes(caller));
             churn(caller, WARM_UP, WARM_UP + SERVICES);

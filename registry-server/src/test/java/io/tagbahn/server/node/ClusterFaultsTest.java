@@ -134,7 +134,7 @@ class ClusterFaultsTest {
                 for (int round = 0; !over; round++) {
                     for (Map.Entry<String, InetSocketAddress> node : watched.entrySet()) {
                         TestingCaller caller = callers.computeIfAbsent(
-                                node.getValue(), address -> new TestingCaller(address, PATIENCE));
+                                node.getValue(), address -> new TestingCaller(address, PATIENCE).retrying());
                         look(node.getKey(), node.getValue(), caller, round % INSTANCES);
                     }
                     rounds.incrementAndGet();

@@ -116,8 +116,8 @@ class DescriptorsIT {
             BufferedReader out = process.inputReader(StandardCharsets.UTF_8);
             HostPort ready = HostPort.parse(out.readLine().split(" ", -1)[1]);
             InetSocketAddress address = new InetSocketAddress(ready.host().toString(), ready.port());
-            try (TestingCaller outside = new TestingCaller(other.address());
-                    TestingCaller before = new TestingCaller(address)) {
+            try (TestingCaller outside = new TestingCaller(other.address()).retrying();
+                    TestingCaller before = new TestingCaller(address).retrying()) {
                 await().atMost(Duration.ofSeconds(40))
                         .until(() -> isAlive(outside) && before.status().isReady());
                 for (int i = 0; i < CLIENTS; i++) {
@@ -136,7 +136,7 @@ class DescriptorsIT {
                     socket.close();
                 }
                 await().ignoreExceptions().until(() -> {
-                    try (TestingCaller after = new TestingCaller(address)) {
+                    try (TestingCaller after = new TestingCaller(address).retrying()) {
                         return after.status().isReady();
                     }
                 });

@@ -90,9 +90,9 @@ class ExpiryPausedTest {
     }
 
     private static void checkThrift(TestingCaller caller) {
-        TestingCaller once = caller.asksOnce();
-        assertThatThrownBy(() -> once.discover("nobody")).isInstanceOf(NoPeersAvailable.class);
-        assertThatThrownBy(() -> once.tagDiscover(GAME)).isInstanceOf(NoPeersAvailable.class);
+
+        assertThatThrownBy(() -> caller.discover("nobody")).isInstanceOf(NoPeersAvailable.class);
+        assertThatThrownBy(() -> caller.tagDiscover(GAME)).isInstanceOf(NoPeersAvailable.class);
         TagDiscoveryResult found = caller.tagDiscoverResult(new TagDiscoveryQuery(List.of(BOOK)));
         assertThat(found.isDegraded()).isTrue();
         assertThat(List.of(
@@ -100,7 +100,7 @@ class ExpiryPausedTest {
                         caller.semanticDiscover(BOOK).getDegradedReason(),
                         caller.serviceNames(new ServiceNamesQuery()).getDegradedReason()))
                 .containsOnly(DegradedReason.EXPIRY_PAUSED);
-        assertThat(once.catalog(new CatalogQuery()).getAdded()).contains("books");
+        assertThat(caller.catalog(new CatalogQuery()).getAdded()).contains("books");
     }
 
     private static void checkHttp(TestingWeb web) {

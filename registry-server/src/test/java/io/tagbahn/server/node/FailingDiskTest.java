@@ -100,7 +100,7 @@ class FailingDiskTest {
         try (TestingCluster cluster = new TestingCluster(folder, 2, Map.of())) {
             cluster.start("a");
             breakDisk("a");
-            TestingCaller caller = cluster.at("a").asksOnce();
+            TestingCaller caller = cluster.at("a");
             assertThatThrownBy(() -> caller.putOntology(SHOP, BOOK_IS_A_PRODUCT))
                     .isInstanceOf(NotReady.class)
                     .hasMessageContaining("nothing was changed");

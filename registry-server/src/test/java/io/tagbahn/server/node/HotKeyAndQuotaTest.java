@@ -141,7 +141,7 @@ class HotKeyAndQuotaTest {
         long endNanos = startNanos + TimeUnit.SECONDS.toNanos(4);
         for (int i = 0; System.nanoTime() < endNanos; i++) {
             try {
-                assertThat(cluster.at(cluster.ids().get(i % 3)).asksOnce().tagDiscover(query))
+                assertThat(cluster.at(cluster.ids().get(i % 3)).tagDiscover(query))
                         .containsKey(TAG);
                 let++;
             } catch (Overloaded e) {

@@ -35,7 +35,7 @@ final class HttpInputTest {
 
     @BeforeAll
     static void start() {
-        node = TestNodes.start(folder, Map.of("sparql.copy-age", "0s", "sparql.time", "1m"));
+        node = TestNodes.start(folder, Map.of("sparql.copy-age", "0s"));
         web = new TestingWeb(node.httpAddress().orElseThrow());
     }
 

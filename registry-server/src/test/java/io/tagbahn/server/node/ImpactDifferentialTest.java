@@ -122,7 +122,7 @@ final class ImpactDifferentialTest {
 
     /** Repeats a request until it gets a complete response, which a stalled node can prevent for a while. */
     private static JsonNode until(TestingWeb node, HttpRequest.Builder request, Predicate<JsonNode> isComplete) {
-        request.setHeader("tagbahn-deadline-millis", "50000");
+
         return await().atMost(PATIENCE)
                 .pollInSameThread()
                 .until(() -> node.send(request), answer -> {

@@ -267,7 +267,7 @@ class InferenceFaultsTest {
         try (SlowReader slow = new SlowReader(address);
                 EventLoops loops = EventLoops.start("watching", 1, System::nanoTime);
                 RpcClient fast = RpcClient.create(loops, address, RpcClientConfig.defaults(), new SplittableRandom(1));
-                TestingCaller writer = new TestingCaller(address)) {
+                TestingCaller writer = new TestingCaller(address).retrying()) {
             for (int i = 0; i < SlowReader.WATCHES; i++) {
                 slow.ask(i);
             }

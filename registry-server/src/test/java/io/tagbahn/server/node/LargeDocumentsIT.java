@@ -200,7 +200,7 @@ class LargeDocumentsIT {
         String document = "<#a> <#b> 'a long text" + " and more".repeat(1_300_000) + "' .";
         Path large = folder.resolve("large");
         try (Node first = TestNodes.start(large.resolve("data"));
-                TestingCaller caller = new TestingCaller(first.address(), PATIENCE);
+                TestingCaller caller = new TestingCaller(first.address(), PATIENCE).retrying();
                 SmallHeapNode small = new SmallHeapNode(
                                 folder.resolve("small"), 64, "cluster.seeds=" + first.advertised())
                         .awaitReady()) {
@@ -288,7 +288,7 @@ class LargeDocumentsIT {
     }
 
     private String putOverThrift(byte[] document, boolean dryRun) {
-        try (TestingCaller caller = new TestingCaller(node.address(), PATIENCE)) {
+        try (TestingCaller caller = new TestingCaller(node.address(), PATIENCE).retrying()) {
             caller.putOntology(
                     new PutOntologyQuery(LargeDocuments.IRI, ByteBuffer.wrap(document), "application/octet-stream")
                             .setDryRun(dryRun)

@@ -106,13 +106,12 @@ class NodeLifecycleTest {
     void portInUseIsReportedAndLeaksNothing(@TempDir Path other) {
         try (Node first = TestNodes.start(folder)) {
             String taken = "127.0.0.1:" + first.address().getPort();
-            assertThatThrownBy(() ->
-                            TestNodes.start(folder, Map.of("node.listen", taken, "node.data-dir", other.toString())))
+            assertThatThrownBy(() -> TestNodes.start(other, Map.of("node.listen", taken)))
                     .isInstanceOf(UncheckedIOException.class)
                     .hasMessageContaining("cannot bind");
         }
         awaitNoThreads();
-        TestNodes.start(folder, Map.of("node.data-dir", other.toString())).close();
+        TestNodes.start(other).close();
     }
 
     @Test

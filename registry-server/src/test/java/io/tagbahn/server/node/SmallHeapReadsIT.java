@@ -90,7 +90,7 @@ class SmallHeapReadsIT {
                         "compat.eureka=true",
                         "dns.listen=127.0.0.1:0",
                         "lease.default=1h");
-                TestingCaller thrift = new TestingCaller(node.address())) {
+                TestingCaller thrift = new TestingCaller(node.address()).retrying()) {
             Client admin = new Client(node.web(), thrift, null, first.text().reveal(), "");
             await().atMost(PATIENCE).until(() -> admin.http("GET", "tokens", "").status() == 200);
             succeed(admin.http("PUT", "ontologies/" + TestingWeb.encoded("https://shop.example/ns"), TAXONOMY));
@@ -223,8 +223,7 @@ class SmallHeapReadsIT {
 
     private static String overThrift(SmallHeapNode node, String term, String token) {
         try (TestingCaller thrift = new TestingCaller(node.address(), PATIENCE)) {
-            thrift.asksOnce()
-                    .tagDiscover(new TagDiscoveryQuery(List.of(term)).setContext(new CallContext().setToken(token)));
+            thrift.tagDiscover(new TagDiscoveryQuery(List.of(term)).setContext(new CallContext().setToken(token)));
             return outcome("thrift", 200);
         } catch (Overloaded | NotReady e) {
             return outcome("thrift", 503);

@@ -82,7 +82,7 @@ final class StartingNodeTest {
                             "/metrics/services"))
                     .allSatisfy(
                             path -> assertThat(web.get(path).status()).as(path).isBetween(500, 503));
-            assertThatThrownBy(() -> cluster.at("n2").asksOnce().semanticDiscover("payment"))
+            assertThatThrownBy(() -> cluster.at("n2").semanticDiscover("payment"))
                     .isInstanceOf(NotReady.class);
             try (TestingDns dns = new TestingDns(node.dnsAddress().orElseThrow())) {
                 assertThat(dns.udpOnce(dns.query("payment.concept.tagbahn.", Type.A))

@@ -62,10 +62,7 @@ import org.apache.thrift.TBase;
 import org.apache.thrift.TFieldIdEnum;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A blocking Thrift caller that uses generated types over a real connection. It retries after the delay that a node
- * requests when it is busy or its JVM has stalled, both of which are common on a slow machine.
- */
+/** A blocking Thrift caller that uses generated types over a real connection. */
 final class TestingCaller implements AutoCloseable {
 
     private static final Duration DEADLINE = Duration.ofSeconds(60);
@@ -74,7 +71,7 @@ final class TestingCaller implements AutoCloseable {
     private final EventLoops loops;
     private final RpcClient client;
     private final Duration deadline;
-    private final boolean asksAgain;
+    private final boolean retries;
 
     TestingCaller(InetSocketAddress address) {
         this(address, DEADLINE);
@@ -85,18 +82,18 @@ final class TestingCaller implements AutoCloseable {
         this.deadline = deadline;
         this.loops = EventLoops.start("testing-caller", 1, System::nanoTime);
         this.client = RpcClient.create(loops, address, RpcClientConfig.defaults(), new SplittableRandom(1));
-        this.asksAgain = true;
+        this.retries = false;
     }
 
     private TestingCaller(TestingCaller other) {
         this.deadline = other.deadline;
         this.loops = other.loops;
         this.client = other.client;
-        this.asksAgain = false;
+        this.retries = true;
     }
 
-    /** Returns a caller on the same connection that does not retry. */
-    TestingCaller asksOnce() {
+    /** Returns a caller on the same connection that retries when it is asked to, for a node that a test overloads or runs with the defaults. */
+    TestingCaller retrying() {
         return new TestingCaller(this);
     }
 
@@ -111,7 +108,7 @@ final class TestingCaller implements AutoCloseable {
                 return value.apply(result);
             }
             Optional<Duration> again = error.flatMap(TestingCaller::again);
-            if (!asksAgain || again.isEmpty() || System.nanoTime() - endNanos >= 0) {
+            if (!retries || again.isEmpty() || System.nanoTime() - endNanos >= 0) {
                 throw error.get();
             }
             LockSupport.parkNanos(again.get().toNanos());

@@ -215,7 +215,7 @@ class WatchTest {
     }
 
     private WatchResult watchOnce(@Nullable String token, String tag) {
-        return cluster.at("n1").asksOnce().watch(new WatchQuery(WatchTarget.serviceTags(List.of(tag))).setToken(token));
+        return cluster.at("n1").watch(new WatchQuery(WatchTarget.serviceTags(List.of(tag))).setToken(token));
     }
 
     private WatchResult watchMeaning(String node, @Nullable String token, long waitMillis, String pattern) {
@@ -333,7 +333,7 @@ class WatchTest {
             return web.get("/metrics").waitingPolls() == 3;
         });
         assertThatThrownBy(() -> watchOnce(token, "b")).isInstanceOf(Overloaded.class);
-        assertThatThrownBy(() -> cluster.at("n1").asksOnce().catalog(catalog)).isInstanceOf(Overloaded.class);
+        assertThatThrownBy(() -> cluster.at("n1").catalog(catalog)).isInstanceOf(Overloaded.class);
         cluster.at("n1").register(instance("i", "a", "10.0.0.1", 80));
         for (CompletableFuture<WatchResult> each : waiting) {
             assertThat(each.get(2 * LONG_MILLIS, TimeUnit.MILLISECONDS).isChanged())
