@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Tag;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -8,6 +10,7 @@ import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.reasoner.TriplePattern;
+import org.apache.jena.reasoner.rulesys.BindingEnvironment;
 import org.apache.jena.reasoner.rulesys.ClauseEntry;
 import org.apache.jena.reasoner.rulesys.FBRuleInfGraph;
 import org.apache.jena.reasoner.rulesys.FBRuleReasoner;
@@ -44,6 +47,9 @@ final class BoundedInfGraph extends FBRuleInfGraph {
     /** Memory of a suspended backward rule, in facts. */
     private static final int CONSUMER_FACTS = 3;
 
+    /** Nested functors can double with each step. This leaves room for many of the longest values that a tag can have. */
+    private static final int FUNCTOR_CHARS_MAX = 16 * Tag.BYTES_MAX;
+
     private final ReasoningBudget budget;
 
     BoundedInfGraph(List<Rule> rules, Graph data, ReasoningBudget budget) {
@@ -67,12 +73,22 @@ final class BoundedInfGraph extends FBRuleInfGraph {
 
     @Override
     public void addDeduction(Triple triple) {
-        Node object = triple.getObject();
         budget.charge(TRIPLE_FACTS);
-        if (Functor.isFunctor(object)) {
-            SafeBuiltins.chargeText(object.getLiteralLexicalForm().length(), budget);
-        }
+        chargeFunctors(triple);
         super.addDeduction(triple);
+    }
+
+    private void chargeFunctors(Triple triple) {
+        for (Node term : List.of(triple.getSubject(), triple.getPredicate(), triple.getObject())) {
+            if (Functor.isFunctor(term)) {
+                int chars = term.getLiteralLexicalForm().length();
+                if (chars > FUNCTOR_CHARS_MAX) {
+                    throw new InvalidArgument(
+                            "reasoner", "a rule builds a functor longer than " + FUNCTOR_CHARS_MAX + " characters");
+                }
+                budget.charge(chars / SafeBuiltins.CHARS_PER_FACT);
+            }
+        }
     }
 
     @Override
@@ -90,8 +106,18 @@ final class BoundedInfGraph extends FBRuleInfGraph {
     /** Builds the RETE network from metered joins; Jena has no factory method for them. */
     private final class ForwardEngine extends RETEEngine {
 
+        /** If any rule retracts triples, Jena queues the matches of all rules instead of firing them at once. */
+        private final boolean queuesMatches;
+
         ForwardEngine(List<Rule> ruleList) {
             super(BoundedInfGraph.this, ruleList);
+            this.queuesMatches = !ruleList.stream().allMatch(Rule::isMonotonic);
+        }
+
+        @Override
+        public void requestRuleFiring(Rule rule, BindingEnvironment bindings, boolean isAdd) {
+            budget.charge(queuesMatches ? 1 : 0);
+            super.requestRuleFiring(rule, bindings, isAdd);
         }
 
         @Override
@@ -195,6 +221,9 @@ final class BoundedInfGraph extends FBRuleInfGraph {
                 @Override
                 public boolean add(Object answer) {
                     budget.charge(1);
+                    if (answer instanceof Triple triple) {
+                        chargeFunctors(triple);
+                    }
                     return super.add(answer);
                 }
             };

@@ -57,8 +57,8 @@ import org.slf4j.LoggerFactory;
  * ontologies. For any other reasoner, copy its inferences into a plain model. A schema that is bound with {@code bindSchema}
  * applies in every ontology scope, and must not have a reasoner of its own.
  *
- * <p>A run is stopped at its {@link ReasoningLimits}, except in a {@code regex} pattern that backtracks without reading its
- * text. The caller then gets the error up to 10 s late, but the daemon thread runs on.
+ * <p>A run is stopped at its {@link ReasoningLimits}, except in your own builtins, and in a {@code regex} pattern that
+ * backtracks without reading its text. The caller then gets the error up to 10 s late, but the daemon thread runs on.
  */
 public final class Reasoning {
 
@@ -126,7 +126,9 @@ public final class Reasoning {
     }
 
     /**
-     * Reads a file in Jena's rule syntax: UTF-8 or UTF-16, at most 1 MiB, without {@code @include}.
+     * Reads a file in Jena's rule syntax: UTF-8 or UTF-16, at most 1 MiB. It may include Jena's RDFS and OWL rules, but no
+     * other file, and may use every builtin in Jena's {@code BuiltinRegistry} except {@code now}. A builtin that fails on a
+     * value fails only that match, and answers get a diagnostic.
      *
      * @throws InvalidArgument if the file is unreadable or broken; the message gives the file, the line and the cause
      */
@@ -155,7 +157,7 @@ public final class Reasoning {
      * Takes the rules, settings and bound schema of Jena's RDFS, OWL, transitive or generic rule reasoner. The reasoner
      * is not modified.
      *
-     * @throws InvalidArgument for any other reasoner, and for rules with side effects or custom builtins
+     * @throws InvalidArgument for any other reasoner, and for rules that a file could not have
      */
     public static Reasoning of(Reasoner reasoner) {
         Jena.start();
@@ -310,7 +312,7 @@ public final class Reasoning {
                 .sorted()
                 .forEachOrdered(diagnostics::add);
         try {
-            List<Axiom> axioms = run(included, scope, facts, memory);
+            List<Axiom> axioms = run(included, scope, facts, memory, diagnostics);
             return new Derivation(axioms, List.copyOf(diagnostics), terms.concluded());
         } catch (InvalidArgument e) {
             throw hasModel() || included.size() < 2
@@ -330,14 +332,19 @@ public final class Reasoning {
                         "; leave out one that you do not need with Reasoning.withoutOntology or --without-ontology"));
     }
 
-    private List<Axiom> run(List<Ontology> all, OntologyScope scope, FactInput facts, MemoryBudget memory) {
+    private List<Axiom> run(
+            List<Ontology> all, OntologyScope scope, FactInput facts, MemoryBudget memory, List<String> diagnostics) {
         DerivedAxioms derived = ReasoningBudget.run(limits, memory, budget -> {
             boolean axiomsSuffice = isRdfs && ReasonerInput.hasNoAxiomAliases(all);
             List<Node> predicates = axiomsSuffice ? ReasonerInput.AXIOM_PREDICATES : ReasonerInput.ALL_PREDICATES;
             Graph data = ReasonerInput.merge(all, predicates, scope, budget);
             facts.addTo(data, predicates, budget);
             Optional<RuleSet> needed = axiomsSuffice ? rules.map(RuleSet::withoutAxiomAliases) : rules;
-            return new DerivedAxioms(data, needed.isPresent() ? needed.get().bind(data, budget) : data, budget);
+            SafeBuiltins builtins = new SafeBuiltins(budget);
+            DerivedAxioms result = new DerivedAxioms(
+                    data, needed.isPresent() ? needed.get().bind(data, builtins, budget) : data, budget);
+            diagnostics.addAll(builtins.diagnostics());
+            return result;
         });
         if (!derived.unsatisfiable().isEmpty()) {
             log.warn(

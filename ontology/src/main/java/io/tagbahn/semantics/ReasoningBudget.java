@@ -9,6 +9,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Enforces the limits of one reasoner run. The run has its own thread and cancels cooperatively: every loop of the rule
@@ -31,6 +32,9 @@ final class ReasoningBudget {
     private long facts;
     private long peakFacts;
     private volatile boolean cancelled;
+
+    /** Why a charge was refused. It is kept because a builtin's exceptions are caught. */
+    private @Nullable RuntimeException exceeded;
 
     private ReasoningBudget(int factsMax, MemoryBudget memory) {
         this.memory = memory;
@@ -95,8 +99,11 @@ final class ReasoningBudget {
         return new InvalidArgument("reasoner", "Jena failed: " + Causes.describe(cause));
     }
 
-    /** Ends the run if it was cancelled. */
+    /** Ends the run if it was cancelled or has exceeded a limit. */
     void check() {
+        if (exceeded != null) {
+            throw exceeded;
+        }
         if (cancelled) {
             throw new CancellationException();
         }
@@ -105,6 +112,15 @@ final class ReasoningBudget {
     /** Accounts for facts that are about to be stored; a negative count releases them. */
     void charge(long count) {
         check();
+        try {
+            add(count);
+        } catch (RuntimeException e) {
+            exceeded = e;
+            throw e;
+        }
+    }
+
+    private void add(long count) {
         facts += count;
         if (facts > factsMax) {
             throw new InvalidArgument(

@@ -2,21 +2,20 @@
 package io.tagbahn.semantics;
 
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Node;
 import org.apache.jena.reasoner.TriplePattern;
 import org.apache.jena.reasoner.rulesys.Builtin;
 import org.apache.jena.reasoner.rulesys.ClauseEntry;
 import org.apache.jena.reasoner.rulesys.Functor;
-import org.apache.jena.reasoner.rulesys.OWLFBRuleReasoner;
-import org.apache.jena.reasoner.rulesys.OWLMicroReasoner;
-import org.apache.jena.reasoner.rulesys.OWLMiniReasoner;
 import org.apache.jena.reasoner.rulesys.Rule;
+import org.apache.jena.reasoner.rulesys.builtins.Now;
+import org.apache.jena.reasoner.rulesys.builtins.Regex;
 
-/** Static checks of a rule: it has no side effects, stays within the limits, and Jena can compile it. */
+/** Static checks of a rule: it does not depend on the time, stays within the limits, and Jena can compile it. */
 final class RuleCheck {
 
     /** Jena's RETE engine numbers variables with a byte. */
@@ -28,10 +27,6 @@ final class RuleCheck {
     static Optional<String> problem(Rule rule) {
         if (rule.getNumVars() > VARIABLES_MAX) {
             return Optional.of("the rule has more than " + VARIABLES_MAX + " variables");
-        }
-        if (buildsStructuredTerms(rule) && !isJenas(rule)) {
-            // Nested terms can double in size with each step, in a part of Jena that cannot be metered.
-            return Optional.of("structured terms such as f(?x) may only be matched by forward rules, not built");
         }
         return clauseProblem(rule);
     }
@@ -68,42 +63,30 @@ final class RuleCheck {
         if (builtin == null) {
             return Optional.of("unknown builtin '" + call.getName() + "'");
         }
-        if (!SafeBuiltins.isAllowed(builtin)) {
-            return Optional.of("builtin '" + call.getName()
-                    + "' is not allowed; rules may only use Jena's builtins that have no side effects");
+        if (builtin instanceof Now) {
+            return Optional.of(
+                    "builtin '" + call.getName()
+                            + "' is not allowed, because rules run again only when facts change; let the provider state a fact instead");
         }
         if (builtin.getArgLength() != 0 && builtin.getArgLength() != call.getArgLength()) {
             return Optional.of("builtin '" + call.getName() + "' takes " + builtin.getArgLength() + " arguments, not "
                     + call.getArgLength());
         }
-        return Optional.empty();
+        return builtin.getClass() == Regex.class && call.getArgLength() > 1 && call.getArgs()[1].isLiteral()
+                ? patternProblem(call.getArgs()[1].getLiteralLexicalForm())
+                : Optional.empty();
     }
 
-    private static boolean buildsStructuredTerms(Rule rule) {
-        Stream<ClauseEntry> building = rule.isBackward()
-                ? clauses(rule)
-                : Stream.concat(
-                        Arrays.stream(rule.getHead()),
-                        Arrays.stream(rule.getBody()).filter(Functor.class::isInstance));
-        return building.anyMatch(clause -> clause instanceof Rule nested
-                ? buildsStructuredTerms(nested)
-                : terms(clause).anyMatch(Functor::isFunctor));
-    }
-
-    private static Stream<Node> terms(ClauseEntry clause) {
-        return clause instanceof Functor call
-                ? Arrays.stream(call.getArgs())
-                : Stream.of(((TriplePattern) clause).getObject());
+    private static Optional<String> patternProblem(String pattern) {
+        try {
+            Pattern.compile(pattern);
+            return Optional.empty();
+        } catch (PatternSyntaxException e) {
+            return Optional.of("builtin 'regex' has an invalid pattern: " + e.getDescription());
+        }
     }
 
     private static Stream<ClauseEntry> clauses(Rule rule) {
         return Stream.concat(Arrays.stream(rule.getBody()), Arrays.stream(rule.getHead()));
-    }
-
-    /** Jena's OWL rules represent restrictions as structured terms. */
-    private static boolean isJenas(Rule rule) {
-        return Stream.<Supplier<List<Rule>>>of(
-                        OWLMicroReasoner::loadRules, OWLMiniReasoner::loadRules, OWLFBRuleReasoner::loadRules)
-                .anyMatch(rules -> rules.get().contains(rule));
     }
 }

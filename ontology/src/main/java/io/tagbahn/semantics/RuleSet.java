@@ -170,28 +170,28 @@ record RuleSet(List<Rule> rules, List<RulePreprocessHook> hooks, Graph schema) {
     }
 
     /** The data together with everything that the rules derive from it. */
-    Graph bind(Graph data, ReasoningBudget budget) {
+    Graph bind(Graph data, SafeBuiltins builtins, ReasoningBudget budget) {
         BoundedInfGraph graph = new BoundedInfGraph(
-                rules.stream().map(rule -> metered(rule, budget)).toList(), data, budget);
+                rules.stream().map(rule -> metered(rule, builtins)).toList(), data, budget);
         hooks.forEach(graph::addPreprocessingHook);
         return graph;
     }
 
-    private static Rule metered(Rule rule, ReasoningBudget budget) {
-        Rule copy = new Rule(rule.getName(), metered(rule.getHead(), budget), metered(rule.getBody(), budget));
+    private static Rule metered(Rule rule, SafeBuiltins builtins) {
+        Rule copy = new Rule(
+                rule.getName(), metered(rule.getHead(), rule, builtins), metered(rule.getBody(), rule, builtins));
         copy.setBackward(rule.isBackward());
         copy.setNumVars(rule.getNumVars());
         return copy;
     }
 
-    private static ClauseEntry[] metered(ClauseEntry[] clauses, ReasoningBudget budget) {
+    private static ClauseEntry[] metered(ClauseEntry[] clauses, Rule rule, SafeBuiltins builtins) {
         ClauseEntry[] copies = clauses.clone();
         for (int i = 0; i < copies.length; i++) {
             if (copies[i] instanceof Rule nested) {
-                copies[i] = metered(nested, budget);
+                copies[i] = metered(nested, builtins);
             } else if (copies[i] instanceof Functor call) {
-                copies[i] = new Functor(
-                        call.getName(), call.getArgs(), SafeBuiltins.metered(call.getImplementor(), budget));
+                copies[i] = new Functor(call.getName(), call.getArgs(), builtins.metered(call.getImplementor(), rule));
             }
         }
         return copies;

@@ -2,6 +2,7 @@
 package io.tagbahn.semantics;
 
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.semantics.rules.StandardRules;
 import io.tagbahn.text.Line;
 import io.tagbahn.text.TextFile;
 import java.io.BufferedReader;
@@ -10,11 +11,15 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.jena.reasoner.rulesys.BuiltinRegistry;
 import org.apache.jena.reasoner.rulesys.Rule;
 
@@ -31,8 +36,13 @@ final class RulesReader {
     static final int NESTING_MAX = 8;
     static final int PREFIXES_MAX = 256;
 
-    private static final Pattern PREFIX = Pattern.compile(
-            "(?i)@prefix\\s++(\\p{L}[\\p{L}\\p{N}_.-]*+)?:?\\s*+<([^<>\\s]*+)>\\s*+\\.?\\s*+(#.*|//.*)?");
+    /** An IRI with or without angle brackets, up to the end of the line. */
+    private static final String ARGUMENT =
+            "(?:<(?<bracketed>[^<>\\s]*+)>|(?<=\\s)(?<bare>\\w[^<>\\s]*+))\\s*+[.;]?\\s*+(?:#.*|//.*)?";
+
+    private static final Pattern PREFIX =
+            Pattern.compile("(?i)@prefix\\s++([\\p{L}_][\\p{L}\\p{N}_.-]*+)?+:?\\s*+" + ARGUMENT);
+    private static final Pattern INCLUDE = Pattern.compile("(?i)@include\\s*+" + ARGUMENT);
     private static final Pattern QUOTED_WORD = Pattern.compile("'([^']+)'");
 
     /** The text of one rule, with its line breaks. */
@@ -47,6 +57,7 @@ final class RulesReader {
     private record Bracket(char symbol, int line) {}
 
     private final Map<String, String> prefixes = new HashMap<>();
+    private final Set<List<Rule>> included = new LinkedHashSet<>();
     private final List<Source> sources = new ArrayList<>();
     private final Deque<Bracket> open = new ArrayDeque<>();
     private final StringBuilder rule = new StringBuilder();
@@ -69,7 +80,10 @@ final class RulesReader {
                     .lines()
                     .forEach(reader::scanLine);
             reader.checkEnd();
-            return reader.sources.stream().map(reader::parse).toList();
+            return Stream.concat(
+                            reader.included.stream().flatMap(List::stream),
+                            reader.sources.stream().map(reader::parse))
+                    .toList();
         } catch (BadDocument e) {
             throw e.asInvalidArgument().at(name);
         }
@@ -91,16 +105,27 @@ final class RulesReader {
 
     private void directive(String text) {
         if (text.toLowerCase(Locale.ROOT).startsWith("@include")) {
-            throw error(line, "@include is not allowed: rules cannot read other files; copy the rules into this file");
+            Matcher include = INCLUDE.matcher(text);
+            included.add(
+                    StandardRules.named(include.matches() ? argument(include) : "")
+                            .orElseThrow(
+                                    () -> error(
+                                            line,
+                                            "@include is not allowed, except for <RDFS>, <OWLMicro>, <OWLMini> and <OWL>; copy the rules into this file")));
+            return;
         }
         Matcher prefix = PREFIX.matcher(text);
         if (!prefix.matches()) {
             throw error(line, "expected a declaration such as: @prefix shop: <https://shop.example/ns#> .");
         }
-        prefixes.put(prefix.group(1) == null ? "" : prefix.group(1), prefix.group(2));
+        prefixes.put(prefix.group(1) == null ? "" : prefix.group(1), argument(prefix));
         if (prefixes.size() > PREFIXES_MAX) {
             throw error(line, "more than " + PREFIXES_MAX + " prefixes");
         }
+    }
+
+    private static String argument(Matcher directive) {
+        return Objects.requireNonNullElse(directive.group("bracketed"), directive.group("bare"));
     }
 
     private static boolean startsComment(String text, int at) {
@@ -184,7 +209,7 @@ final class RulesReader {
         if (!rule.isEmpty()) {
             throw error(ruleLine, "expected a rule such as [name: (?a ex:p ?b) -> (?a ex:q ?b)]");
         }
-        if (sources.isEmpty()) {
+        if (sources.isEmpty() && included.isEmpty()) {
             throw BadDocument.anywhere("the file contains no rules");
         }
     }

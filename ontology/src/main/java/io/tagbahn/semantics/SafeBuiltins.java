@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
-import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.semantics.description.DescriptionText;
 import io.tagbahn.text.Causes;
-import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.NodeFactory;
@@ -17,70 +19,64 @@ import org.apache.jena.reasoner.rulesys.BuiltinException;
 import org.apache.jena.reasoner.rulesys.Rule;
 import org.apache.jena.reasoner.rulesys.RuleContext;
 import org.apache.jena.reasoner.rulesys.builtins.BaseBuiltin;
+import org.apache.jena.reasoner.rulesys.builtins.Print;
 import org.apache.jena.reasoner.rulesys.builtins.Regex;
 import org.apache.jena.reasoner.rulesys.impl.BindingVector;
-import org.apache.jena.shared.JenaException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The allowlist of rule builtins, and metered versions of those that could escape the limits. */
+/** Runs the builtins of one run within its limits. A builtin that fails on a value fails only that match. */
 final class SafeBuiltins {
 
-    /** Jena's builtins, except print (output), now (not repeatable), remove and drop (retract triples). */
-    private static final Set<String> ALLOWED = Set.of(("addOne assertDisjointPairs bound countLiteralValues difference"
-                    + " equal ge greaterThan hide isBNode isDType isFunctor isLiteral le lessThan listContains listEntry"
-                    + " listEqual listLength listMapAsObject listMapAsSubject listNotContains listNotEqual makeInstance"
-                    + " makeSkolem makeTemp max min noValue notBNode notDType notEqual notFunctor notLiteral product"
-                    + " quotient regex strConcat sum table tableAll unbound uriConcat")
-            .split(" ", -1));
+    private static final Logger log = LoggerFactory.getLogger(Reasoning.class);
 
     private static final int TEXT_CHARS_MAX = OntologyLimits.IRI_CHARS_MAX;
-    private static final int CHARS_PER_FACT = 100;
+    private static final int DIAGNOSTICS_MAX = 5;
+    static final int CHARS_PER_FACT = 100;
 
-    private SafeBuiltins() {}
+    private final ReasoningBudget budget;
 
-    /** Checks the class as well as the name: an application can register its own code under any name. */
-    static boolean isAllowed(Builtin builtin) {
-        return builtin.getClass().getPackageName().equals(BaseBuiltin.class.getPackageName())
-                && ALLOWED.contains(builtin.getName());
+    /** The first failure of each call in a rule. */
+    private final Map<Builtin, String> failures = new LinkedHashMap<>();
+
+    SafeBuiltins(ReasoningBudget budget) {
+        this.budget = budget;
     }
 
-    static Builtin metered(Builtin builtin, ReasoningBudget budget) {
-        return builtin instanceof Regex ? new MeteredRegex(budget) : new Metered(builtin, budget);
-    }
-
-    /** Accounts for text that a rule builds. A rule that doubles its text would fill the heap in 30 steps. */
-    static void chargeText(long chars, ReasoningBudget budget) {
-        if (chars > TEXT_CHARS_MAX) {
-            throw new InvalidArgument("reasoner", "a rule builds a term longer than " + TEXT_CHARS_MAX + " characters");
+    /** @param rule the rule that calls the builtin */
+    Builtin metered(Builtin builtin, Rule rule) {
+        // The classes are compared exactly, because an application may have extended them.
+        if (builtin.getClass() == Regex.class) {
+            return new Metered(new MeteredRegex(budget), rule);
         }
-        budget.charge(chars / CHARS_PER_FACT);
+        return new Metered(builtin.getClass() == Print.class ? new LoggedPrint() : builtin, rule);
     }
 
-    /** Names the rule and the values of its variables, by which the user finds the fact that it fails on. */
-    private static InvalidArgument failure(RuleContext context, RuntimeException cause) {
-        Rule rule = context.getRule();
-        List<String> matched = new ArrayList<>();
-        // The backward engine does not keep the values by variable.
-        if (context.getEnv() instanceof BindingVector bindings) {
-            Stream.of(bindings.getEnvironment())
-                    .filter(Objects::nonNull)
-                    .forEach(value -> matched.add(Warnings.shown(value.toString())));
-        }
-        return new InvalidArgument(
-                "reasoner",
-                (rule == null ? "a rule" : "rule " + rule.toShortString()) + " failed"
-                        + (matched.isEmpty() ? "" : " on " + String.join(", ", matched)) + ": "
-                        + Causes.describe(cause));
+    /** Names the rules whose builtins have failed, with the values by which the user finds the facts. */
+    List<String> diagnostics() {
+        return List.copyOf(failures.values());
     }
 
-    private static final class Metered extends BaseBuiltin {
+    private static String shown(Stream<Node> values) {
+        return values.filter(Objects::nonNull)
+                .map(value -> value.isURI() ? "<" + value.getURI() + ">" : value.toString())
+                .map(value -> Warnings.shown(DescriptionText.withOriginalNames(value)))
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String arguments(Node[] args, int length, RuleContext context) {
+        return shown(Arrays.stream(args, 0, length).map(context.getEnv()::getGroundVersion));
+    }
+
+    private final class Metered extends BaseBuiltin {
 
         private final Builtin builtin;
-        private final ReasoningBudget budget;
+        private final Rule rule;
         private final boolean buildsText;
 
-        Metered(Builtin builtin, ReasoningBudget budget) {
+        Metered(Builtin builtin, Rule rule) {
             this.builtin = builtin;
-            this.budget = budget;
+            this.rule = rule;
             this.buildsText = builtin.getName().endsWith("Concat");
         }
 
@@ -95,27 +91,81 @@ final class SafeBuiltins {
         }
 
         @Override
+        public boolean isSafe() {
+            return builtin.isSafe();
+        }
+
+        @Override
+        public boolean isMonotonic() {
+            return builtin.isMonotonic();
+        }
+
+        @Override
         public boolean bodyCall(Node[] args, int length, RuleContext context) {
             budget.check();
-            if (buildsText) {
-                long chars = 0;
-                for (int i = 0; i < length - 1; i++) {
-                    Node part = getArg(i, args, context);
-                    chars += (part.isLiteral() ? part.getLiteralLexicalForm() : part.toString()).length();
-                }
-                chargeText(chars, budget);
-            }
             try {
+                if (buildsText) {
+                    chargeText(args, length, context);
+                }
                 return builtin.bodyCall(args, length, context);
-            } catch (ArithmeticException | IllegalArgumentException | JenaException e) {
-                throw failure(context, e);
+            } catch (RuntimeException | StackOverflowError e) {
+                noteFailure(args, length, context, e);
+                return false;
             }
         }
 
         @Override
         public void headAction(Node[] args, int length, RuleContext context) {
             budget.check();
-            builtin.headAction(args, length, context);
+            try {
+                builtin.headAction(args, length, context);
+            } catch (RuntimeException | StackOverflowError e) {
+                noteFailure(args, length, context, e);
+            }
+        }
+
+        /** A rule that doubles its text would fill the heap in 30 steps. */
+        private void chargeText(Node[] args, int length, RuleContext context) {
+            long chars = 0;
+            for (int i = 0; i < length - 1; i++) {
+                Node part = getArg(i, args, context);
+                chars += (part.isLiteral() ? part.getLiteralLexicalForm() : part.toString()).length();
+            }
+            if (chars > TEXT_CHARS_MAX) {
+                throw new IllegalArgumentException("the result is longer than " + TEXT_CHARS_MAX + " characters");
+            }
+            budget.charge(chars / CHARS_PER_FACT);
+        }
+
+        private void noteFailure(Node[] args, int length, RuleContext context, Throwable cause) {
+            budget.check(); // a limit that the builtin has reached still ends the run
+            if (failures.size() == DIAGNOSTICS_MAX || failures.containsKey(this)) {
+                return;
+            }
+            // Jena follows a list without checking its cells.
+            boolean isBadList = getName().startsWith("list")
+                    && (cause instanceof NullPointerException || cause instanceof StackOverflowError);
+            // The backward engine does not keep the values by variable.
+            String match = context.getEnv() instanceof BindingVector bindings
+                    ? shown(Stream.of(bindings.getEnvironment()))
+                    : "a value";
+            failures.put(
+                    this,
+                    "rule " + Warnings.shown(rule.toShortString()) + " does not match " + match + ", because "
+                            + getName() + "("
+                            + arguments(args, length, context) + ") failed: "
+                            + (isBadList
+                                    ? "not a well-formed list; only a description or an ontology can state one"
+                                    : Warnings.shown(Causes.describe(cause))));
+        }
+    }
+
+    /** Writes to the log, because standard output belongs to the application. */
+    private static final class LoggedPrint extends Print {
+
+        @Override
+        public void print(Node[] args, int length, RuleContext context) {
+            log.info("a rule prints: {}", arguments(args, length, context));
         }
     }
 

@@ -50,6 +50,9 @@ class ReasoningLimitsTest {
     @ValueSource(
             strings = {
                 "[(?a :n ?x) addOne(?x, ?y) -> (?a :n ?y)]",
+                "[(?a :n ?x) addOne(?x, ?y) -> remove(0) (?a :n ?y)]",
+                "[(?a ?b ?c) (?d ?e ?f) -> drop(0)]",
+                "[(?a :text ?t) (?c ?p ?d) (?e ?q ?f) strConcat(?t, ?t, ?t, ?u) -> (?a :long ?u)]",
                 "[(?a :n ?x) makeTemp(?b) -> (?b :n ?x)]",
                 "[-> (:b :m 0)] [(?a :m ?x) addOne(?x, ?y) -> (?a :m ?y)]",
                 "[(?a ?b ?c) (?d ?e ?f) (?g ?h ?i) (?j :never ?k) -> (?a :p ?d)]",
@@ -76,10 +79,22 @@ class ReasoningLimitsTest {
 
     @Test
     void textThatDoublesIsStopped() {
-        assertStopped(
-                rules("[(?a :text ?t) strConcat(?t, ?t, ?u) -> (?a :text ?u)]"),
-                "reasoner",
-                "longer than 8192 characters");
+        Closure closure =
+                rules("[(?a :text ?t) strConcat(?t, ?t, ?u) -> (?a :text ?u)]").compile(ONTOLOGIES);
+        assertThat(closure.derivation().diagnostics())
+                .singleElement()
+                .asString()
+                .contains("longer than 8192 characters");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "[(?a :n ?x) -> (?a :n f(?x, ?x))]",
+                "[(?a rdf:type ?y) <- (?a :n ?y)] [(?a :n f(?x, ?x)) <- (?a :n ?x)]"
+            })
+    void functorThatDoublesIsStopped(String text) {
+        assertStopped(rules(text).withLimits(SMALL), "reasoner", "longer than 131072 characters");
     }
 
     @Test
@@ -113,11 +128,6 @@ class ReasoningLimitsTest {
         assertThatThrownBy(() -> Reasoning.owl().compile(cyclic))
                 .isInstanceOf(InvalidArgument.class)
                 .hasMessageContaining("cyclic RDF list");
-    }
-
-    @Test
-    void failingBuiltinIsReported() {
-        assertStopped(rules("[(?a :text ?t) regex(?t, '(') -> (?a :p ?t)]"), "reasoner", "unclosed group");
     }
 
     @Test

@@ -28,11 +28,8 @@ import org.apache.jena.rdf.model.ModelFactory;
 import org.apache.jena.reasoner.Reasoner;
 import org.apache.jena.reasoner.ReasonerRegistry;
 import org.apache.jena.reasoner.rulesys.BasicForwardRuleReasoner;
-import org.apache.jena.reasoner.rulesys.ClauseEntry;
-import org.apache.jena.reasoner.rulesys.Functor;
 import org.apache.jena.reasoner.rulesys.GenericRuleReasoner;
 import org.apache.jena.reasoner.rulesys.Rule;
-import org.apache.jena.reasoner.rulesys.builtins.BaseBuiltin;
 import org.apache.jena.vocabulary.RDF;
 import org.apache.jena.vocabulary.RDFS;
 import org.junit.jupiter.api.Test;
@@ -321,21 +318,10 @@ class ReasoningTest {
 
     @Test
     void reasonerThatCannotBeCheckedIsRejected() {
-        BaseBuiltin custom = new BaseBuiltin() {
-            @Override
-            public String getName() {
-                return "sum";
-            }
-        };
-        Rule calling =
-                new Rule("mine", new ClauseEntry[] {new Functor("sum", new Node[0], custom)}, new ClauseEntry[0]);
         Model stacked = ModelFactory.createRDFSModel(ModelFactory.createRDFSModel(model("")));
-        assertThatThrownBy(() -> Reasoning.of(new GenericRuleReasoner(List.of(calling))))
-                .isInstanceOf(InvalidArgument.class)
-                .hasMessageContaining("rule mine: builtin 'sum' is not allowed");
-        assertThatThrownBy(() -> Reasoning.of(new GenericRuleReasoner(
-                        Rule.parseRules("[(?a ?p ?b) -> [(?a ?p ?a) <- (?a ?p ?b) print(?a)]]"))))
-                .hasMessageContaining("builtin 'print' is not allowed");
+        assertThatThrownBy(() -> Reasoning.of(
+                        new GenericRuleReasoner(Rule.parseRules("[(?a ?p ?b) -> [(?a ?p ?a) <- (?a ?p ?b) now(?a)]]"))))
+                .hasMessageContaining("builtin 'now' is not allowed");
         assertThatThrownBy(() -> Reasoning.of(new BasicForwardRuleReasoner(List.of())))
                 .hasMessageContaining("BasicForwardRuleReasoner cannot run within limits");
         assertThatThrownBy(() -> Reasoning.of(stacked)).hasMessageContaining("InfModel over another InfModel");

@@ -66,8 +66,8 @@ class RulesReaderTest {
             [(?a ex:p ?b)~ -> (?a shop:q ?b)]             | 4 | unknown prefix 'shop:'
             [(?a ex:p ?b)~~ lesThan(?b, 2) -> (?a ex:q ?b)] | 5 | unknown builtin 'lesThan'
             [(?a ex:p ?b) ->~ save(?a)]                   | 4 | unknown builtin 'save'
-            [(?a ex:p ?b) ->~ print(?a)]                  | 4 | builtin 'print' is not allowed
-            [(?a ex:p ?b) -> remove(0)]                   | 3 | builtin 'remove' is not allowed
+            [(?a ex:p ?b)~ now(?t) -> (?a ex:q ?t)]       | 4 | builtin 'now' is not allowed
+            [(?a ex:p ?b)~ regex(?b, '(') -> (?a ex:q 1)] | 4 | builtin 'regex' has an invalid pattern
             [(?a ex:p ?b) le(?b) -> (?a ex:q ?b)]         | 3 | builtin 'le' takes 2 arguments, not 1
             [(?a ex:p ?b)~ -> (?a ex:q)]                  | 4 | a triple pattern needs 3 terms, but has 2
             [(?a ex:p ?b)~ -> (?a ex:q ?b]                | 4 | '(' is not closed
@@ -78,9 +78,8 @@ class RulesReaderTest {
             (?a ex:p ?b) -> (?a ex:q ?b)                  | 3 | expected a rule such as
             [(?x ex:p ?b)~ -> (?x a ?b)]                  | 4 | rules have no keyword 'a'
             [(?a ex:p ?b) (?a ex:q ?b) <- (?a ex:r ?b)]   | 3 | a backward rule needs exactly one triple pattern
-            [(?a ex:p ?b) -> (?a ex:p f(?b ?b))]          | 3 | structured terms
             @include <other.rules> .                      | 3 | @include is not allowed
-            @INCLUDE <RDFS> .                             | 3 | @include is not allowed
+            @INCLUDE file:RDFS                            | 3 | @include is not allowed
             @prefix shop <urn:shop                        | 3 | expected a declaration
             """)
     void brokenFileGivesNameLineAndCause(String rule, int line, String cause) {
@@ -94,6 +93,23 @@ class RulesReaderTest {
         assertThatThrownBy(() -> read("[-> table(rdf:type)] @include <other.rules> -> ."))
                 .hasMessageStartingWith("shop.rules: line 1: ")
                 .hasMessageNotContaining("not found");
+    }
+
+    @Test
+    void randomDirectivesAreReadOrRejectedCleanly() {
+        List<String> pieces = List.of(" ", " ", "<", ">", "RDFS", "<rdfs>", "p:", ":", ".", "#", "urn:a#", "_");
+        for (int seed = 0; seed < 1_000; seed++) {
+            Random random = new Random(seed);
+            StringBuilder text = new StringBuilder(random.nextBoolean() ? "@prefix " : "@include ");
+            random.ints(random.nextInt(5), 0, pieces.size())
+                    .mapToObj(pieces::get)
+                    .forEach(text::append);
+            try {
+                assertThat(read(text + "\n-> tableAll().")).as("seed %d", seed).isNotEmpty();
+            } catch (InvalidArgument e) {
+                assertThat(e).as("seed %d", seed).hasMessageStartingWith("shop.rules: line 1: ");
+            }
+        }
     }
 
     @Test

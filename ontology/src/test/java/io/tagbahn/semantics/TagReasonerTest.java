@@ -4,7 +4,6 @@ package io.tagbahn.semantics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Tag;
@@ -166,6 +165,13 @@ class TagReasonerTest {
                 tags.add(":odd :settlementDays \"" + text + "\"^^" + type);
             }
         }
+        // The reasoner reads even the ill-typed literals of a description.
+        List<String> odd = tags.stream()
+                .filter(text -> text.startsWith(":odd"))
+                .map(text -> tag(text).spelling())
+                .distinct()
+                .toList();
+        odd.forEach(text -> tags.add(text.replace("#odd>", "#odd~d" + "0".repeat(20) + "-" + odd.size() + ">")));
         String decimalBound =
                 "[(?a <%ssettlementDays> ?d) le(?d, '2.5'^^xsd:decimal) -> (?a rdf:type <%sfast-payment>)]"
                         .formatted(NS, NS);
@@ -184,9 +190,26 @@ class TagReasonerTest {
         String rule = "[perDay: (?a <%ssettlementDays> ?d) quotient(100, ?d, ?r) -> (?a <urn:rate> ?r)]".formatted(NS);
         Reasoning dividing = Reasoning.rules("rate.rules", rule.getBytes(StandardCharsets.UTF_8));
 
-        assertThatThrownBy(() -> match(dividing, "payment", ":instant :settlementDays \"0\"^^xsd:integer"))
-                .isInstanceOf(InvalidArgument.class)
-                .hasMessageContainingAll("perDay", NS + "instant");
+        List<String> facts =
+                List.of(tag(":instant :settlementDays \"0\"^^xsd:integer").spelling());
+
+        assertThat(new TagReasoner(dividing.withTags(), ONTOLOGIES, OntologyScope.EVERYTHING)
+                        .conclude(facts, MemoryBudget.UNLIMITED)
+                        .diagnostics())
+                .singleElement()
+                .asString()
+                .contains("perDay", NS + "instant");
+    }
+
+    @Test
+    void annotationIsAFact() {
+        String rule = "[(?a <%ssettlementDays> ?d) noValue(?a owl:deprecated) -> (?a rdf:type <%sfast-payment>)]"
+                .formatted(NS, NS);
+        Reasoning current = Reasoning.rules("current.rules", rule.getBytes(StandardCharsets.UTF_8));
+
+        assertThat(match(current, "fast-payment", ACME, ONE_DAY)).hasSize(1);
+        assertThat(match(current, "fast-payment", ACME, ONE_DAY, ":acme owl:deprecated \"true\"^^xsd:boolean"))
+                .isEmpty();
     }
 
     @Test
