@@ -200,7 +200,10 @@ final class RdfDocument {
         JsonLdOptions options = new JsonLdOptions((uri, loading) -> {
             failure = BadDocument.anywhere("the JSON-LD context '" + Warnings.shown(IriMask.unmask(uri.toString()))
                     + "' is outside the document (nothing is fetched); copy it into @context, or convert the file with"
-                    + " Jena's 'riot --output=turtle FILE'");
+                    + " Jena's 'riot --output=turtle FILE'"
+                    + ("schema.org".equals(uri.getHost())
+                            ? "; if URLs and dates may remain text, write \"@context\": {\"@vocab\": \"https://schema.org/\"}"
+                            : ""));
             throw new JsonLdError(JsonLdErrorCode.LOADING_REMOTE_CONTEXT_FAILED);
         });
         if (strictness == Strictness.LENIENT) {

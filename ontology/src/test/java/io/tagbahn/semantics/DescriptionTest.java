@@ -161,6 +161,14 @@ class DescriptionTest {
     }
 
     @Test
+    void jsonLdNeedsOnlyAVocabulary() {
+        String document = "{\"@context\": %s, \"@type\": \"WebAPI\", \"name\": \"Acme Pay\"}";
+        String inline = "{\"@vocab\": \"https://schema.org/\"}";
+        assertThat(Description.read("a", utf8(document.formatted(inline))).tags())
+                .hasSize(2);
+    }
+
+    @Test
     void encodingOfTheFileDoesNotMatter() {
         String text = (PREFIXES + ACME).replace("\n", "\r\n");
         assertThat(Description.read("A.TTL", utf8("\uFEFF" + text)))

@@ -224,8 +224,9 @@ public final class DescriptionEncoder {
     private List<String> warnings(List<Statement> shared) {
         List<String> warnings = new ArrayList<>();
         if (!shared.isEmpty()) {
-            warnings.add("statements about other IRIs are shared with every host of the namespace " + example(shared)
-                    + "; to keep them to this description, use a blank node or a relative IRI such as <#plan>");
+            warnings.add(
+                    "statements about other IRIs are shared with every host of the namespace " + example(shared)
+                            + "; to keep them to this description, use a blank node or a relative IRI such as <#plan>, without @base");
         }
         if (!axioms.isEmpty()) {
             warnings.add("axioms are left out " + example(axioms) + "; upload them in an ontology");
