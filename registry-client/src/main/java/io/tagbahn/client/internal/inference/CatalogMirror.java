@@ -19,6 +19,7 @@ import io.tagbahn.model.Unreachable;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,6 +51,16 @@ public final class CatalogMirror {
 
         /** Called after {@link CatalogMirror#failure} or {@link CatalogMirror#degradedReason} has changed. Must not block. */
         default void statusChanged() {}
+    }
+
+    /** The life cycle of a mirror, which only moves forward. */
+    private enum State {
+        /** Reads only when {@link CatalogMirror#refresh} asks for it. The mirror of an index stays in this state. */
+        ON_DEMAND,
+        /** Schedules the next long poll after each read. */
+        FOLLOWING,
+        /** Fails every further read. */
+        CLOSED
     }
 
     private static final Duration WAIT = Duration.ofSeconds(30);
@@ -81,11 +93,10 @@ public final class CatalogMirror {
     private final InferenceConfig config;
     private final Listener listener;
 
+    private final AtomicReference<State> state = new AtomicReference<>(State.ON_DEMAND);
     private final Set<String> entries = ConcurrentHashMap.newKeySet();
     private volatile Optional<RegistryException> failure = Optional.empty();
     private volatile boolean incomplete;
-    private volatile boolean following;
-    private volatile boolean closed;
 
     /** Empty if the next read starts over. */
     private volatile Optional<Position> position = Optional.empty();
@@ -127,10 +138,20 @@ public final class CatalogMirror {
         this.listener = listener;
     }
 
-    /** Starts to follow the changes. */
+    /** Starts to follow the changes, unless the mirror already does or is closed. */
     public void start() {
-        following = true;
-        read(0);
+        if (state.compareAndSet(State.ON_DEMAND, State.FOLLOWING)) {
+            read(currentTurn());
+        }
+    }
+
+    private synchronized long currentTurn() {
+        return reads;
+    }
+
+    /** Returns the state. Closing the client also closes its mirrors. */
+    private State state() {
+        return polling.isClosed().getAsBoolean() ? State.CLOSED : Objects.requireNonNull(state.get());
     }
 
     /**
@@ -141,7 +162,8 @@ public final class CatalogMirror {
         CompletableFuture<Void> result;
         long turn;
         synchronized (this) {
-            if (currentAtNanos.isPresent() && (following || isWithin(currentAtNanos, config.tagsMaxAge()))) {
+            if (currentAtNanos.isPresent()
+                    && (state() == State.FOLLOWING || isWithin(currentAtNanos, config.tagsMaxAge()))) {
                 return CompletableFuture.completedFuture(null);
             }
             if (requested == null) {
@@ -196,7 +218,8 @@ public final class CatalogMirror {
         long beganNanos = polling.nanos().getAsLong();
         isTooLarge = false;
         mayRestart = true;
-        CompletionStage<Void> read = isWithin(deniedNanos, DENIED_PAUSE) ? listAll() : readPages(wait);
+        CompletionStage<Void> read =
+                state() != State.CLOSED && isWithin(deniedNanos, DENIED_PAUSE) ? listAll() : readPages(wait);
         read.whenComplete((done, error) -> finish(beganNanos, result, error));
     }
 
@@ -218,7 +241,7 @@ public final class CatalogMirror {
         outcome.ifPresentOrElse(result::completeExceptionally, () -> result.complete(null));
         if (isRequested) {
             read(turn);
-        } else if (following && !hasEnded()) {
+        } else if (state() == State.FOLLOWING) {
             schedule.accept(() -> read(turn));
         }
     }
@@ -236,7 +259,7 @@ public final class CatalogMirror {
     }
 
     private Consumer<Runnable> scheduleAfter(RegistryException error) {
-        if (isTooLarge && following && failures == 0) {
+        if (isTooLarge && state() == State.FOLLOWING && failures == 0) {
             log.error("cannot copy the tags: {}", error.getMessage());
         } else {
             log.debug("cannot update the copy of the tags: {}", error.getMessage());
@@ -247,20 +270,16 @@ public final class CatalogMirror {
                 : next -> polling.afterBackoff(earlier, next);
     }
 
-    private boolean hasEnded() {
-        return closed || polling.isClosed().getAsBoolean();
-    }
-
     // ------------------------------------------------------------ reading
 
     private CompletionStage<Void> readPages(Duration wait) {
-        if (hasEnded()) {
-            return CompletableFuture.failedFuture(new Unreachable("the copy of the tags is closed"));
-        }
         RegistryCalls.NodeCall<Optional<Response>> call = (node, context) -> requestPage(node, wait, context);
-        CompletionStage<Optional<Response>> response = following
-                ? polling.calls().longPoll(wait.plus(PAGE).multipliedBy(2), new RegistryCalls.NodeAffinity(), call)
-                : polling.calls().call(config.callTimeout(), Criticality.NORMAL, call);
+        CompletionStage<Optional<Response>> response = switch (state()) {
+            case ON_DEMAND -> polling.calls().call(config.callTimeout(), Criticality.NORMAL, call);
+            case FOLLOWING ->
+                polling.calls().longPoll(wait.plus(PAGE).multipliedBy(2), new RegistryCalls.NodeAffinity(), call);
+            case CLOSED -> CompletableFuture.failedFuture(new Unreachable("the copy of the tags is closed"));
+        };
         return response.thenCompose(page -> page.isPresent() ? applyPage(page.get()) : readAfterRefusal());
     }
 
@@ -384,13 +403,13 @@ public final class CatalogMirror {
                 .exceptionallyCompose(error -> {
                     log.debug("cannot apply a catalog change; retrying", error);
                     CompletableFuture<Void> paused = new CompletableFuture<>();
-                    return !hasEnded() && polling.after(RETRY_DELAY, () -> paused.complete(null))
+                    return state() != State.CLOSED && polling.after(RETRY_DELAY, () -> paused.complete(null))
                             ? paused.thenCompose(done -> notifyListener(added, removed))
                             : CompletableFuture.failedFuture(error);
                 });
     }
 
     public void close() {
-        closed = true;
+        state.set(State.CLOSED);
     }
 }
