@@ -6,6 +6,7 @@ import io.tagbahn.client.internal.inference.LiveQuery;
 import io.tagbahn.client.internal.inference.NamespaceTags;
 import io.tagbahn.client.internal.inference.OntologyMirror;
 import io.tagbahn.client.internal.inference.OntologySource;
+import io.tagbahn.client.internal.inference.OwnerThread;
 import io.tagbahn.client.internal.inference.QueryReports;
 import io.tagbahn.client.internal.inference.RegistryCopy;
 import io.tagbahn.client.internal.inference.RegistryIndex;
@@ -77,8 +78,8 @@ public final class SemanticCopy implements AutoCloseable {
 
     private final ClientRuntime runtime;
     private final OntologySource ontologies;
-    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
-            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), Threads.daemon("tagbahn-client-copy"));
+    private final OwnerThread thread = new OwnerThread(new ThreadPoolExecutor(
+            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), Threads.daemon("tagbahn-client-copy")));
 
     private final QueryReports reports;
     private final NamespaceTags tags;

@@ -4,6 +4,7 @@ package io.tagbahn.client;
 import io.tagbahn.client.internal.inference.NamespaceTags;
 import io.tagbahn.client.internal.inference.OntologyMirror;
 import io.tagbahn.client.internal.inference.OntologySource;
+import io.tagbahn.client.internal.inference.OwnerThread;
 import io.tagbahn.client.internal.inference.QueryReports;
 import io.tagbahn.client.internal.inference.RegistryIndex;
 import io.tagbahn.client.internal.transport.Failures;
@@ -58,7 +59,7 @@ public final class SemanticIndex {
         this.client = client;
         this.ontologies = ontologies;
         this.reports = new QueryReports(client, ontologies);
-        NamespaceTags tags = new NamespaceTags(reports.reader(), ontologies, client.inference());
+        NamespaceTags tags = new NamespaceTags(reports.reader(), ontologies, new OwnerThread(client.inference()));
         this.lookups = new RegistryIndex(reports.reader(), ontologies, tags, client.newCache());
     }
 

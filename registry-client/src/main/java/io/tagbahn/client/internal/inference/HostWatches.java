@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,14 +82,14 @@ final class HostWatches {
     }
 
     private final ClientContext runtime;
-    private final Executor thread;
+    private final OwnerThread thread;
 
     private final CoalescingTask openTask;
     private final Map<String, WatchedTag> tags = new HashMap<>();
     private final Set<WatchedTag> unwatched = new LinkedHashSet<>();
     private final Set<Batch> batches = new LinkedHashSet<>();
 
-    HostWatches(ClientContext runtime, Executor thread) {
+    HostWatches(ClientContext runtime, OwnerThread thread) {
         this.runtime = runtime;
         this.thread = thread;
 
@@ -99,6 +98,7 @@ final class HostWatches {
 
     /** Watches a tag, and returns its hosts if they are known already. */
     Optional<Hosts> subscribe(String spelling, Subscriber subscriber) {
+        thread.assertCurrent();
         WatchedTag tag = tags.computeIfAbsent(spelling, WatchedTag::new);
         tag.subscribers.add(subscriber);
         if (tag.batch == null && unwatched.add(tag)) {
@@ -108,6 +108,7 @@ final class HostWatches {
     }
 
     void unsubscribe(String spelling, Subscriber subscriber) {
+        thread.assertCurrent();
         WatchedTag tag = tags.get(spelling);
         if (tag != null && tag.subscribers.remove(subscriber) && tag.subscribers.isEmpty()) {
             forget(tag);
@@ -140,6 +141,7 @@ final class HostWatches {
     }
 
     private void open() {
+        thread.assertCurrent();
         if (unwatched.isEmpty()) {
             return;
         }
@@ -166,6 +168,7 @@ final class HostWatches {
     }
 
     private void onResponse(Batch batch) {
+        thread.assertCurrent();
         RegistryException failure = batch.response.failure().orElse(null);
         if (failure != null && Failures.isInvalidRequest(failure) && batch.members.size() > 1) {
             // The tags came from the registry and are valid, so the batch or its response is too large.
@@ -194,6 +197,7 @@ final class HostWatches {
     }
 
     void close() {
+        thread.assertCurrent();
         openTask.end();
         batches.forEach(batch -> batch.response.close());
     }

@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,7 +62,7 @@ public final class LiveQuery {
             RegistryCopy data,
             DiscoveryCache outages,
             QueryReports reports,
-            Executor thread) {
+            OwnerThread thread) {
         this.runtime = runtime;
         this.lookup = new LookupQuery.Semantic(query, Optional.empty());
         this.data = data;

@@ -54,7 +54,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
         return this;
     }
 
-    /** Returns whether the token may not list the namespace's tags. */
+    /** Returns whether the token may not list the namespace's tags. Thread-safe. */
     boolean isNotAllowed() {
         return tags.entries().failure().filter(Failures::isNotAllowed).isPresent();
     }
@@ -66,6 +66,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
      * @throws RegistryException if the data cannot be kept current
      */
     Optional<SemanticAnswer> answer(MatchQuery query, Lag lag) {
+        tags.thread().assertCurrent();
         Selection selection = selections.computeIfAbsent(
                 query, first -> new Selection(query, tags, watches, () -> listener.accept(query)));
         Optional<RegistryException> failure = tags.entries().failure();
@@ -85,11 +86,13 @@ final class NamespaceCopy implements NamespaceTags.Listener {
 
     /** Stops following a query. */
     void release(MatchQuery query) {
+        tags.thread().assertCurrent();
         Optional.ofNullable(selections.remove(query)).ifPresent(Selection::close);
     }
 
     @Override
     public void tagsChanged(Closure closure, List<String> added, List<String> removed) {
+        tags.thread().assertCurrent();
         if (!selections.isEmpty() && !(added.isEmpty() && removed.isEmpty())) {
             TagIndex index = TagIndex.of(closure, Matches.parse(added));
             selections.values().forEach(selection -> selection.tagsChanged(index, removed));
@@ -98,11 +101,13 @@ final class NamespaceCopy implements NamespaceTags.Listener {
 
     @Override
     public void statusChanged() {
+        tags.thread().assertCurrent();
         selections.keySet().forEach(listener);
     }
 
     /** Reads the records of the departed hosts of all queries together. */
     private void checkDepartures() {
+        tags.thread().assertCurrent();
         if (isChecking) {
             return;
         }
@@ -131,6 +136,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     }
 
     private void settle(long askedNanos, HostRecords records, Set<InstanceId> undecided) {
+        tags.thread().assertCurrent();
         Closure closure = tags.index().orElseThrow().closure();
         for (Selection selection : selections.values()) {
             if (!selection.departed().isEmpty()) {
@@ -140,6 +146,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     }
 
     void close() {
+        tags.thread().assertCurrent();
         departureCheck.end();
         tags.close();
         watches.close();

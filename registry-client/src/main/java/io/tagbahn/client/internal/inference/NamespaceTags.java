@@ -18,7 +18,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +39,7 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
 
     private final ClientContext client;
     private final OntologySource ontologies;
-    private final Executor thread;
+    private final OwnerThread thread;
     private final ReasonerPace pace;
     private final CatalogMirror entries;
     private final ReasonerRuns runs;
@@ -57,7 +56,7 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
     /** During a run of the reasoner, the tags that have changed since it began, and whether each exists now. */
     private @Nullable Map<String, Boolean> changedDuringRun;
 
-    public NamespaceTags(ClientContext client, OntologySource ontologies, Executor thread) {
+    public NamespaceTags(ClientContext client, OntologySource ontologies, OwnerThread thread) {
         this(
                 client,
                 ontologies,
@@ -70,7 +69,7 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
     NamespaceTags(
             ClientContext client,
             OntologySource ontologies,
-            Executor thread,
+            OwnerThread thread,
             ExecutorService worker,
             ReasonerPace pace) {
         this.client = client.withoutFallback();
@@ -96,7 +95,7 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
     }
 
     /** Thread-safe. */
-    Executor thread() {
+    OwnerThread thread() {
         return thread;
     }
 
@@ -150,6 +149,7 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
 
     /** Applies the latest ontologies: at once, or by a run of the reasoner if that reads the tags. */
     void applyOntologies() {
+        thread.assertCurrent();
         OntologySource.Compiled compiled = ontologies.latest();
         if (compiled.reasoner().isPresent()) {
             if (isListed) {
@@ -170,6 +170,7 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
 
     /** Returns whether a host has a fact that the reasoner has yet to read. */
     boolean hasUnreadFacts(ListedInstance host) {
+        thread.assertCurrent();
         return ontologies.readsTags()
                 && Matches.parse(host.tags()).stream()
                         .anyMatch(tag -> TagReasoner.isFact(tag) && !runs.hasRead(tag.spelling()));
@@ -181,6 +182,7 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
     }
 
     private void apply(List<String> added, List<String> removed) {
+        thread.assertCurrent();
         applyOntologies(); // first, so that the new tags are indexed only once
         List<String> tags = new ArrayList<>();
         List<String> facts = new ArrayList<>();
@@ -216,12 +218,14 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
 
     @Override
     public TagIndex runStarted() {
+        thread.assertCurrent();
         changedDuringRun = new HashMap<>();
         return index;
     }
 
     @Override
     public void runEnded(Optional<TagIndex> concluded) {
+        thread.assertCurrent();
         List<String> added = new ArrayList<>();
         List<String> removed = new ArrayList<>();
         Objects.requireNonNull(changedDuringRun).forEach((tag, exists) -> (exists ? added : removed).add(tag));

@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -54,7 +53,7 @@ final class ReasonerRuns {
     private record Result(TagIndex index, List<String> illTyped) {}
 
     private final ClientContext client;
-    private final Executor thread;
+    private final OwnerThread thread;
     private final ReasonerPace pace;
     private final Target target;
     private final CoalescingTask startTask;
@@ -77,7 +76,7 @@ final class ReasonerRuns {
      */
     private volatile long runToRepeat = -1;
 
-    ReasonerRuns(ClientContext client, Executor thread, ExecutorService worker, ReasonerPace pace, Target target) {
+    ReasonerRuns(ClientContext client, OwnerThread thread, ExecutorService worker, ReasonerPace pace, Target target) {
         this.client = client;
         this.thread = thread;
         this.worker = worker;
@@ -94,6 +93,7 @@ final class ReasonerRuns {
 
     /** Sets the reasoner for the current ontologies. No run starts before the first call. */
     void use(TagReasoner current) {
+        thread.assertCurrent();
         if (!current.equals(reasoner) || runToRepeat == ended) {
             runToRepeat = -1;
             reasoner = current;
@@ -103,6 +103,7 @@ final class ReasonerRuns {
 
     /** @param removed any entries, whether or not they state facts */
     void change(List<String> addedFacts, List<String> removed) {
+        thread.assertCurrent();
         boolean hasChanged = false;
         for (String entry : removed) {
             hasChanged |= facts.remove(entry);
@@ -120,21 +121,25 @@ final class ReasonerRuns {
 
     /** Returns the number of runs that have ended. */
     long ended() {
+        thread.assertCurrent();
         return ended;
     }
 
     /** Returns whether the last run has read a fact. */
     boolean hasRead(String fact) {
+        thread.assertCurrent();
         return factsRead.contains(fact);
     }
 
     /** Returns the changes that the conclusions lack, if there are any. */
     Optional<Backlog> backlog() {
+        thread.assertCurrent();
         return Optional.ofNullable(running == null ? queued : running).map(Run::backlog);
     }
 
     /** Completes when a run has read all changes so far. Unless that is the first run, it gives up after a moment. */
     CompletableFuture<Void> await(Lag lag) {
+        thread.assertCurrent();
         Run first = running == null ? queued : running;
         if (first == null) {
             return CompletableFuture.completedFuture(null);
@@ -154,6 +159,7 @@ final class ReasonerRuns {
     }
 
     private void start() {
+        thread.assertCurrent();
         Run run = queued;
         TagReasoner current = reasoner;
         if (running != null || run == null || current == null || worker.isShutdown()) {
@@ -188,6 +194,7 @@ final class ReasonerRuns {
     }
 
     private void finish(long beganNanos, @Nullable Result result, @Nullable Throwable error) {
+        thread.assertCurrent();
         if (worker.isShutdown()) {
             return;
         }

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -38,7 +37,7 @@ public final class RegistryCopy {
 
     private final ClientContext runtime;
     private final OntologySource source;
-    private final Executor thread;
+    private final OwnerThread thread;
     private final Consumer<MatchQuery> listener;
     private final NamespaceTags tags;
     private final NamespaceCopy own;
@@ -73,7 +72,7 @@ public final class RegistryCopy {
         });
     }
 
-    /** Starts loading. The result completes when the tags have arrived, and the ontologies are compiled or have failed. */
+    /** Starts loading. The result completes when the tags have arrived, and the ontologies are compiled or have failed. Thread-safe. */
     public CompletableFuture<Void> start() {
         own.start();
         ontologies.start();
@@ -87,6 +86,7 @@ public final class RegistryCopy {
      * @throws RegistryException if the query is invalid, or if the data cannot be kept current
      */
     Optional<SemanticAnswer> answer(MatchQuery query, Lag lag) {
+        thread.assertCurrent();
         return ontologies.value().flatMap(compiled -> {
             if (compiled.isDelegated()) {
                 own.release(query);
@@ -177,6 +177,7 @@ public final class RegistryCopy {
     }
 
     private void dropFormerFallbacks() {
+        thread.assertCurrent();
         List<Namespace> current = fallbackList.last().flatMap(list -> list).orElse(List.of());
         fallbacks.forEach((name, copy) -> {
             if (!current.contains(name)) {
@@ -188,11 +189,13 @@ public final class RegistryCopy {
 
     /** Stops following a query. */
     public void release(MatchQuery query) {
+        thread.assertCurrent();
         own.release(query);
         releaseFallbacks(query, List.of());
     }
 
     public void close() {
+        thread.assertCurrent();
         ontologies.close();
         fallbackList.close();
         own.close();

@@ -42,6 +42,7 @@ final class Selection implements HostWatches.Subscriber {
     private record Search(Matches matches, Closure closure) {}
 
     private final MatchQuery query;
+    private final OwnerThread thread;
     private final LongSupplier nanos;
     private final HostWatches watches;
     private final Runnable listener;
@@ -65,6 +66,7 @@ final class Selection implements HostWatches.Subscriber {
     /** @param listener called if the answer may have changed */
     Selection(MatchQuery query, NamespaceTags tags, HostWatches watches, Runnable listener) {
         this.query = query;
+        this.thread = tags.thread();
         this.nanos = tags.client().nanos();
         this.watches = watches;
         this.listener = listener;
@@ -77,6 +79,7 @@ final class Selection implements HostWatches.Subscriber {
      * @throws RegistryException if the hosts cannot be kept current
      */
     Optional<SemanticAnswer> answer(TagIndex index, DegradedReason catalogReason, Lag lag) {
+        thread.assertCurrent();
         Matches matches = currentMatches(index);
         DegradedReason reason = catalogReason.worst(reasonOfWatches());
         pendingSinceNanos.values().stream().findFirst().ifPresent(lag::lacksChange);
@@ -150,6 +153,7 @@ final class Selection implements HostWatches.Subscriber {
 
     /** @param added an index of only the new entries */
     void tagsChanged(TagIndex added, List<String> removed) {
+        thread.assertCurrent();
         Search last = search;
         // The diagnostics of a query without matches name the tags that other modes would match.
         if (last == null || rows.isEmpty() || !last.closure().equals(added.closure())) {
@@ -203,6 +207,7 @@ final class Selection implements HostWatches.Subscriber {
 
     @Override
     public void hostsChanged(String tag, HostWatches.Hosts found) {
+        thread.assertCurrent();
         setHosts(Objects.requireNonNull(rows.get(tag)), found);
         listener.run();
     }
@@ -222,11 +227,13 @@ final class Selection implements HostWatches.Subscriber {
 
     /** Returns the hosts that have left their last matching tag, and stay until {@link #settle} drops them. */
     Set<InstanceId> departed() {
+        thread.assertCurrent();
         return hosts.departed();
     }
 
     /** Judges the departed hosts by their records. See {@link SelectedHosts#settle}. */
     void settle(long askedNanos, HostRecords records, Set<InstanceId> undecided, Closure closure) {
+        thread.assertCurrent();
         Set<InstanceId> matching;
         try {
             matching = HostRecords.idsOf(records.answer(query, closure));
@@ -240,6 +247,7 @@ final class Selection implements HostWatches.Subscriber {
     }
 
     void close() {
+        thread.assertCurrent();
         rows.keySet().forEach(tag -> watches.unsubscribe(tag, this));
     }
 }

@@ -1,5 +1,42 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Inference in the client: copies of the tags and ontologies, reasoner runs, and matching. Not for use by applications. */
+/**
+ * Inference in the client: copies of the tags and ontologies, reasoner runs, and matching. Not for use by applications.
+ *
+ * <p>Data flows through the package in this order:
+ *
+ * <ol>
+ *   <li><b>Input.</b> {@link CatalogMirror} reads the entries of one namespace, and then their changes. An
+ *       {@link OntologySource} supplies the ontologies; {@link OntologyMirror} is the one that follows the registry's.
+ *   <li><b>Conclusions.</b> {@link NamespaceTags} indexes the entries under the ontologies. If a reasoner reads the tags,
+ *       {@code ReasonerRuns} runs it in the background, and the index moves to its conclusions when the run ends.
+ *   <li><b>Hosts, for an index.</b> For each lookup, {@link RegistryIndex} tries one namespace after another. In each,
+ *       {@code NamespaceIndex} refreshes the mirror, finds the {@code Matches}, and lets {@code TagHosts} fetch their hosts.
+ *   <li><b>Hosts, for a copy.</b> {@link RegistryCopy} has a {@code NamespaceCopy} for each namespace, with one
+ *       {@code Selection} of tags for each query. {@code HostWatches} follows the hosts of those tags, and
+ *       {@code SelectedHosts} ranks them. {@link LiveQuery} publishes the result to lookups and callers.
+ *   <li><b>Marks and reports.</b> {@link Lag} marks an answer that lacks a known change. {@link QueryReports} tells the
+ *       registry what the client asks and selects.
+ * </ol>
+ *
+ * <p>The tags of one registration have different homes, so they arrive separately and in any order. A host that has left its
+ * last matching tag may therefore be moving to another one. It stays selected until its entry in {@code HostRecords}, which
+ * has all of its tags, shows that it no longer matches.
+ *
+ * <p>These threads do the work:
+ *
+ * <ul>
+ *   <li>The {@link OwnerThread} changes the index, the selections and the watches, and never waits. Each copy has its own,
+ *       {@code tagbahn-client-copy}, and the indexes of a client share {@code tagbahn-client-inference}. The classes
+ *       that are confined to it assert that. Other threads read only immutable results.
+ *   <li>{@code tagbahn-client-io} and {@code tagbahn-client-timer} drive the mirrors and polls, and hand their results
+ *       to the owner thread. They must not block.
+ *   <li>{@code tagbahn-client-ontologies} parses and compiles the registry's ontologies.
+ *   <li>{@code tagbahn-client-facts} waits for a run over a snapshot of the facts, and indexes the tags under its conclusions.
+ *   <li>{@code tagbahn-reasoner} runs Jena for either of the last two, which cancel it at its time limit.
+ * </ul>
+ *
+ * <p>To test an order of events, use {@code SimulatedInference}, which runs the package in virtual time.
+ */
 @NullMarked
 package io.tagbahn.client.internal.inference;
 

@@ -9,6 +9,7 @@ import static io.tagbahn.client.TestShop.provider;
 import static io.tagbahn.client.TestShop.rules;
 import static io.tagbahn.client.internal.inference.SimulatedInference.answer;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.TestShop;
@@ -105,6 +106,13 @@ class InferenceTimingTest {
         client.node.remove(1);
         client.timer.run(Duration.ofSeconds(1));
         assertThat(ports(answer(fast))).isEmpty();
+    }
+
+    @Test
+    void confinedStateRefusesUseOutsideItsOwnerThread() {
+        assertThatThrownBy(client.tags::applyOntologies)
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("outside its owner thread");
     }
 
     private void swapForADelayedTag() {

@@ -72,7 +72,7 @@ final class SimulatedInference implements ClientContext {
                 timer.after(runTime, run);
             }
         };
-        tags = new NamespaceTags(this, ontologies, timer, worker, new ReasonerPace(timer.getAsLong()));
+        tags = new NamespaceTags(this, ontologies, new OwnerThread(timer), worker, new ReasonerPace(timer.getAsLong()));
     }
 
     /** Follows a query as a copy does, and returns once it has a result or has failed. */
