@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.model;
 
+import io.tagbahn.annotation.Internal;
+import java.util.Arrays;
+
 /**
  * A failed registry call. There is one subtype for each decision that a caller can make: fix the request, try
  * elsewhere, wait, stop, or treat the outcome as unknown.
  *
- * <p>Each API maps every subtype to its protocol in one place. These exceptions have no stack trace: they are
- * responses, they are thrown on hot paths, and their origin is of no use to the caller.
+ * <p>Each API maps every subtype to its protocol in one place. These exceptions are created without a stack trace,
+ * because they are responses and are thrown on hot paths. A blocking method of the client adds that of its caller.
  */
-public abstract sealed class RegistryException extends RuntimeException
+public abstract sealed class RegistryException extends RuntimeException implements Cloneable
         permits InvalidArgument,
                 InvalidServiceName,
                 NoPeersAvailable,
@@ -22,10 +25,35 @@ public abstract sealed class RegistryException extends RuntimeException
                 Unreachable {
 
     RegistryException(String message) {
-        super(message, null, false, false);
+        super(message, null, false, true);
     }
 
     RegistryException(String message, Throwable cause) {
-        super(message, cause, false, false);
+        super(message, cause, false, true);
+    }
+
+    /** Records nothing, so that creating a failure stays cheap. */
+    @Override
+    public synchronized Throwable fillInStackTrace() {
+        return this;
+    }
+
+    /**
+     * Returns a copy with the current thread's stack trace, for a blocking method to throw. It is a copy because several
+     * calls can share one failure.
+     *
+     * @hidden
+     */
+    @Internal
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
+    public final RegistryException withCurrentStack() {
+        try {
+            RegistryException copy = (RegistryException) clone();
+            StackTraceElement[] stack = new Throwable().getStackTrace();
+            copy.setStackTrace(Arrays.stream(stack).skip(1).toArray(StackTraceElement[]::new));
+            return copy;
+        } catch (CloneNotSupportedException e) {
+            throw new IllegalStateException("the class is cloneable", e);
+        }
     }
 }

@@ -311,6 +311,8 @@ public final class SemanticCopy implements AutoCloseable {
             ontologies.latest().requireVersion();
             tags.requireConclusions();
             return true;
+        } catch (RegistryException e) {
+            throw e.withCurrentStack();
         } catch (TimeoutException e) {
             return false;
         } catch (ExecutionException e) {

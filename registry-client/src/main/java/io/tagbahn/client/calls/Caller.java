@@ -283,7 +283,7 @@ public final class Caller implements AutoCloseable {
             thread.runUntil(result);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw guarded.interrupted(e);
+            throw withStack(guarded.interrupted(e));
         }
         return result(result);
     }
@@ -292,10 +292,17 @@ public final class Caller implements AutoCloseable {
         try {
             return result.get();
         } catch (ExecutionException e) {
-            throw unchecked(e.getCause());
+            throw withStack(unchecked(e.getCause()));
         } catch (InterruptedException e) {
             throw new IllegalStateException("interrupted while reading a completed future", e);
         }
+    }
+
+    /** Leaves the application's own exceptions as they are, and so too the failure of a nested call. */
+    private static RuntimeException withStack(RuntimeException error) {
+        return error instanceof CallFailure failure && failure.getStackTrace().length == 0
+                ? failure.withCurrentStack()
+                : error;
     }
 
     private static RuntimeException unchecked(@Nullable Throwable cause) {

@@ -47,7 +47,7 @@ public final class Failures {
     }
 
     /**
-     * Waits for a result.
+     * Waits for a result. A failure gets the stack trace of the waiting thread.
      *
      * @throws RegistryException the call's failure, or {@link OutcomeUnknown} on timeout or interruption (the interrupt
      *     flag stays set)
@@ -56,12 +56,12 @@ public final class Failures {
         try {
             return result.get(deadline.plus(GRACE).toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
-            throw of(e);
+            throw of(e).withCurrentStack();
         } catch (TimeoutException e) {
-            throw new OutcomeUnknown("no response within " + deadline.toMillis() + " ms", e);
+            throw new OutcomeUnknown("no response within " + deadline.toMillis() + " ms", e).withCurrentStack();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new OutcomeUnknown("interrupted while waiting for a response", e);
+            throw new OutcomeUnknown("interrupted while waiting for a response", e).withCurrentStack();
         }
     }
 
