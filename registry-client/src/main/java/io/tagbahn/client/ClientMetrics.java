@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -117,6 +118,10 @@ public final class ClientMetrics implements MeterBinder, AutoCloseable {
                     .register(registry));
             meters.add(Gauge.builder(PREFIX + "watches.stale", counters.staleWatches, Map::size)
                     .description("Watches whose last poll failed")
+                    .tags(tags)
+                    .register(registry));
+            meters.add(Gauge.builder(PREFIX + "reasoners.failing", counters.failingReasoners, Set::size)
+                    .description("Reasoners that have failed on the current ontologies or facts")
                     .tags(tags)
                     .register(registry));
             meters.add(TimeGauge.builder(PREFIX + "watches.stale.age", this, TimeUnit.NANOSECONDS, Binding::staleNanos)

@@ -76,6 +76,9 @@ public final class SemanticCopy implements AutoCloseable {
     /** How often a followed query counts as asked, so that it stays in the record of callers. */
     private static final Duration FOLLOWER_USE_INTERVAL = Duration.ofSeconds(10);
 
+    /** How often {@link #awaitReady} checks whether the registry has refused the copy. */
+    private static final Duration REFUSAL_CHECK = Duration.ofMillis(100);
+
     private final ClientRuntime runtime;
     private final OntologySource ontologies;
     private final OwnerThread thread = new OwnerThread(new ThreadPoolExecutor(
@@ -103,7 +106,8 @@ public final class SemanticCopy implements AutoCloseable {
                 ontologies,
                 tags,
                 this::refresh,
-                () -> liveQueries.values().forEach(LiveQuery::refreshSoon));
+                () -> liveQueries.values().forEach(LiveQuery::refreshSoon),
+                this::logFailure);
         this.cache = runtime.newCache();
         this.direct = new RegistryIndex(reports.reader(), ontologies, tags, cache);
         this.ready = data.start();
@@ -291,6 +295,12 @@ public final class SemanticCopy implements AutoCloseable {
         }
     }
 
+    private void logFailure(RegistryException cause) {
+        if (!closed && !runtime.isClosed()) {
+            log.warn("a semantic copy cannot follow the registry, and keeps trying: {}", cause.getMessage());
+        }
+    }
+
     private void runOnThread(Runnable task) {
         new CoalescingTask(thread, runtime.timer(), task).request();
     }
@@ -299,12 +309,16 @@ public final class SemanticCopy implements AutoCloseable {
      * Waits until the tags and ontologies are loaded.
      *
      * @return false if the wait timed out
+     * @throws RegistryException if the registry refuses the copy, for example because of its token. The copy keeps trying, so
+     *     a later wait can succeed
      * @throws Unreachable if the copy or its client is closed
      * @throws InvalidArgument if the reasoner has failed on every ontology version so far
      */
     public boolean awaitReady(Duration most) throws InterruptedException {
         try {
-            ready.get(most.toNanos(), TimeUnit.NANOSECONDS);
+            if (!awaitLoaded(most)) {
+                return false;
+            }
             if (closed) {
                 throw closedFailure();
             }
@@ -313,10 +327,27 @@ public final class SemanticCopy implements AutoCloseable {
             return true;
         } catch (RegistryException e) {
             throw e.withCurrentStack();
-        } catch (TimeoutException e) {
-            return false;
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("the ready future never fails", e);
+        }
+    }
+
+    private boolean awaitLoaded(Duration most) throws InterruptedException {
+        long deadlineNanos = runtime.nanos().getAsLong() + most.toNanos();
+        while (true) {
+            long leftNanos = deadlineNanos - runtime.nanos().getAsLong();
+            try {
+                ready.get(Math.min(leftNanos, REFUSAL_CHECK.toNanos()), TimeUnit.NANOSECONDS);
+                return true;
+            } catch (TimeoutException e) {
+                Optional<RegistryException> refusal = data.refusal();
+                if (refusal.isPresent()) {
+                    throw refusal.get();
+                }
+                if (leftNanos <= REFUSAL_CHECK.toNanos()) {
+                    return false;
+                }
+            } catch (ExecutionException e) {
+                throw new IllegalStateException("the ready future never fails", e);
+            }
         }
     }
 

@@ -3,14 +3,24 @@ package io.tagbahn.client;
 
 import static io.tagbahn.client.TestShop.NS;
 import static io.tagbahn.client.TestShop.PAYMENT;
+import static io.tagbahn.client.TestShop.fact;
+import static io.tagbahn.client.TestShop.rules;
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.tagbahn.client.calls.Caller;
+import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.ReasoningLimits;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.TestNodes;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -51,6 +61,40 @@ class CopyCallerTest {
             client.register("cards", "10.0.0.1:2", NS + "payment");
 
             await().until(() -> payments.hosts().size() == 2);
+        }
+    }
+
+    @Test
+    void waitForACopyThatTheRegistryRefusesEndsWithTheCause(@TempDir Path folder) {
+        Node secured = TestNodes.start(folder, Map.of("access.mode", "tokens", "cluster.plain", "true"));
+        try (RegistryClient anonymous = RegistryClient.connect(TestClients.patient(secured));
+                SemanticCopy copy = SemanticCopy.of(anonymous)) {
+            assertThatThrownBy(() -> copy.awaitReady(PATIENCE)).isInstanceOf(Unauthorized.class);
+        } finally {
+            secured.kill();
+        }
+    }
+
+    @Test
+    void gaugeShowsAReasonerUntilItRecovers() throws InterruptedException {
+        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        try (ClientMetrics metrics = new ClientMetrics(client, "shop");
+                SemanticCopy copy = SemanticCopy.of(
+                        client, rules("").withTags().withLimits(ReasoningLimits.DEFAULT.withSize(100)))) {
+            metrics.bindTo(meters);
+            Gauge failing = meters.get("tagbahn.client.reasoners.failing").gauge();
+            assertThat(copy.awaitReady(PATIENCE)).isTrue();
+            assertThat(failing.value()).isZero();
+
+            Registration flood = client.register(
+                    "flood",
+                    "10.0.0.1:9",
+                    IntStream.range(0, 200)
+                            .mapToObj(i -> fact(":flood :settlementDays " + i))
+                            .toArray(String[]::new));
+            await().until(() -> failing.value() == 1);
+            flood.deregister();
+            await().until(() -> failing.value() == 0);
         }
     }
 }

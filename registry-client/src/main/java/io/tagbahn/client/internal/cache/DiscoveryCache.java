@@ -17,12 +17,9 @@ import io.tagbahn.model.Freshness;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.NotFound;
-import io.tagbahn.model.NotReady;
-import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
-import io.tagbahn.model.Unreachable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -350,7 +347,7 @@ public final class DiscoveryCache {
             recordAvailable(now);
             return applyEmpty(entry(query), nothing, now);
         }
-        if (!isOutage(cause)) {
+        if (!Failures.isOutage(cause)) {
             recordAvailable(now);
             Entry<?> refused = entries.get(query);
             if (refused != null && cause instanceof NotFound) {
@@ -375,25 +372,17 @@ public final class DiscoveryCache {
 
     /** Notes a failed call, and returns whether the last good result may be served instead. */
     public synchronized boolean recordFailure(RegistryException cause) {
-        outage |= isOutage(cause)
+        outage |= Failures.isOutage(cause)
                 && !(cause instanceof Overloaded
                         || cause instanceof RegistryFault
                         || cause.getCause() instanceof LocalLimit);
-        return isOutage(cause);
+        return Failures.isOutage(cause);
     }
 
     /** Notes that the registry has responded, and returns whether its results may still lack live instances. */
     public synchronized boolean isInGracePeriod() {
         recordAvailable(polling.nanos().getAsLong());
         return inGracePeriod;
-    }
-
-    private static boolean isOutage(RegistryException cause) {
-        return cause instanceof Unreachable
-                || cause instanceof OutcomeUnknown
-                || cause instanceof NotReady
-                || cause instanceof Overloaded
-                || cause instanceof RegistryFault;
     }
 
     @GuardedBy("this")

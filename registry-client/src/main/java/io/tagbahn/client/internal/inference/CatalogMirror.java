@@ -225,10 +225,7 @@ public final class CatalogMirror {
 
     private void finish(long beganNanos, CompletableFuture<Void> result, @Nullable Throwable error) {
         Optional<RegistryException> outcome = Optional.ofNullable(error).map(Failures::of);
-        if (failure.isPresent() || outcome.isPresent()) {
-            failure = outcome;
-            listener.statusChanged();
-        }
+        setFailure(outcome);
         Consumer<Runnable> schedule = outcome.map(this::scheduleAfter).orElseGet(this::scheduleAfterSuccess);
         boolean isRequested;
         long turn;
@@ -246,6 +243,13 @@ public final class CatalogMirror {
         }
     }
 
+    private void setFailure(Optional<RegistryException> outcome) {
+        if (failure.isPresent() || outcome.isPresent()) {
+            failure = outcome;
+            listener.statusChanged();
+        }
+    }
+
     private Consumer<Runnable> scheduleAfterSuccess() {
         failures = 0;
         Duration pause = isIncremental()
@@ -259,11 +263,7 @@ public final class CatalogMirror {
     }
 
     private Consumer<Runnable> scheduleAfter(RegistryException error) {
-        if (isTooLarge && state() == State.FOLLOWING && failures == 0) {
-            log.error("cannot copy the tags: {}", error.getMessage());
-        } else {
-            log.debug("cannot update the copy of the tags: {}", error.getMessage());
-        }
+        log.debug("cannot update the copy of the tags: {}", error.getMessage());
         int earlier = failures++;
         return isTooLarge || Failures.isNotAllowed(error)
                 ? next -> polling.after(DENIED_PAUSE, next)
@@ -402,6 +402,7 @@ public final class CatalogMirror {
                 .thenCompose(each -> each.changed(added, removed))
                 .exceptionallyCompose(error -> {
                     log.debug("cannot apply a catalog change; retrying", error);
+                    setFailure(Optional.of(Failures.of(error)));
                     CompletableFuture<Void> paused = new CompletableFuture<>();
                     return state() != State.CLOSED && polling.after(RETRY_DELAY, () -> paused.complete(null))
                             ? paused.thenCompose(done -> notifyListener(added, removed))

@@ -33,6 +33,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
 
     private final NamespaceTags tags;
     private final Consumer<MatchQuery> listener;
+    private final Runnable statusListener;
     private final HostWatches watches;
     private final CoalescingTask departureCheck;
     private final Map<MatchQuery, Selection> selections = new HashMap<>();
@@ -40,10 +41,14 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     /** Whether records are being read, or the pause after that is running. */
     private volatile boolean isChecking;
 
-    /** @param listener called with each query whose result may have changed */
-    NamespaceCopy(NamespaceTags tags, Consumer<MatchQuery> listener) {
+    /**
+     * @param listener called with each query whose result may have changed
+     * @param statusListener called if the failure of the catalog may have changed
+     */
+    NamespaceCopy(NamespaceTags tags, Consumer<MatchQuery> listener, Runnable statusListener) {
         this.tags = tags;
         this.listener = listener;
+        this.statusListener = statusListener;
         this.watches = new HostWatches(tags.client(), tags.thread());
         this.departureCheck = new CoalescingTask(tags.thread(), tags.client().timer(), this::checkDepartures);
     }
@@ -52,6 +57,11 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     NamespaceCopy start() {
         tags.follow(this);
         return this;
+    }
+
+    /** Thread-safe. */
+    NamespaceTags tags() {
+        return tags;
     }
 
     /** Returns whether the token may not list the namespace's tags. Thread-safe. */
@@ -102,6 +112,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     @Override
     public void statusChanged() {
         tags.thread().assertCurrent();
+        statusListener.run();
         selections.keySet().forEach(listener);
     }
 

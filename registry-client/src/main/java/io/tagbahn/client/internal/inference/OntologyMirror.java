@@ -218,6 +218,7 @@ public final class OntologyMirror implements OntologySource {
                         ? Compiled.of(ontologies, scope, reasoning.get(), budget)
                         : Compiled.of(Closure.of(ontologies, scope));
                 retryNanos = OptionalLong.empty();
+                runtime.calls().counters().failingReasoners.remove(this);
             } catch (InvalidArgument e) {
                 recordFailure(e, version);
             }
@@ -249,6 +250,9 @@ public final class OntologyMirror implements OntologySource {
         retryNanos = failure.field().equals(ReasoningLimits.TIME)
                 ? OptionalLong.of(runtime.nanos().getAsLong() + REASONING_RETRY.toNanos())
                 : OptionalLong.empty();
+        if (!delegates) {
+            runtime.calls().counters().failingReasoners.add(this);
+        }
         latest = delegates ? Compiled.delegated(version) : latest.failedWith(failure);
         documentsVersion = Optional.of(version);
     }
@@ -257,5 +261,6 @@ public final class OntologyMirror implements OntologySource {
     @Override
     public void close() {
         compiler.shutdownNow();
+        runtime.calls().counters().failingReasoners.remove(this);
     }
 }

@@ -204,6 +204,7 @@ final class ReasonerRuns {
         }
         if (result != null) {
             failure = Optional.empty();
+            client.calls().counters().failingReasoners.remove(this);
             warnAbout(result.illTyped());
         } else if (error != null) {
             fail(Futures.cause(error));
@@ -229,6 +230,7 @@ final class ReasonerRuns {
         if (failure.filter(last -> last.field().equals(reason.field())).isEmpty()) {
             log.warn("cannot infer from the current tags: {}", reason.getMessage());
         }
+        client.calls().counters().failingReasoners.add(this);
         failure = Optional.of(reason);
         if (reason.field().equals(ReasoningLimits.TIME)) {
             long number = ended;
@@ -243,6 +245,7 @@ final class ReasonerRuns {
     void close() {
         startTask.end();
         worker.shutdownNow();
+        client.calls().counters().failingReasoners.remove(this);
         client.removeCloseAction(closeAction);
     }
 }

@@ -3,6 +3,7 @@ package io.tagbahn.client.internal.inference;
 
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticCopy;
+import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.WatchUpdate;
 import io.tagbahn.client.internal.transport.WatchedTarget;
 import io.tagbahn.client.internal.watches.ClientContext;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The data from which a {@link SemanticCopy} answers: the ontologies, the client's namespace and its fallbacks. Confined to
@@ -45,24 +47,29 @@ public final class RegistryCopy {
     private final Poll<Optional<List<Namespace>>> fallbackList;
     private final Map<Namespace, NamespaceCopy> fallbacks = new HashMap<>();
     private final Map<MatchQuery, Delegation> delegations = new HashMap<>();
+    private final CopyFailures failures;
 
     /**
      * @param listener called with each query whose result may have changed
      * @param allChanged called if the result of any query may have changed
+     * @param failureLog called once for each cause that keeps the copy from following the registry
      */
     public RegistryCopy(
             ClientContext runtime,
             OntologySource source,
             NamespaceTags tags,
             Consumer<MatchQuery> listener,
-            Runnable allChanged) {
+            Runnable allChanged,
+            Consumer<RegistryException> failureLog) {
+        this.failures = new CopyFailures(failureLog);
         this.runtime = runtime;
         this.source = source;
         this.tags = tags;
         this.thread = tags.thread();
         this.listener = listener;
-        this.own = new NamespaceCopy(tags, listener);
+        this.own = new NamespaceCopy(tags, listener, this::logInputFailures);
         this.ontologies = new Poll<>(runtime.polling(), POLL_EVERY, source::current, thread, () -> {
+            logInputFailures();
             tags.applyOntologies();
             allChanged.run();
         });
@@ -79,6 +86,29 @@ public final class RegistryCopy {
         return CompletableFuture.allOf(tags.loaded(), ontologies.first());
     }
 
+    /** Returns why the tags or the ontologies cannot be read, if waiting is unlikely to help. Thread-safe. */
+    public Optional<RegistryException> refusal() {
+        return Stream.of(tags.entries().failure(), ontologies.failure())
+                .flatMap(Optional::stream)
+                .filter(error -> !Failures.isOutage(error))
+                .findFirst();
+    }
+
+    /** Covers what a copy reads even without a query. Any other failure is logged when it affects a query. */
+    private void logInputFailures() {
+        failures.update(tags, tags.entries().failure());
+        failures.update(ontologies, ontologies.failure());
+    }
+
+    /** A fallback that the token may not list is no failure, because the registry then runs the query. */
+    private void logFallbackFailure(Namespace name) {
+        failures.update(
+                name,
+                Optional.ofNullable(fallbacks.get(name))
+                        .filter(copy -> !copy.isNotAllowed())
+                        .flatMap(copy -> copy.tags().entries().failure()));
+    }
+
     /**
      * Returns the result of a query, or empty if data is still on its way. The listeners hear of every change to it until
      * the query is {@linkplain #release released}.
@@ -87,6 +117,18 @@ public final class RegistryCopy {
      */
     Optional<SemanticAnswer> answer(MatchQuery query, Lag lag) {
         thread.assertCurrent();
+        try {
+            Optional<SemanticAnswer> answer = search(query, lag);
+            failures.update(query, Optional.empty());
+            return answer;
+        } catch (RuntimeException e) {
+            // An invalid query is reported to whoever asked it, and the reasoner logs its own failures.
+            failures.update(query, Optional.of(Failures.of(e)).filter(error -> !Failures.isInvalidRequest(error)));
+            throw e;
+        }
+    }
+
+    private Optional<SemanticAnswer> search(MatchQuery query, Lag lag) {
         return ontologies.value().flatMap(compiled -> {
             if (compiled.isDelegated()) {
                 own.release(query);
@@ -122,7 +164,9 @@ public final class RegistryCopy {
         int tried = 0;
         while (tried < list.size() && Fallbacks.continues(answer)) {
             NamespaceCopy copy = fallbacks.computeIfAbsent(
-                    list.get(tried++), name -> new NamespaceCopy(tags.inNamespace(name), listener).start());
+                    list.get(tried++),
+                    name -> new NamespaceCopy(tags.inNamespace(name), listener, () -> logFallbackFailure(name))
+                            .start());
             if (copy.isNotAllowed()) {
                 return delegate(query, closure, answer);
             }
@@ -182,6 +226,7 @@ public final class RegistryCopy {
         fallbacks.forEach((name, copy) -> {
             if (!current.contains(name)) {
                 copy.close();
+                failures.update(name, Optional.empty());
             }
         });
         fallbacks.keySet().retainAll(current);
@@ -190,6 +235,7 @@ public final class RegistryCopy {
     /** Stops following a query. */
     public void release(MatchQuery query) {
         thread.assertCurrent();
+        failures.update(query, Optional.empty());
         own.release(query);
         releaseFallbacks(query, List.of());
     }

@@ -6,9 +6,12 @@ import io.tagbahn.client.ClientMetrics;
 import io.tagbahn.client.Registration;
 import io.tagbahn.model.Namespace;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
@@ -29,6 +32,10 @@ public final class ClientCounters {
     public final List<Observer> observers = new CopyOnWriteArrayList<>();
     /** The open watches whose last poll failed, and when each began to fail. */
     public final Map<Object, Long> staleWatches = new ConcurrentHashMap<>();
+
+    /** The reasoners whose last run failed. The keys are weak, because nobody closes an index. */
+    public final Set<Object> failingReasoners =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     public final LongAdder calls = new LongAdder();
     public final LongAdder attempts = new LongAdder();

@@ -3,12 +3,14 @@ package io.tagbahn.client.internal.transport;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Signal;
 import io.tagbahn.model.Unauthorized;
+import io.tagbahn.model.Unreachable;
 import io.tagbahn.text.Causes;
 import java.time.Duration;
 import java.util.Optional;
@@ -68,5 +70,14 @@ public final class Failures {
     /** Returns whether the token is valid, but lacks the permission for a call. */
     public static boolean isNotAllowed(RegistryException error) {
         return error instanceof Unauthorized denied && denied.reason() == Unauthorized.Reason.NOT_ALLOWED;
+    }
+
+    /** Returns whether the registry could not serve a call, as opposed to refusing it. */
+    public static boolean isOutage(RegistryException error) {
+        return error instanceof Unreachable
+                || error instanceof OutcomeUnknown
+                || error instanceof NotReady
+                || error instanceof Overloaded
+                || error instanceof RegistryFault;
     }
 }

@@ -65,6 +65,11 @@ public final class Poll<T> {
         return last;
     }
 
+    /** Returns why the last poll failed, if it did. */
+    public Optional<RegistryException> failure() {
+        return failure;
+    }
+
     /** Returns the last value, even if a later poll failed. */
     public Optional<T> last() {
         return last;

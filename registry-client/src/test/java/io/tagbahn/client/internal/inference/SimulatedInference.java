@@ -39,6 +39,7 @@ final class SimulatedInference implements ClientContext {
     final SteppedTimer timer = new SteppedTimer();
     final InMemoryNamespace node = new InMemoryNamespace(timer);
     final NamespaceTags tags;
+    final List<String> warnings = new ArrayList<>();
 
     /** How long each run of the reasoner takes. */
     Duration runTime = Duration.ofMillis(100);
@@ -79,7 +80,8 @@ final class SimulatedInference implements ClientContext {
     LiveQuery follow(MatchQuery query) {
         List<LiveQuery> queries = new ArrayList<>();
         Runnable refresh = () -> queries.forEach(LiveQuery::refreshSoon);
-        RegistryCopy data = new RegistryCopy(this, ontologies, tags, changed -> refresh.run(), refresh);
+        RegistryCopy data = new RegistryCopy(
+                this, ontologies, tags, changed -> refresh.run(), refresh, cause -> warnings.add(cause.getMessage()));
         LiveQuery live =
                 new LiveQuery(this, query, data, newCache(), new QueryReports(this, ontologies), tags.thread());
         queries.add(live);
