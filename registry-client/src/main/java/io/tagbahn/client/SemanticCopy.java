@@ -13,7 +13,6 @@ import io.tagbahn.client.internal.inference.RegistryIndex;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.transport.QueryDeadline;
 import io.tagbahn.client.internal.watches.Poll;
-import io.tagbahn.client.internal.watches.WatchDelivery;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
@@ -236,7 +235,7 @@ public final class SemanticCopy implements AutoCloseable {
     }
 
     /** Delivers a query's result and its changes until the watch is closed. The query is not evicted meanwhile. */
-    Watch follow(MatchQuery query, WatchDelivery<SemanticAnswer> follower) {
+    Watch follow(MatchQuery query, LiveQuery.Follower follower) {
         if (closed) {
             throw closedFailure();
         }
@@ -251,7 +250,7 @@ public final class SemanticCopy implements AutoCloseable {
         return new Watch(() -> {
             use.close();
             live.removeFollower(follower);
-            follower.closed();
+            follower.delivery().closed();
         });
     }
 

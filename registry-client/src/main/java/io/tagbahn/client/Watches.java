@@ -2,21 +2,26 @@
 package io.tagbahn.client;
 
 import io.tagbahn.annotation.Internal;
+import io.tagbahn.client.internal.inference.LiveQuery;
 import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.WatchUpdate;
 import io.tagbahn.client.internal.transport.WatchedTarget;
 import io.tagbahn.client.internal.watches.RetainingObserver;
 import io.tagbahn.client.internal.watches.WatchDelivery;
 import io.tagbahn.client.internal.watches.WatchLoop;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.QueryResult;
+import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.MatchQuery;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -79,11 +84,40 @@ public final class Watches {
         return new RegistryClient(copy.runtime());
     }
 
-    /** Watches a query that a copy answers. */
-    public Watch watch(SemanticCopy copy, MatchQuery query, WatchListener<SemanticAnswer> listener) {
-        WatchDelivery<SemanticAnswer> delivery =
-                new WatchDelivery<>(runtime.callbacks(), runtime.timer(), WatchUpdate::semantic, listener);
-        Watch watch = copy.follow(query, delivery);
+    /**
+     * Watches a query that a copy answers.
+     *
+     * @param gracePeriod how long the listener retains hosts after an empty result or an outage
+     * @param onRejected called after a result, with the hosts that must not be retained because they no longer match
+     */
+    public Watch watch(
+            SemanticCopy copy,
+            MatchQuery query,
+            Duration gracePeriod,
+            WatchListener<SemanticAnswer> listener,
+            Consumer<Set<InstanceId>> onRejected) {
+        WatchListener<LiveQuery.Update> updates = new WatchListener<>() {
+            @Override
+            public void changed(LiveQuery.Update update) {
+                listener.changed(update.answer());
+                if (!update.rejected().isEmpty()) {
+                    onRejected.accept(update.rejected());
+                }
+            }
+
+            @Override
+            public void failed(RegistryException error) {
+                listener.failed(error);
+            }
+
+            @Override
+            public void recovered() {
+                listener.recovered();
+            }
+        };
+        WatchDelivery<LiveQuery.Update> delivery =
+                new WatchDelivery<>(runtime.callbacks(), runtime.timer(), poll -> Optional.empty(), updates);
+        Watch watch = copy.follow(query, new LiveQuery.Follower(delivery, gracePeriod));
         delivery.finishWith(runtime);
         return watch;
     }

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import static io.tagbahn.client.TestShop.FAST_PAYMENT;
 import static io.tagbahn.client.TestShop.NS;
 import static io.tagbahn.client.TestShop.PAYMENT;
 import static io.tagbahn.client.TestShop.fact;
+import static io.tagbahn.client.TestShop.provider;
 import static io.tagbahn.client.TestShop.rules;
 import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,12 +15,17 @@ import static org.awaitility.Awaitility.await;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.tagbahn.client.calls.Caller;
+import io.tagbahn.client.calls.CallerConfig;
+import io.tagbahn.client.calls.Idempotency;
+import io.tagbahn.client.calls.NoHosts;
+import io.tagbahn.client.calls.SpreadConfig;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.ReasoningLimits;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.TestNodes;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +34,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A caller whose hosts a copy selects. */
 class CopyCallerTest {
@@ -95,6 +104,33 @@ class CopyCallerTest {
             await().until(() -> failing.value() == 1);
             flood.deregister();
             await().until(() -> failing.value() == 0);
+        }
+    }
+
+    @ParameterizedTest(name = "restarts: {0}")
+    @ValueSource(booleans = {false, true})
+    void lastHostGetsNoGracePeriodOnceTheReasonerRejectsIt(boolean restarts) {
+        Registration acme = client.register("acme", "10.0.0.1:1", provider("acme", 1));
+        CallerConfig config =
+                CallerConfig.defaults().withSpread(SpreadConfig.defaults().withKeepWhenEmpty(Duration.ofMinutes(10)));
+        try (SemanticCopy copy = SemanticCopy.of(client, rules("").withTags());
+                Caller fast = Caller.of(copy, FAST_PAYMENT, config)) {
+            await().until(() -> fast.hosts().size() == 1);
+
+            if (restarts) {
+                acme.deregister();
+                await().until(() -> copy.discover(FAST_PAYMENT).matches().isEmpty());
+                assertThat(fast.hosts()).hasSize(1);
+                acme = client.register("acme", "10.0.0.1:1", provider("acme", 5));
+            } else {
+                acme.updateTags(provider("acme", 5));
+            }
+
+            await().until(() -> fast.hosts().isEmpty());
+            assertThatThrownBy(() -> fast.call(PATIENCE, Idempotency.IDEMPOTENT, host -> host))
+                    .isInstanceOf(NoHosts.class);
+            acme.updateTags(provider("acme", 2));
+            await().until(() -> fast.hosts().size() == 1);
         }
     }
 }

@@ -103,6 +103,8 @@ public final class Caller implements AutoCloseable {
     /**
      * Creates a caller with {@link CallerConfig#defaults} for the hosts that inference in the client selects. Calls wait, within their deadline,
      * for the first host list, so call {@link SemanticCopy#awaitReady} first. Close the caller before the copy.
+     *
+     * <p>{@link SpreadConfig#keepWhenEmpty} applies only to hosts that vanish, not to one that is registered and no longer matches.
      */
     public static Caller of(SemanticCopy copy, MatchQuery query) {
         return of(copy, query, CallerConfig.defaults());
@@ -121,7 +123,13 @@ public final class Caller implements AutoCloseable {
             Function<Throwable, FailureKind> kinds,
             CallListener listener) {
         CallTarget.Meant target = new CallTarget.Meant(Objects.requireNonNull(query, "query"));
-        return of(new RegistryFeed(Objects.requireNonNull(copy, "copy"), target), target, config, kinds, listener);
+        Duration gracePeriod = Objects.requireNonNull(config, "config").spread().keepWhenEmpty();
+        return of(
+                new RegistryFeed(Objects.requireNonNull(copy, "copy"), target, gracePeriod),
+                target,
+                config,
+                kinds,
+                listener);
     }
 
     /** Creates a caller for a fixed list of hosts, without a registry. */

@@ -23,7 +23,7 @@ interface HostFeed extends AutoCloseable {
             listed(instances.stream().map(RankedInstance::instance).toList(), complete);
         }
 
-        /** Called with hosts that are missing from the list because they were deregistered or drained, not lost. */
+        /** Called with hosts that are missing from the list because they were deregistered, drained or rejected by inference, not lost. */
         default void withdrawn(Set<InstanceId> ids) {}
 
         /** Called before each list of a query, with the registry's warnings about its terms. */

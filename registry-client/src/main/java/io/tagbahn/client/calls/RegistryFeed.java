@@ -10,6 +10,7 @@ import io.tagbahn.client.Watches;
 import io.tagbahn.concurrent.SerialExecutor;
 import io.tagbahn.model.Degradable;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
@@ -42,11 +43,14 @@ final class RegistryFeed implements HostFeed {
     private static final Logger log = LoggerFactory.getLogger(RegistryFeed.class);
     private static final int WARNINGS_REMEMBERED_MAX = 100;
 
+    /** @param gracePeriod how long the sink retains hosts after an empty list or an outage */
+    private record CopySource(SemanticCopy copy, Duration gracePeriod) {}
+
     private final RegistryClient registry;
     private final CallTarget target;
 
     /** Present if it answers the query instead of the registry. */
-    private final Optional<SemanticCopy> copy;
+    private final Optional<CopySource> source;
 
     private final WatchFailureLog failureLog = new WatchFailureLog();
     private final Set<String> logged = ConcurrentHashMap.newKeySet();
@@ -59,12 +63,12 @@ final class RegistryFeed implements HostFeed {
         this(registry, target, Optional.empty());
     }
 
-    RegistryFeed(SemanticCopy copy, CallTarget.Meant target) {
-        this(Watches.clientOf(copy), target, Optional.of(copy));
+    RegistryFeed(SemanticCopy copy, CallTarget.Meant target, Duration gracePeriod) {
+        this(Watches.clientOf(copy), target, Optional.of(new CopySource(copy, gracePeriod)));
     }
 
-    private RegistryFeed(RegistryClient registry, CallTarget target, Optional<SemanticCopy> copy) {
-        this.copy = copy;
+    private RegistryFeed(RegistryClient registry, CallTarget target, Optional<CopySource> source) {
+        this.source = source;
         RegistryClient serial = registry.withCallbackExecutor(new SerialExecutor(Runnable::run));
         if (target instanceof CallTarget.Namespaced namespaced) {
             this.registry = serial.inNamespace(namespaced.namespace());
@@ -108,6 +112,11 @@ final class RegistryFeed implements HostFeed {
         public void ranked(List<RankedInstance> instances, boolean complete) {
             receiver.ranked(instances, complete);
             missing.listed(instances.stream().map(RankedInstance::instance).toList(), complete);
+        }
+
+        @Override
+        public void withdrawn(Set<InstanceId> ids) {
+            receiver.withdrawn(ids);
         }
 
         @Override
@@ -159,9 +168,14 @@ final class RegistryFeed implements HostFeed {
             sink.listed(instancesOf(answer), complete);
         };
         Watches watches = Watches.raw(registry);
-        return copy.isPresent()
+        return source.isPresent()
                 // A copy delivers its last result by itself, so there is no cache to fall back on.
-                ? watches.watch(copy.get(), query, listener(sink, deliver, CompletableFuture::new))
+                ? watches.watch(
+                        source.get().copy(),
+                        query,
+                        source.get().gracePeriod(),
+                        listener(sink, deliver, CompletableFuture::new),
+                        sink::withdrawn)
                 : watches.watch(
                         query, Optional.empty(), listener(sink, deliver, () -> registry.semanticDiscoverAsync(query)));
     }

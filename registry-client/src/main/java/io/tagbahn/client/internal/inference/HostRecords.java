@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -31,8 +30,9 @@ import java.util.stream.Stream;
  * instant. Its record has all tags of one version, so it tells whether the host has really stopped matching.
  *
  * @param available the hosts that lookups would return
+ * @param unknown the hosts whose records could not be read
  */
-record HostRecords(List<ListedInstance> available) {
+record HostRecords(List<ListedInstance> available, Set<InstanceId> unknown) {
 
     /** The most ids that a node accepts in one call. */
     private static final int IDS_PER_CALL = 100;
@@ -41,22 +41,31 @@ record HostRecords(List<ListedInstance> available) {
         RegistryCalls calls = client.unrecorded().calls();
         List<InstanceId> all = List.copyOf(ids);
         List<ListedInstance> available = new ArrayList<>();
+        Set<InstanceId> unknown = new HashSet<>();
         CompletableFuture<Void> read = CompletableFuture.completedFuture(null);
         for (int from = 0; from < all.size(); from += IDS_PER_CALL) {
             List<InstanceId> part = all.subList(from, Math.min(all.size(), from + IDS_PER_CALL));
             read = read.thenCompose(before ->
                             calls.read((node, context) -> node.inventory().find(part, context)))
-                    .thenAccept(page -> page.instances().stream()
-                            .filter(host -> host.instance().status() == InstanceStatus.UP
-                                    && part.contains(host.instance().id()))
-                            .forEach(available::add));
+                    .thenAccept(page -> {
+                        if (page.mayBeIncomplete()) {
+                            unknown.addAll(part);
+                        }
+                        for (ListedInstance host : page.instances()) {
+                            unknown.remove(host.instance().id());
+                            if (host.instance().status() == InstanceStatus.UP
+                                    && part.contains(host.instance().id())) {
+                                available.add(host);
+                            }
+                        }
+                    });
         }
         return read.handle((done, error) -> {
             // The first release cannot list instances.
             if (error != null && !(Failures.of(error) instanceof RegistryFault fault && fault.isUnknownMethod())) {
                 throw Failures.of(error);
             }
-            return new HostRecords(available);
+            return new HostRecords(available, unknown);
         });
     }
 
@@ -64,20 +73,26 @@ record HostRecords(List<ListedInstance> available) {
     SemanticAnswer answer(MatchQuery query, Closure closure) {
         Map<String, List<Instance>> byEntry = new HashMap<>();
         for (ListedInstance host : available) {
-            Stream.concat(Stream.of(host.instance().serviceName().value()), host.tags().stream())
-                    .distinct()
+            entriesOf(host)
                     .forEach(entry -> byEntry.computeIfAbsent(entry, first -> new ArrayList<>())
                             .add(host.instance()));
         }
         return Matches.among(byEntry, query, closure, DegradedReason.NONE);
     }
 
-    /** Returns the hosts that may match once the reasoner has read their new facts. */
+    /** Returns a host's service name and its tags. */
+    static Stream<String> entriesOf(ListedInstance host) {
+        return Stream.concat(Stream.of(host.instance().serviceName().value()), host.tags().stream())
+                .distinct();
+    }
+
+    /** Returns the hosts that may match once their records can be read, or once the reasoner has read their new facts. */
     Set<InstanceId> undecided(NamespaceTags tags) {
-        return available.stream()
+        Set<InstanceId> ids = new HashSet<>(unknown);
+        available.stream()
                 .filter(tags::hasUnreadFacts)
-                .map(host -> host.instance().id())
-                .collect(Collectors.toSet());
+                .forEach(host -> ids.add(host.instance().id()));
+        return ids;
     }
 
     static Set<InstanceId> idsOf(SemanticAnswer answer) {

@@ -10,13 +10,18 @@ import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.client.internal.watches.FollowedResult;
 import io.tagbahn.client.internal.watches.WatchDelivery;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.semantics.MatchQuery;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BinaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,6 +33,12 @@ import org.slf4j.LoggerFactory;
 public final class LiveQuery {
 
     private static final Logger log = LoggerFactory.getLogger(LiveQuery.class);
+
+    /** @param rejected former hosts that are still registered but no longer match, and so get no grace period */
+    public record Update(SemanticAnswer answer, Set<InstanceId> rejected) {}
+
+    /** @param gracePeriod how long the follower retains hosts after an empty result or an outage */
+    public record Follower(WatchDelivery<Update> delivery, Duration gracePeriod) {}
 
     private enum State {
         /** The first result has not arrived yet. */
@@ -43,6 +54,8 @@ public final class LiveQuery {
     private final RegistryCopy data;
     private final QueryReports reports;
     private final FollowedResult<SemanticAnswer> followed;
+    private final DiscoveryCache outages;
+    private final RetainedHosts retained;
     private final CoalescingTask refreshTask;
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
     private volatile State state = State.LOADING;
@@ -52,8 +65,13 @@ public final class LiveQuery {
     /** Since when the previous result has been served because data is on its way. */
     private OptionalLong waitingSinceNanos = OptionalLong.empty();
 
+    /** When the query last failed, which starts a grace period in its followers. */
+    private OptionalLong failedNanos = OptionalLong.empty();
+
+    private Set<InstanceId> rejected = Set.of();
+
     /** The callers that follow the result, and whether each has received the current one. */
-    private final Map<WatchDelivery<SemanticAnswer>, Boolean> followers = new ConcurrentHashMap<>();
+    private final Map<Follower, Boolean> followers = new ConcurrentHashMap<>();
 
     /** @param outages tracks the outages and grace periods of the whole copy */
     public LiveQuery(
@@ -69,6 +87,8 @@ public final class LiveQuery {
         this.reports = reports;
         this.refreshTask = new CoalescingTask(thread, runtime.timer(), this::refresh);
         this.followed = new FollowedResult<>(runtime, lookup, outages, refreshTask::request);
+        this.outages = outages;
+        this.retained = new RetainedHosts(runtime, query, data, thread, refreshTask::request);
         this.usedNanos = runtime.nanos().getAsLong();
     }
 
@@ -101,12 +121,12 @@ public final class LiveQuery {
      * Delivers the result and its changes to a follower. The {@link Lag} does not mark these results as incomplete,
      * because the follower would then retain hosts that have departed.
      */
-    public void addFollower(WatchDelivery<SemanticAnswer> follower) {
+    public void addFollower(Follower follower) {
         followers.put(follower, false);
         refreshSoon();
     }
 
-    public void removeFollower(WatchDelivery<SemanticAnswer> follower) {
+    public void removeFollower(Follower follower) {
         followers.remove(follower);
     }
 
@@ -132,10 +152,11 @@ public final class LiveQuery {
             lag = next;
         } catch (RuntimeException e) {
             log.debug("cannot update the result of a semantic query", e);
+            failedNanos = OptionalLong.of(runtime.nanos().getAsLong());
             state = followed.failed(Failures.of(e)) && followed.isStale() ? State.SERVING : State.FAILED;
             followers.replaceAll((follower, isCurrent) -> {
-                follower.deliver(
-                        state == State.SERVING ? followed.result() : Optional.empty(), Optional.of(Failures.of(e)));
+                follower.delivery()
+                        .deliver(state == State.SERVING ? update() : Optional.empty(), Optional.of(Failures.of(e)));
                 return false;
             });
         }
@@ -145,11 +166,13 @@ public final class LiveQuery {
     }
 
     private void publish(SemanticAnswer answer) {
-        boolean hasChanged = followed.answered(answer);
+        Set<InstanceId> rejectedBefore = rejected;
+        rejected = findRejected(answer);
+        boolean hasChanged = followed.answered(answer, rejected) || !rejectedBefore.containsAll(rejected);
         state = State.SERVING;
         followers.replaceAll((follower, isCurrent) -> {
             if (hasChanged || !isCurrent) {
-                follower.deliver(followed.result(), Optional.empty());
+                follower.delivery().deliver(update(), Optional.empty());
             }
             return true;
         });
@@ -158,7 +181,29 @@ public final class LiveQuery {
         }
     }
 
+    private Optional<Update> update() {
+        return followed.result().map(answer -> new Update(answer, rejected));
+    }
+
+    /** Returns the rejected hosts. Their records are read only while the result or a follower may be retaining them. */
+    private Set<InstanceId> findRejected(SemanticAnswer fresh) {
+        boolean isRecovering = outages.isInGracePeriod() || fresh.mayBeIncomplete();
+        Duration gracePeriod = followers.keySet().stream()
+                .map(Follower::gracePeriod)
+                .reduce(runtime.config().kept().refillTime(), BinaryOperator.maxBy(Comparator.naturalOrder()));
+        boolean followsFailure = failedNanos.isPresent()
+                && runtime.nanos().getAsLong() - failedNanos.getAsLong() < gracePeriod.toNanos();
+        if (isRecovering
+                || (hasFollowers() && (followsFailure || fresh.matches().isEmpty()))) {
+            followed.result().ifPresent(earlier -> retained.retain(earlier, gracePeriod));
+        } else {
+            retained.clear();
+        }
+        return retained.update(fresh, isRecovering);
+    }
+
     public void close() {
+        retained.close();
         refreshTask.end();
         loaded.complete(null);
     }

@@ -29,7 +29,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     /** The pause between two reads of the records of departed hosts that are still in an answer. */
     private static final Duration RECHECK = Duration.ofMillis(100);
 
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private final NamespaceTags tags;
     private final Consumer<MatchQuery> listener;
@@ -131,13 +131,8 @@ final class NamespaceCopy implements NamespaceTags.Listener {
         long askedNanos = tags.client().nanos().getAsLong();
         CompletionStage<HostRecords> read = HostRecords.read(tags.client(), ids);
         read.whenCompleteAsync(
-                        (records, error) -> {
-                            if (error == null) {
-                                settle(askedNanos, records, records.undecided(tags));
-                            } else {
-                                settle(askedNanos, new HostRecords(List.of()), ids);
-                            }
-                        },
+                        (records, error) ->
+                                settle(askedNanos, error == null ? records : new HostRecords(List.of(), ids)),
                         tags.thread())
                 .whenComplete(
                         (records, error) -> tags.client().polling().after(error == null ? RECHECK : RETRY_DELAY, () -> {
@@ -146,8 +141,9 @@ final class NamespaceCopy implements NamespaceTags.Listener {
                         }));
     }
 
-    private void settle(long askedNanos, HostRecords records, Set<InstanceId> undecided) {
+    private void settle(long askedNanos, HostRecords records) {
         tags.thread().assertCurrent();
+        Set<InstanceId> undecided = records.undecided(tags);
         Closure closure = tags.index().orElseThrow().closure();
         for (Selection selection : selections.values()) {
             if (!selection.departed().isEmpty()) {

@@ -232,6 +232,12 @@ public final class RegistryCopy {
         fallbacks.keySet().retainAll(current);
     }
 
+    /** Returns the tags of a fallback that is being copied, or else those of the client's own namespace. */
+    NamespaceTags tagsOf(Namespace namespace) {
+        thread.assertCurrent();
+        return fallbacks.getOrDefault(namespace, own).tags();
+    }
+
     /** Stops following a query. */
     public void release(MatchQuery query) {
         thread.assertCurrent();

@@ -6,10 +6,12 @@ import io.tagbahn.client.internal.cache.Retainer;
 import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.RegistryException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,9 +66,14 @@ public final class FollowedResult<A> {
     }
 
     /** Applies a result from the registry. Returns false if that leaves {@link #result} as it was. */
+    public boolean answered(A fresh) {
+        return answered(fresh, Set.of());
+    }
+
+    /** Like {@link #answered(Object)}, but does not retain the rejected instances. */
     @SuppressWarnings(
             "ReferenceEquality") // comparing the contents of a current result would cost as much as receiving them
-    public boolean answered(A fresh) {
+    public boolean answered(A fresh, Set<InstanceId> rejected) {
         Known<A> before = known;
         long nowNanos = runtime.nanos().getAsLong();
         long sinceNanos = before == null ? nowNanos : before.staleSinceNanos().orElse(nowNanos);
@@ -75,7 +82,11 @@ public final class FollowedResult<A> {
         boolean isSuspect =
                 outages.isInGracePeriod() || (query.degradedReason(fresh) == DegradedReason.INCOMPLETE && isYoung);
         Optional<A> merged = retainer.merge(
-                fresh, Optional.ofNullable(before).filter(each -> isSuspect).map(Known::result));
+                fresh,
+                Optional.ofNullable(before)
+                        .filter(each -> isSuspect)
+                        .map(Known::result)
+                        .map(result -> rejected.isEmpty() ? result : query.without(result, rejected)));
         if (merged.isEmpty()) {
             known = new Known<>(fresh, OptionalLong.empty());
             return before == null || before.staleSinceNanos().isPresent() || before.result() != fresh;

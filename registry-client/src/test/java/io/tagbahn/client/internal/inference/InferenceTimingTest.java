@@ -16,8 +16,10 @@ import io.tagbahn.client.TestShop;
 import io.tagbahn.client.TokenSource;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Tag;
+import io.tagbahn.model.Unreachable;
 import io.tagbahn.semantics.ReasoningLimits;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Changes that reach an index or a copy at an awkward moment, in virtual time. */
@@ -106,6 +108,38 @@ class InferenceTimingTest {
         client.node.remove(1);
         client.timer.run(Duration.ofSeconds(1));
         assertThat(ports(answer(fast))).isEmpty();
+    }
+
+    @Test
+    void copyKeepsAHostWhoseRecordIsMissingFromAnIncompleteResponse() {
+        client.node.register(1, provider("acme", 1));
+        LiveQuery fast = client.follow(FAST_PAYMENT);
+
+        client.node.lacksRecords = true;
+        client.node.register(1, provider("acme-next", 1));
+
+        client.throughout(
+                Duration.ofSeconds(1), () -> assertThat(ports(answer(fast))).containsExactly(1));
+    }
+
+    @Test
+    void gracePeriodAfterAnOutageKeepsLostHostsButNotRejectedOnes() {
+        client.node.register(1, provider("lost", 1));
+        client.node.register(2, provider("changed", 1));
+        client.node.register(3, NS + "audited");
+        client.node.register(4, fact(":audited :settlementDays 1"));
+        LiveQuery fast = client.follow(FAST_PAYMENT);
+        client.node.rejection = Optional.of(new Unreachable("the node is down"));
+        client.timer.runUntil(
+                Duration.ofMinutes(2), () -> answer(fast).freshness().stale());
+
+        client.node.remove(1);
+        client.node.register(2, provider("changed-next", 5));
+        client.node.remove(4);
+        client.node.rejection = Optional.empty();
+        client.timer.run(Duration.ofSeconds(10));
+
+        assertThat(ports(answer(fast))).containsExactly(1, 3);
     }
 
     @Test
