@@ -215,6 +215,13 @@ final class ClientRuntime implements ClientContext, AutoCloseable {
         return shared.cache.cached(scoped(query));
     }
 
+    @Override
+    public <A> void save(LookupQuery<A> query, A result, Duration age) {
+        if (config.kept().file().isPresent()) {
+            shared.cache.put(new DiscoveryCache.CachedResult<>(scoped(query), result, age));
+        }
+    }
+
     private <A> LookupQuery<A> scoped(LookupQuery<A> query) {
         return ScopedQuery.of(config.namespace(), config.fallback(), query);
     }

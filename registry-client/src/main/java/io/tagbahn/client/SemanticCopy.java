@@ -261,7 +261,7 @@ public final class SemanticCopy implements AutoCloseable {
         }
         makeRoom();
         LiveQuery live = liveQueries.computeIfAbsent(
-                query, first -> new LiveQuery(runtime, query, data, cache, reports, thread));
+                query, first -> new LiveQuery(runtime, ontologies.cacheKey(query), data, cache, reports, thread));
         live.refreshSoon();
         return live;
     }

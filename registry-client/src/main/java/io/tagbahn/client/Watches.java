@@ -7,6 +7,7 @@ import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.WatchUpdate;
 import io.tagbahn.client.internal.transport.WatchedTarget;
 import io.tagbahn.client.internal.watches.RetainingObserver;
+import io.tagbahn.client.internal.watches.SavingObserver;
 import io.tagbahn.client.internal.watches.WatchDelivery;
 import io.tagbahn.client.internal.watches.WatchLoop;
 import io.tagbahn.model.InstanceId;
@@ -128,7 +129,12 @@ public final class Watches {
             Function<WatchUpdate, Optional<A>> resultOf,
             WatchListener<A> listener) {
         WatchDelivery<A> delivery = new WatchDelivery<>(runtime.callbacks(), runtime.timer(), resultOf, listener);
-        WatchLoop.Observer observer = retains ? new RetainingObserver<>(runtime, query, resultOf, delivery) : delivery;
+        WatchLoop.Observer observer = delivery;
+        if (retains) {
+            observer = new RetainingObserver<>(runtime, query, resultOf, delivery);
+        } else if (runtime.config().kept().file().isPresent()) {
+            observer = new SavingObserver<>(runtime, query, resultOf, delivery);
+        }
         delivery.finishWith(runtime);
         WatchLoop watch = new WatchLoop(runtime.polling(), target, observer);
         runtime.reporting().onWatch().accept(watch);

@@ -169,7 +169,7 @@ final class RegistryFeed implements HostFeed {
         };
         Watches watches = Watches.raw(registry);
         return source.isPresent()
-                // A copy delivers its last result by itself, so there is no cache to fall back on.
+                // A copy falls back on the cache by itself.
                 ? watches.watch(
                         source.get().copy(),
                         query,

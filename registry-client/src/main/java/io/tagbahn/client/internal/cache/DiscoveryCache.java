@@ -528,6 +528,24 @@ public final class DiscoveryCache {
         }
     }
 
+    /** Stores the result of a watch or of inference, unless the cache refreshes that query itself. */
+    public synchronized <A> void put(CachedResult<A> cached) {
+        Entry<A> entry = entry(cached.query());
+        if (entry.refreshing || entry.inFlight.isPresent()) {
+            return;
+        }
+        if (cached.query().isEmpty(cached.result())) {
+            version += entry.good.isPresent() ? 1 : 0;
+            evict(entry);
+        } else {
+            entry.none = Optional.empty();
+            store(
+                    entry,
+                    cached.result(),
+                    polling.nanos().getAsLong() - cached.age().toNanos());
+        }
+    }
+
     /** Increases whenever a result changes. */
     public synchronized long version() {
         return version;

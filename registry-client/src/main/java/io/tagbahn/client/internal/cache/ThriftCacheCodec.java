@@ -56,6 +56,8 @@ public final class ThriftCacheCodec {
     private static final int SCOPED = 5;
     /** Precedes an entry with the digest of the token that chose its namespace. */
     private static final int TOKEN_BOUND = 6;
+    /** A semantic entry that the client has inferred. It ends with the identity of that inference. */
+    private static final int INFERRED = 7;
 
     /** No cached result is larger than this. */
     private static final int PART_BYTES_MAX = 256 << 20;
@@ -82,6 +84,25 @@ public final class ThriftCacheCodec {
     public static byte[] toBytes(List<CachedResult<?>> results, long nowMillis, long tokenDigest) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
+        writeSection(results.stream().filter(each -> !isInferred(each.query())).toList(), nowMillis, tokenDigest, out);
+        // Earlier releases stop reading after the first section, and would refuse a file with these entries in it.
+        List<CachedResult<?>> inferred =
+                results.stream().filter(each -> isInferred(each.query())).toList();
+        if (!inferred.isEmpty()) {
+            writeSection(inferred, nowMillis, tokenDigest, out);
+        }
+        return bytes.toByteArray();
+    }
+
+    private static boolean isInferred(LookupQuery<?> query) {
+        return query instanceof ScopedQuery<?> scoped
+                ? isInferred(scoped.query())
+                : query instanceof LookupQuery.Semantic semantic
+                        && semantic.inference().isPresent();
+    }
+
+    private static void writeSection(
+            List<CachedResult<?>> results, long nowMillis, long tokenDigest, DataOutputStream out) throws IOException {
         out.writeInt(results.size());
         for (CachedResult<?> each : results) {
             out.writeLong(nowMillis - each.age().toMillis());
@@ -92,7 +113,6 @@ public final class ThriftCacheCodec {
             write(each.query(), each, out);
         }
         out.writeLong(tokenDigest); // earlier releases neither write nor read this
-        return bytes.toByteArray();
     }
 
     private static void write(LookupQuery<?> request, CachedResult<?> cached, DataOutputStream out) throws IOException {
@@ -111,10 +131,13 @@ public final class ThriftCacheCodec {
             SemanticQuery query = WireSemantics.toWire(semantic.query());
             semantic.near().ifPresent(place -> query.setNear(WireInstance.toWire(place)));
             write(
-                    SEMANTIC,
+                    isInferred(semantic) ? INFERRED : SEMANTIC,
                     query,
                     toWire((SemanticAnswer) cached.result(), semantic.query().explain()),
                     out);
+            if (isInferred(semantic)) {
+                out.writeUTF(semantic.inference().orElseThrow());
+            }
         } else if (request instanceof LookupQuery.Ranked ranked) {
             write(RANKED, WireQuery.toWire(ranked.query()), WireQuery.toWire((QueryResult) cached.result()), out);
         } else {
@@ -176,6 +199,15 @@ public final class ThriftCacheCodec {
      * @throws IOException if the bytes were not produced by {@link #toBytes} or contain an invalid value
      */
     public static List<CachedResult<?>> fromBytes(DataInputStream in, long nowMillis, long tokenDigest)
+            throws IOException {
+        List<CachedResult<?>> results = new ArrayList<>(readSection(in, nowMillis, tokenDigest));
+        if (in.available() > 0) {
+            results.addAll(readSection(in, nowMillis, tokenDigest));
+        }
+        return results;
+    }
+
+    private static List<CachedResult<?>> readSection(DataInputStream in, long nowMillis, long tokenDigest)
             throws IOException {
         int count = in.readInt();
         List<CachedResult<?>> results = new ArrayList<>();
@@ -249,11 +281,14 @@ public final class ThriftCacheCodec {
                         WireDiscovery.fromWire(part(in, new TagDiscoveryResult())),
                         age);
             }
-            case SEMANTIC -> {
+            case SEMANTIC, INFERRED -> {
                 SemanticQuery request = part(in, new SemanticQuery());
+                SemanticAnswer result = ThriftSemantics.fromWire(part(in, new SemanticResult()));
+                Optional<String> inference = kind == INFERRED ? Optional.of(in.readUTF()) : Optional.empty();
                 return new CachedResult<>(
-                        new LookupQuery.Semantic(WireSemantics.fromWire(request), WireSemantics.near(request)),
-                        ThriftSemantics.fromWire(part(in, new SemanticResult())),
+                        new LookupQuery.Semantic(
+                                WireSemantics.fromWire(request), WireSemantics.near(request), inference),
+                        result,
                         age);
             }
             case RANKED -> {

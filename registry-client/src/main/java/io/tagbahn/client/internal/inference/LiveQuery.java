@@ -76,19 +76,19 @@ public final class LiveQuery {
     /** @param outages tracks the outages and grace periods of the whole copy */
     public LiveQuery(
             ClientContext runtime,
-            MatchQuery query,
+            LookupQuery.Semantic lookup,
             RegistryCopy data,
             DiscoveryCache outages,
             QueryReports reports,
             OwnerThread thread) {
         this.runtime = runtime;
-        this.lookup = new LookupQuery.Semantic(query, Optional.empty());
+        this.lookup = lookup;
         this.data = data;
         this.reports = reports;
         this.refreshTask = new CoalescingTask(thread, runtime.timer(), this::refresh);
         this.followed = new FollowedResult<>(runtime, lookup, outages, refreshTask::request);
         this.outages = outages;
-        this.retained = new RetainedHosts(runtime, query, data, thread, refreshTask::request);
+        this.retained = new RetainedHosts(runtime, lookup.query(), data, thread, refreshTask::request);
         this.usedNanos = runtime.nanos().getAsLong();
     }
 

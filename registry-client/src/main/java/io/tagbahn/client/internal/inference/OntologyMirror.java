@@ -56,6 +56,7 @@ public final class OntologyMirror implements OntologySource {
     private final ClientContext runtime;
 
     private final Optional<Reasoning> reasoning;
+    private final String identity;
 
     /** Parses documents and waits for the reasoner. Its queue holds one task, because updates run one at a time. */
     private final ThreadPoolExecutor compiler = new ThreadPoolExecutor(
@@ -86,6 +87,12 @@ public final class OntologyMirror implements OntologySource {
         this.runtime = runtime;
 
         this.reasoning = reasoning;
+        this.identity = "registry " + reasoning.map(Reasoning::fingerprint).orElse("");
+    }
+
+    @Override
+    public String identity() {
+        return identity;
     }
 
     @Override

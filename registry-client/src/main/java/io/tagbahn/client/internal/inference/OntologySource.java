@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.MatchQuery;
@@ -86,14 +87,16 @@ public interface OntologySource {
     }
 
     /** Ontologies that never change. */
-    record Fixed(Compiled latest) implements OntologySource {
+    record Fixed(Compiled latest, String identity) implements OntologySource {
 
         public Fixed(Closure closure) {
-            this(Compiled.of(closure));
+            this(Compiled.of(closure), closure.version());
         }
 
         public Fixed(Collection<Ontology> ontologies, Reasoning reasoning) {
-            this(Compiled.of(ontologies, OntologyScope.EVERYTHING, reasoning, MemoryBudget.UNLIMITED));
+            this(
+                    Compiled.of(ontologies, OntologyScope.EVERYTHING, reasoning, MemoryBudget.UNLIMITED),
+                    Closure.versionOf(ontologies, OntologyScope.EVERYTHING) + " " + reasoning.fingerprint());
         }
 
         @Override
@@ -125,6 +128,14 @@ public interface OntologySource {
 
     /** Like {@link #current}, but returns the previous version if the new one takes more than a moment, and notes that in the lag. */
     CompletableFuture<Compiled> recent(Lag lag);
+
+    /** Identifies where the ontologies come from and how they are reasoned over. It is the same after a restart. */
+    String identity();
+
+    /** Returns the key under which the result of a query is cached. */
+    default LookupQuery.Semantic cacheKey(MatchQuery query) {
+        return new LookupQuery.Semantic(query, Optional.empty(), Optional.of(identity()));
+    }
 
     /** Returns whether a reasoner reads the tags as facts. */
     boolean readsTags();

@@ -48,11 +48,14 @@ public final class RegistryIndex {
 
     public CompletableFuture<SemanticAnswer> answer(MatchQuery query) {
         Lag lag = new Lag();
-        return cache.lookup(
-                        new LookupQuery.Semantic(query, Optional.empty()),
-                        RegistryNode::status,
-                        () -> infer(query, lag))
-                .thenApply(answer -> lag.mark(answer, Optional.empty(), runtime));
+        LookupQuery.Semantic key = ontologies.cacheKey(query);
+        runtime.cached(key)
+                .ifPresent(saved ->
+                        cache.restore(List.of(new DiscoveryCache.CachedResult<>(key, saved.result(), saved.age()))));
+        return cache.lookup(key, RegistryNode::status, () -> infer(query, lag)).thenApply(answer -> {
+            runtime.save(key, answer, answer.freshness().age());
+            return lag.mark(answer, Optional.empty(), runtime);
+        });
     }
 
     private CompletableFuture<SemanticAnswer> infer(MatchQuery query, Lag lag) {

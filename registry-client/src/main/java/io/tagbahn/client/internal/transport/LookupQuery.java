@@ -131,8 +131,18 @@ public sealed interface LookupQuery<A>
         }
     }
 
-    /** A semantic lookup. */
-    record Semantic(MatchQuery query, Optional<Locality> near) implements LookupQuery<SemanticAnswer> {
+    /**
+     * A semantic lookup.
+     *
+     * @param inference present if the client infers the result, which is then valid only for the same ontology source and reasoner
+     */
+    record Semantic(MatchQuery query, Optional<Locality> near, Optional<String> inference)
+            implements LookupQuery<SemanticAnswer> {
+
+        public Semantic(MatchQuery query, Optional<Locality> near) {
+            this(query, near, Optional.empty());
+        }
+
         @Override
         public CompletionStage<SemanticAnswer> send(RegistryNode node, CallContext context) {
             return node.semantics().semanticDiscover(query, near, context);

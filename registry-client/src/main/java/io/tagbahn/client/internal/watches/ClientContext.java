@@ -9,6 +9,7 @@ import io.tagbahn.client.internal.transport.PollingContext;
 import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Namespace;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -37,8 +38,11 @@ public interface ClientContext {
     /** Returns a view whose reads do not appear in the registry's record of callers. */
     ClientContext unrecorded();
 
-    /** Returns what the client's lookups have cached for a query. */
+    /** Returns what the client has cached for a query, in this process or in its cache file. */
     <A> Optional<DiscoveryCache.CachedResult<A>> cached(LookupQuery<A> query);
+
+    /** Caches a result that no lookup has fetched, if the client has a cache file. */
+    <A> void save(LookupQuery<A> query, A result, Duration age);
 
     <A> Retainer<A> retainer(LookupQuery<A> query);
 

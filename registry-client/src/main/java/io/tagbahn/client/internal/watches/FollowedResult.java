@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a query that is followed by watching. It treats an outage as the {@link DiscoveryCache} does: the last result
- * is served as stale, and missing instances are retained during the grace period.
+ * is served as stale, and missing instances are retained during the grace period. It saves each result for the client's
+ * cache file, and falls back on the cached one if it starts during an outage.
  *
  * <p>Updated by one thread at a time; readable from any thread.
  */
@@ -89,10 +90,12 @@ public final class FollowedResult<A> {
                         .map(result -> rejected.isEmpty() ? result : query.without(result, rejected)));
         if (merged.isEmpty()) {
             known = new Known<>(fresh, OptionalLong.empty());
+            runtime.save(query, fresh, Duration.ZERO);
             return before == null || before.staleSinceNanos().isPresent() || before.result() != fresh;
         }
         Known<A> after = new Known<>(merged.get(), OptionalLong.of(sinceNanos));
         known = after;
+        runtime.save(query, after.result(), Duration.ofNanos(nowNanos - sinceNanos));
         scheduleRecheck();
         return !after.equals(before);
     }
@@ -111,14 +114,16 @@ public final class FollowedResult<A> {
     public boolean failed(RegistryException error) {
         boolean isOutage = outages.recordFailure(error);
         Known<A> before = known;
-        if (isOutage && before != null && before.staleSinceNanos().isEmpty()) {
+        if (isOutage && before == null) {
+            runtime.cached(query).ifPresent(cached -> startFrom(cached.result(), cached.age()));
+        } else if (isOutage && before != null && before.staleSinceNanos().isEmpty()) {
             startFrom(before.result(), Duration.ZERO);
         }
         return isOutage;
     }
 
     /** Serves a result of this age as stale until the registry responds. */
-    void startFrom(A result, Duration age) {
+    private void startFrom(A result, Duration age) {
         known = new Known<>(result, OptionalLong.of(runtime.nanos().getAsLong() - age.toNanos()));
     }
 

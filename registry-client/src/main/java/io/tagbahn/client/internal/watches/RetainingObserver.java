@@ -12,8 +12,6 @@ import java.util.function.Function;
 /** Passes the results of a watch through a {@link FollowedResult}, so that the listener sees what a lookup would return. */
 public final class RetainingObserver<A> implements WatchLoop.Observer {
 
-    private final ClientContext runtime;
-    private final LookupQuery<A> query;
     private final Function<WatchUpdate, Optional<A>> resultOf;
     private final WatchDelivery<A> delivery;
     private final FollowedResult<A> followed;
@@ -32,8 +30,6 @@ public final class RetainingObserver<A> implements WatchLoop.Observer {
             LookupQuery<A> query,
             Function<WatchUpdate, Optional<A>> resultOf,
             WatchDelivery<A> delivery) {
-        this.runtime = runtime;
-        this.query = query;
         this.resultOf = resultOf;
         this.delivery = delivery;
         this.followed = new FollowedResult<>(runtime, query, runtime.newCache(), this::recheck);
@@ -61,9 +57,7 @@ public final class RetainingObserver<A> implements WatchLoop.Observer {
             followed.forget(); // the namespace has been deleted
         }
         boolean wasStale = followed.isStale();
-        if (followed.failed(error) && !followed.isStale()) {
-            runtime.cached(query).ifPresent(cached -> followed.startFrom(cached.result(), cached.age()));
-        }
+        followed.failed(error);
         delivery.deliver(followed.isStale() && !wasStale ? followed.result() : Optional.empty(), Optional.of(error));
     }
 

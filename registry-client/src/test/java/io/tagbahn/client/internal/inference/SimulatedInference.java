@@ -82,8 +82,8 @@ final class SimulatedInference implements ClientContext {
         Runnable refresh = () -> queries.forEach(LiveQuery::refreshSoon);
         RegistryCopy data = new RegistryCopy(
                 this, ontologies, tags, changed -> refresh.run(), refresh, cause -> warnings.add(cause.getMessage()));
-        LiveQuery live =
-                new LiveQuery(this, query, data, newCache(), new QueryReports(this, ontologies), tags.thread());
+        LiveQuery live = new LiveQuery(
+                this, ontologies.cacheKey(query), data, newCache(), new QueryReports(this, ontologies), tags.thread());
         queries.add(live);
         await(CompletableFuture.allOf(data.start(), live.loaded()));
         return live;
@@ -159,6 +159,9 @@ final class SimulatedInference implements ClientContext {
     public <A> Optional<DiscoveryCache.CachedResult<A>> cached(LookupQuery<A> query) {
         return Optional.empty();
     }
+
+    @Override
+    public <A> void save(LookupQuery<A> query, A result, Duration age) {}
 
     @Override
     public <A> Retainer<A> retainer(LookupQuery<A> query) {
