@@ -144,7 +144,9 @@ class InferenceFromTagsTest {
         Registration flood = client.register(
                 "flood",
                 "10.0.0.1:9",
-                IntStream.range(0, 600).mapToObj(i -> fact(":flood :n " + i)).toArray(String[]::new));
+                IntStream.range(0, 600)
+                        .mapToObj(i -> fact(":flood :settlementDays " + i))
+                        .toArray(String[]::new));
         awaitHosts(ways, namesTheLimit, 1);
         assertThatThrownBy(() -> SemanticIndex.over(client, limited))
                 .hasMessageContaining("tags that state facts: 602");

@@ -27,8 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the reasoner in the background whenever the facts of one namespace or the ontologies have changed. All changes that arrive during a run
- * share the next one. Confined to the thread of its {@link NamespaceTags}, except where noted.
+ * Runs the reasoner in the background whenever the ontologies, or the facts of one namespace that it reads, have changed.
+ * All changes that arrive during a run share the next one.
+ * Confined to the thread of its {@link NamespaceTags}, except where noted.
  */
 final class ReasonerRuns {
 
@@ -50,12 +51,13 @@ final class ReasonerRuns {
     /** @param done completes when the run has ended, even if it has failed */
     private record Run(Backlog backlog, CompletableFuture<Void> done) {}
 
-    private record Result(TagIndex index, List<String> illTyped) {}
+    private record Result(TagIndex index, TagReasoner.Conclusions conclusions) {}
 
     private final ClientContext client;
     private final OwnerThread thread;
     private final ReasonerPace pace;
     private final Target target;
+    private final FactWarnings warnings;
     private final CoalescingTask startTask;
     private final Runnable closeAction = this::close;
 
@@ -63,7 +65,6 @@ final class ReasonerRuns {
 
     private final Set<String> facts = new HashSet<>();
     private Set<String> factsRead = Set.of();
-    private List<String> illTyped = List.of();
     private @Nullable TagReasoner reasoner;
     private @Nullable Run running;
     private @Nullable Run queued;
@@ -82,6 +83,7 @@ final class ReasonerRuns {
         this.worker = worker;
         this.pace = pace;
         this.target = target;
+        this.warnings = new FactWarnings(client.polling(), log::warn);
         this.startTask = new CoalescingTask(thread, client.timer(), this::start);
     }
 
@@ -106,12 +108,19 @@ final class ReasonerRuns {
         thread.assertCurrent();
         boolean hasChanged = false;
         for (String entry : removed) {
-            hasChanged |= facts.remove(entry);
+            hasChanged |= facts.remove(entry) && matters(entry);
         }
-        hasChanged |= facts.addAll(addedFacts);
+        for (String fact : addedFacts) {
+            hasChanged |= facts.add(fact) && matters(fact);
+        }
         if (hasChanged && reasoner != null) {
             enqueue();
         }
+    }
+
+    /** Returns whether a fact can affect the conclusions. The others are kept too, because new ontologies may make them matter. */
+    private boolean matters(String fact) {
+        return reasoner == null || reasoner.reads(fact);
     }
 
     /** Returns why the last run failed, if it did. Thread-safe. */
@@ -125,10 +134,10 @@ final class ReasonerRuns {
         return ended;
     }
 
-    /** Returns whether the last run has read a fact. */
+    /** Returns whether the last run has read a fact, or had no need to. */
     boolean hasRead(String fact) {
         thread.assertCurrent();
-        return factsRead.contains(fact);
+        return factsRead.contains(fact) || !matters(fact);
     }
 
     /** Returns the changes that the conclusions lack, if there are any. */
@@ -190,7 +199,7 @@ final class ReasonerRuns {
 
     private static Result conclude(TagReasoner reasoner, Set<String> facts, TagIndex tags) {
         TagReasoner.Conclusions conclusions = reasoner.conclude(facts, OntologyBudget.forReasoner());
-        return new Result(tags.on(conclusions.closure()), conclusions.illTyped());
+        return new Result(tags.on(conclusions.closure()), conclusions);
     }
 
     private void finish(long beganNanos, @Nullable Result result, @Nullable Throwable error) {
@@ -205,22 +214,12 @@ final class ReasonerRuns {
         if (result != null) {
             failure = Optional.empty();
             client.calls().counters().failingReasoners.remove(this);
-            warnAbout(result.illTyped());
+            warnings.update(result.conclusions());
         } else if (error != null) {
             fail(Futures.cause(error));
         }
         target.runEnded(Optional.ofNullable(result).map(Result::index));
         startTask.request();
-    }
-
-    private void warnAbout(List<String> leftOut) {
-        if (!new HashSet<>(illTyped).containsAll(leftOut)) {
-            log.warn(
-                    "the reasoner leaves out tags whose literals are ill-typed, NaN or infinite, {} in all, such as {}",
-                    leftOut.size(),
-                    leftOut.get(0));
-        }
-        illTyped = leftOut;
     }
 
     private void fail(Throwable cause) {
@@ -244,6 +243,7 @@ final class ReasonerRuns {
     /** Cancels a running reasoner. Thread-safe. */
     void close() {
         startTask.end();
+        warnings.close();
         worker.shutdownNow();
         client.calls().counters().failingReasoners.remove(this);
         client.removeCloseAction(closeAction);

@@ -27,30 +27,33 @@ final class SelectedHosts {
 
     /**
      * How long a departed host stays in the answer if its record cannot be read or its facts keep changing. While the
-     * reasoner is behind, the host also stays until {@link #UNDECIDED_RUNS_MAX} runs have ended.
+     * reasoner is behind, the host also stays until {@link #UNDECIDED_RUNS_MAX} runs have ended. It also stays
+     * while the catalog cannot be read, because its new facts cannot arrive then.
      */
     private static final Duration UNDECIDED_MAX = Duration.ofSeconds(5);
 
     /**
      * The number of reasoner runs that a departed host waits for. One run may have begun before the host's facts
-     * arrived, and the next one reads them.
+     * arrived, the next one may have only a part of its description, and the third reads all of it.
      */
-    private static final int UNDECIDED_RUNS_MAX = 2;
+    private static final int UNDECIDED_RUNS_MAX = 3;
 
     /** @param runs the number of reasoner runs that had ended when the host left */
     private record Departure(Match match, Instance instance, long sinceNanos, long runs) {}
 
     private final LongSupplier nanos;
     private final ReasonerRuns runs;
+    private final CatalogMirror catalog;
     private final NavigableMap<Match, SemanticMatch> byMatch = new TreeMap<>(Match.BEST_FIRST);
     private final Map<InstanceId, Integer> tagCounts = new HashMap<>();
 
     /** Oldest first. */
     private final Map<InstanceId, Departure> departures = new LinkedHashMap<>();
 
-    SelectedHosts(LongSupplier nanos, ReasonerRuns runs) {
+    SelectedHosts(LongSupplier nanos, ReasonerRuns runs, CatalogMirror catalog) {
         this.nanos = nanos;
         this.runs = runs;
+        this.catalog = catalog;
     }
 
     /** Replaces the hosts of a tag. */
@@ -107,6 +110,7 @@ final class SelectedHosts {
         return departures.values().removeIf(departure -> {
             long waitedNanos = askedNanos - departure.sinceNanos();
             boolean mayWait = waitedNanos < UNDECIDED_MAX.toNanos()
+                    || catalog.failure().isPresent()
                     || (runs.backlog().isPresent() && runs.ended() - departure.runs() < UNDECIDED_RUNS_MAX);
             InstanceId id = departure.instance().id();
             return waitedNanos > 0 && !matching.contains(id) && !(mayWait && undecided.contains(id));

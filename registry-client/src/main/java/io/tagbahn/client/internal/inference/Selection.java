@@ -70,7 +70,7 @@ final class Selection implements HostWatches.Subscriber {
         this.nanos = tags.client().nanos();
         this.watches = watches;
         this.listener = listener;
-        this.hosts = new SelectedHosts(nanos, tags.runs());
+        this.hosts = new SelectedHosts(nanos, tags.runs(), tags.entries());
     }
 
     /**

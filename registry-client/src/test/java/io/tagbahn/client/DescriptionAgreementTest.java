@@ -1,0 +1,318 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client;
+
+import static io.tagbahn.client.TestShop.NS;
+import static io.tagbahn.client.TestShop.ontology;
+import static io.tagbahn.client.TestShop.ports;
+import static io.tagbahn.client.TestShop.utf8;
+import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.tagbahn.client.calls.Caller;
+import io.tagbahn.client.calls.CallerConfig;
+import io.tagbahn.client.calls.Idempotency;
+import io.tagbahn.client.calls.SpreadConfig;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.RegisterMode;
+import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.semantics.Description;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.Reasoning;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.jena.rdf.model.Model;
+import org.apache.jena.rdf.model.ModelFactory;
+import org.apache.jena.reasoner.Reasoner;
+import org.apache.jena.reasoner.ReasonerRegistry;
+import org.apache.jena.reasoner.rulesys.GenericRuleReasoner;
+import org.apache.jena.reasoner.rulesys.Rule;
+import org.apache.jena.vocabulary.RDF;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Providers are deployed, described anew, drained and removed on five nodes with two replicas, while nodes crash. The reference
+ * is bare Jena on the ontology and one host's description. Run other seeds with {@code -Ddescriptions.seed=N}.
+ */
+class DescriptionAgreementTest {
+
+    private static final long SEED = Long.getLong("descriptions.seed", 1);
+    private static final int NODES = 5;
+    private static final int DEPLOYS_PER_ROUND = 6;
+
+    /** This host gets a new description in every round, and each qualifies for every selection. */
+    private static final int CHANGING_PORT = 1;
+
+    private static final OntologyFile SHOP = ontology("""
+            :euro-offer owl:equivalentClass [ a owl:Restriction ; owl:onProperty :currency ; owl:hasValue :EUR ] .
+            :euro-payment owl:equivalentClass [ owl:intersectionOf
+                (:payment [ a owl:Restriction ; owl:onProperty :offers ; owl:someValuesFrom :euro-offer ]) ] .
+            """);
+
+    private static final String RULE = TestShop.fact("""
+            [(?p :settlementDays ?days) le(?days, 2) (?p :offers ?offer) (?offer rdf:type :offer)
+                noValue(?offer :surcharge) noValue(?p :suspended) -> (?p rdf:type :fast-payment)]
+            """);
+
+    private final List<Selection> selections = new ArrayList<>();
+    private final Set<Integer> running = new TreeSet<>();
+    private final Set<Integer> drained = new TreeSet<>();
+    private final Random random = new Random(SEED);
+    private TestCluster cluster;
+    private RegistryClient writer;
+    private int lastPort = CHANGING_PORT;
+    private long generation;
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws IOException {
+        cluster = new TestCluster(folder, NODES, Map.of("cluster.replicas", "2"));
+        writer = RegistryClient.connect(cluster.direct());
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        writer.close();
+        cluster.close();
+    }
+
+    @Test
+    void callsGoToTheHostsWhoseOwnDescriptionsQualify() {
+        run(SEED, 2);
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void callsGoToTheSameHostsInLongerHistories(int offset) {
+        run(SEED + offset, 5);
+    }
+
+    private void run(long seed, int rounds) {
+        random.setSeed(seed);
+        // A grace period would hide a host that the copy has lost.
+        try (RegistryClient reader = RegistryClient.connect(
+                cluster.direct().withKept(KeptConfig.defaults().withRefillTime(Duration.ZERO)))) {
+            retry(() -> writer.ontologies().put(SHOP));
+            select(reader, seed, "payment", Reasoning.rdfs(), ReasonerRegistry.getRDFSReasoner());
+            select(reader, seed, "euro-payment", Reasoning.owl(), ReasonerRegistry.getOWLMicroReasoner());
+            select(
+                    reader,
+                    seed,
+                    "fast-payment",
+                    Reasoning.rules("fast.rules", utf8(RULE)),
+                    new GenericRuleReasoner(Rule.parseRules(RULE)));
+            for (int round = 0; round < rounds; round++) {
+                List<Runnable> steps = planRound();
+                if (round % 2 == 1) {
+                    steps.add(() -> cluster.restart(List.of(random.nextInt(NODES))));
+                }
+                Collections.shuffle(steps, random);
+                whileCalling(() -> {
+                    steps.forEach(Runnable::run);
+                    selections.forEach(Selection::awaitAgreement);
+                });
+            }
+        } finally {
+            selections.forEach(selection -> selection.caller.close());
+        }
+    }
+
+    private void select(RegistryClient reader, long seed, String concept, Reasoning reasoning, Reasoner bare) {
+        MatchQuery query = MatchQuery.parse(NS + concept);
+        SemanticIndex index = await().ignoreExceptionsInstanceOf(RegistryException.class)
+                .until(() -> SemanticIndex.over(reader, reasoning.withTags()), Objects::nonNull);
+        CallerConfig config =
+                CallerConfig.defaults().withSpread(SpreadConfig.defaults().withKeepWhenEmpty(Duration.ZERO));
+        selections.add(new Selection(
+                "seed " + seed + ", " + concept,
+                data -> ModelFactory.createInfModel(bare, data)
+                        .contains(data.createResource(NS + "acme"), RDF.type, data.createResource(NS + concept)),
+                Caller.of(SemanticCopy.of(reader, reasoning.withTags()), query, config),
+                () -> index.discover(query)));
+    }
+
+    private void whileCalling(Runnable changes) {
+        CompletableFuture<Void> changing = CompletableFuture.runAsync(changes, task -> new Thread(task).start());
+        await().pollInSameThread().forever().until(() -> {
+            selections.forEach(Selection::checkCalls);
+            return changing.isDone();
+        });
+        changing.join();
+    }
+
+    private List<Runnable> planRound() {
+        List<Runnable> steps = new ArrayList<>();
+        steps.add(this::changeBetweenQualifyingDescriptions);
+        drained.forEach(port -> steps.add(() -> remove(port)));
+        for (int port : running) {
+            switch (random.nextInt(6)) {
+                case 0 -> steps.add(() -> drain(port));
+                case 1 -> steps.add(() -> remove(port));
+                default -> steps.add(() -> describe(port, randomDescription()));
+            }
+        }
+        for (int i = 0; i < DEPLOYS_PER_ROUND; i++) {
+            int port = ++lastPort;
+            running.add(port);
+            steps.add(() -> describe(port, randomDescription()));
+        }
+        return steps;
+    }
+
+    private void changeBetweenQualifyingDescriptions() {
+        describe(
+                CHANGING_PORT,
+                ":acme a :card ; :settlementDays 1 ; :offers [ a :offer ; :currency :EUR ; :fee " + generation
+                        + " ] .");
+        assertThat(selections).allMatch(selection -> selection.qualifying().contains(CHANGING_PORT));
+    }
+
+    /** All hosts are versions of one provider, and some are replicas of each other. */
+    private String randomDescription() {
+        return ":acme a %s ; :settlementDays %s ; :offers [ a :offer ; :currency %s %s ] %s ."
+                .formatted(
+                        oneOf(":card", ":payment", ":checkout ; :needs [ a :card ]"),
+                        oneOf("1", "1", "5"),
+                        oneOf(":EUR", ":USD"),
+                        oneOf("", "", "; :surcharge 1"),
+                        oneOf("", "", "; :suspended true"));
+    }
+
+    private String oneOf(String... choices) {
+        return choices[random.nextInt(choices.length)];
+    }
+
+    private void describe(int port, String turtle) {
+        Model data = ModelFactory.createDefaultModel()
+                .read(new ByteArrayInputStream(SHOP.document()), NS, "TTL")
+                .read(new ByteArrayInputStream(utf8(turtle)), NS, "TTL");
+        selections.forEach(selection -> selection.expect(port, selection.reference.test(data)));
+        RegisterRequest request = new RegisterRequest(
+                instance(port),
+                Description.read("acme.ttl", utf8(turtle)).tags(),
+                Optional.of(Duration.ofHours(1)),
+                RegisterMode.REPLACE,
+                OptionalLong.of(++generation));
+        retry(() -> writer.advertise(request));
+    }
+
+    private void drain(int port) {
+        retire(port);
+        drained.add(port);
+        retry(() -> writer.setStatus(instance(port).id(), InstanceStatus.DRAINING, "a deploy"));
+    }
+
+    private void remove(int port) {
+        retire(port);
+        drained.remove(port);
+        retry(() -> writer.deregister(new LeaseRef(instance(port).id(), generation)));
+    }
+
+    private void retire(int port) {
+        running.remove(port);
+        selections.forEach(selection -> selection.expect(port, false));
+    }
+
+    private static Instance instance(int port) {
+        return SimulatedClient.instance("pay", port);
+    }
+
+    private static void retry(ThrowingRunnable step) {
+        await().dontCatchUncaughtExceptions()
+                .ignoreExceptionsInstanceOf(RegistryException.class)
+                .untilAsserted(step);
+    }
+
+    /** One question, asked through a caller and an index, and the hosts that the reference expects for it. */
+    private static final class Selection {
+        private final String name;
+        private final Predicate<Model> reference;
+        private final Caller caller;
+        private final Supplier<SemanticAnswer> lookup;
+        private final Set<Integer> qualifying = new TreeSet<>();
+        private final Set<Integer> everQualified = new TreeSet<>();
+
+        /** The hosts that were selected at the end of the last round, and have qualified ever since. */
+        private final Set<Integer> steady = new TreeSet<>();
+
+        /** @param reference decides from the ontology and one description, without any of Tagbahn's code */
+        Selection(String name, Predicate<Model> reference, Caller caller, Supplier<SemanticAnswer> lookup) {
+            this.name = name;
+            this.reference = reference;
+            this.caller = caller;
+            this.lookup = lookup;
+        }
+
+        /** Called before the change is sent. */
+        synchronized void expect(int port, boolean qualifies) {
+            if (qualifies) {
+                qualifying.add(port);
+                everQualified.add(port);
+            } else {
+                qualifying.remove(port);
+                steady.remove(port);
+            }
+        }
+
+        synchronized List<Integer> qualifying() {
+            return List.copyOf(qualifying);
+        }
+
+        private List<Integer> callable() {
+            return caller.hosts().stream()
+                    .map(host -> host.instance().port())
+                    .sorted()
+                    .toList();
+        }
+
+        synchronized void checkCalls() {
+            List<Integer> callable = callable();
+            assertThat(callable)
+                    .as("%s: only hosts that have qualified get calls", name)
+                    .isSubsetOf(everQualified);
+            assertThat(steady)
+                    .as("%s: hosts that keep qualifying keep their calls", name)
+                    .isSubsetOf(callable);
+            if (!steady.isEmpty()) {
+                int called = caller.call(
+                        PATIENCE,
+                        Idempotency.IDEMPOTENT,
+                        host -> host.instance().port());
+                assertThat(everQualified).as(name).contains(called);
+            }
+        }
+
+        void awaitAgreement() {
+            retry(() -> assertThat(callable()).as("%s, caller", name).isEqualTo(qualifying()));
+            retry(() -> assertThat(ports(lookup.get())).as("%s, index", name).isEqualTo(qualifying()));
+            synchronized (this) {
+                steady.addAll(qualifying);
+            }
+        }
+    }
+}
