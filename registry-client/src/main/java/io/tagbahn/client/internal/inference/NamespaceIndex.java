@@ -4,6 +4,7 @@ package io.tagbahn.client.internal.inference;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticIndex;
+import io.tagbahn.client.SemanticMatch;
 import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.QueryDeadline;
 import io.tagbahn.client.internal.transport.SemanticAnswers;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Answers a {@link SemanticIndex}'s queries in one namespace: it selects the matching tags and fetches their hosts. Thread-safe. */
 final class NamespaceIndex {
@@ -99,16 +101,41 @@ final class NamespaceIndex {
             DegradedReason catalogReason = tags.entries().degradedReason();
             tags.runs().failure().ifPresent(lag::reasoningFailed);
             Matches matches = Matches.of(index, query, tagsMax);
-            List<String> unknown = matches.tags().stream().filter(fetched::add).toList();
+            List<String> unknown = Stream.concat(matches.tags().stream(), explainedFacts(matches))
+                    .filter(fetched::add)
+                    .toList();
             return new TagHosts(tags.client(), deadline).fetch(unknown).thenCompose(found -> {
                 hosts = TagHosts.union(hosts, found);
-                SemanticAnswer answer = matches.answer(hosts, catalogReason);
+                SemanticAnswer answer = markForeignFacts(matches.answer(hosts, catalogReason));
                 if (matches.isTooNarrowFor(answer)) {
                     tagsMax = matches.widerTagsMax();
                     return matchAgain();
                 }
                 return unknown.isEmpty() ? CompletableFuture.completedFuture(answer) : recheck(index, answer);
             });
+        }
+
+        private Stream<String> explainedFacts(Matches matches) {
+            return tags.explainsFacts(query)
+                    ? matches.result().matches().stream()
+                            .flatMap(match -> ForeignFacts.candidates(match.tag(), match.explanation(), tags.entries()))
+                    : Stream.empty();
+        }
+
+        private SemanticAnswer markForeignFacts(SemanticAnswer answer) {
+            if (!tags.explainsFacts(query) || hosts.mayBeIncomplete()) {
+                return answer;
+            }
+            List<SemanticMatch> marked = ForeignFacts.mark(
+                    answer.matches(),
+                    tags.entries(),
+                    fact -> Optional.of(hosts.instances().getOrDefault(fact, List.of())));
+            return new SemanticAnswer(
+                    marked,
+                    answer.ontologyVersion(),
+                    answer.degradedReason(),
+                    answer.diagnostics(),
+                    answer.freshness());
         }
 
         private TagIndex index() {

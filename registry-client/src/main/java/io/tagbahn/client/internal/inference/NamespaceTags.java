@@ -8,6 +8,7 @@ import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.TagIndex;
 import io.tagbahn.semantics.TagReasoner;
 import java.util.ArrayList;
@@ -166,6 +167,11 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
         if (isListed && (!ontologies.readsTags() || compiled.failure().isPresent())) {
             loaded.complete(null);
         }
+    }
+
+    /** Returns whether the explanations of a query can have facts from the tags. Thread-safe. */
+    boolean explainsFacts(MatchQuery query) {
+        return query.explain() && ontologies.readsTags();
     }
 
     /** Returns whether a host has a fact that the reasoner has yet to read. */

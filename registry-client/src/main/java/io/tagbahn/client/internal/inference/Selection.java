@@ -2,6 +2,7 @@
 package io.tagbahn.client.internal.inference;
 
 import io.tagbahn.client.SemanticAnswer;
+import io.tagbahn.client.SemanticMatch;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -47,6 +48,7 @@ final class Selection implements HostWatches.Subscriber {
     private final HostWatches watches;
     private final Runnable listener;
     private final SelectedHosts hosts;
+    private final Optional<ForeignFacts> foreignFacts;
     private final Map<String, Row> rows = new HashMap<>();
 
     /** The tags whose hosts are on their way, with the time at which they matched, oldest first. */
@@ -71,6 +73,9 @@ final class Selection implements HostWatches.Subscriber {
         this.watches = watches;
         this.listener = listener;
         this.hosts = new SelectedHosts(nanos, tags.runs(), tags.entries());
+        this.foreignFacts = tags.explainsFacts(query)
+                ? Optional.of(new ForeignFacts(tags.entries(), watches, this::answerChanged))
+                : Optional.empty();
     }
 
     /**
@@ -87,7 +92,14 @@ final class Selection implements HostWatches.Subscriber {
             return Optional.empty();
         }
         if (lastAnswer == null || hasChanged || lastAnswer.degradedReason() != reason) {
-            lastAnswer = matches.answer(hosts.best(query.limit(), this::currentRank), reason);
+            List<SemanticMatch> best = hosts.best(query.limit(), this::currentRank);
+            if (foreignFacts.isPresent()) {
+                best = foreignFacts.get().watchAndMark(best);
+                if (foreignFacts.get().isLoading()) {
+                    return Optional.empty();
+                }
+            }
+            lastAnswer = matches.answer(best, reason);
             hasChanged = false;
         }
         hosts.firstDepartureNanos().ifPresent(lag::lacksChange);
@@ -241,13 +253,18 @@ final class Selection implements HostWatches.Subscriber {
             matching = Set.of(); // the query's name no longer resolves
         }
         if (hosts.settle(askedNanos, matching, undecided)) {
-            hasChanged = true;
-            listener.run();
+            answerChanged();
         }
+    }
+
+    private void answerChanged() {
+        hasChanged = true;
+        listener.run();
     }
 
     void close() {
         thread.assertCurrent();
+        foreignFacts.ifPresent(ForeignFacts::close);
         rows.keySet().forEach(tag -> watches.unsubscribe(tag, this));
     }
 }

@@ -9,6 +9,8 @@ import static io.tagbahn.client.TestShop.utf8;
 import static io.tagbahn.client.internal.inference.SimulatedInference.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.client.TestShop;
+import io.tagbahn.model.Match;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Description;
@@ -17,6 +19,7 @@ import io.tagbahn.semantics.TagReasoner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** The facts of a host reach a copy one by one, in virtual time. */
@@ -95,5 +98,38 @@ class ArrivingFactsTest {
         }
 
         assertThat(logged).containsExactly("divisor 0", "hidden");
+    }
+
+    @Test
+    void explanationMarksAFactUntilTheHostRegistersItToo() {
+        String fact = fact(":acme :settlementDays 1");
+        client.node.register(1, fact(":acme a :payment"));
+        client.node.register(2, fact);
+        LiveQuery fast = client.follow(FAST_PAYMENT.explained());
+        RegistryIndex index = client.newIndex();
+        Consumer<String> assertExplainedBy =
+                step -> assertThat(List.of(answer(fast), client.await(index.answer(fast.query()))))
+                        .allSatisfy(answer -> assertThat(answer.matches().get(0).explanation())
+                                .contains(step));
+        assertExplainedBy.accept(fact + Match.FOREIGN_TAG);
+
+        client.node.register(1, provider("acme", 1));
+        client.timer.run(Duration.ofSeconds(1));
+
+        assertExplainedBy.accept(fact + Match.TAG);
+    }
+
+    @Test
+    void explanationOfADescriptionMarksOnlyTheSharedFactsOfOtherHosts() {
+        SimulatedInference viaBank = new SimulatedInference(
+                TestShop.rules("[(?p :via ?bank) (?bank :in :EU) -> (?p rdf:type :fast-payment)]"));
+        viaBank.node.register(1, described(":via :bank"));
+        viaBank.node.register(2, fact(":bank :in :EU"), fact(":acme :via :bank"));
+
+        assertThat(answer(viaBank.follow(FAST_PAYMENT.explained()))
+                        .matches()
+                        .get(0)
+                        .explanation())
+                .contains(fact(":acme :via :bank") + Match.TAG, fact(":bank :in :EU") + Match.FOREIGN_TAG);
     }
 }
