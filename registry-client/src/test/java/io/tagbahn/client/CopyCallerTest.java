@@ -133,4 +133,23 @@ class CopyCallerTest {
             await().until(() -> fast.hosts().size() == 1);
         }
     }
+
+    @Test
+    void lastHostIsNotRejectedForAConceptThatTheCopyHasYetToFetch() {
+        client.ontologies().put(TestShop.ontology(""));
+        Registration acme = client.register("acme", "10.0.0.1:1", NS + "card");
+        try (SemanticCopy copy = SemanticCopy.of(client);
+                Caller payments = Caller.of(copy, PAYMENT)) {
+            await().until(() -> payments.hosts().size() == 1);
+
+            client.ontologies().put(TestShop.ontology(":wallet rdfs:subClassOf :payment ."));
+            acme.updateTags(NS + "wallet");
+
+            await().until(() -> {
+                assertThat(payments.hosts()).hasSize(1);
+                return copy.discover(PAYMENT).matches().stream()
+                        .anyMatch(match -> match.tag().contains("wallet"));
+            });
+        }
+    }
 }

@@ -169,6 +169,16 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
         }
     }
 
+    /** Checks for a new version of the ontologies, and applies it. Thread-safe. */
+    CompletableFuture<Void> refreshOntologies() {
+        return ontologies.current().thenRunAsync(this::applyOntologies, thread);
+    }
+
+    /** Returns whether the index reflects the latest ontologies, after they have been {@linkplain #applyOntologies applied}. */
+    boolean usesLatestOntologies() {
+        return reasoningFailure().isEmpty() && !ontologies.latest().isDelegated() && !runs.hasUnreadOntologies();
+    }
+
     /** Returns whether the explanations of a query can have facts from the tags. Thread-safe. */
     boolean explainsFacts(MatchQuery query) {
         return query.explain() && ontologies.readsTags();

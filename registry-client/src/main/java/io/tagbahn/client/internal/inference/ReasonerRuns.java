@@ -14,6 +14,7 @@ import io.tagbahn.text.Causes;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +67,7 @@ final class ReasonerRuns {
     private final Set<String> facts = new HashSet<>();
     private Set<String> factsRead = Set.of();
     private @Nullable TagReasoner reasoner;
+    private @Nullable TagReasoner lastUsed;
     private @Nullable Run running;
     private @Nullable Run queued;
     private long ended;
@@ -140,6 +142,12 @@ final class ReasonerRuns {
         return factsRead.contains(fact) || !matters(fact);
     }
 
+    /** Returns whether the ontologies have changed since the last run that has ended. */
+    boolean hasUnreadOntologies() {
+        thread.assertCurrent();
+        return !Objects.equals(reasoner, lastUsed);
+    }
+
     /** Returns the changes that the conclusions lack, if there are any. */
     Optional<Backlog> backlog() {
         thread.assertCurrent();
@@ -190,6 +198,7 @@ final class ReasonerRuns {
             client.removeCloseAction(closeAction);
             new CoalescingTask(thread, client.timer(), () -> {
                         factsRead = input;
+                        lastUsed = current;
                         finish(beganNanos, result, error);
                         run.done().complete(null);
                     })

@@ -111,16 +111,18 @@ final class RetainedHosts {
 
     private CompletableFuture<Void> read(NamespaceTags tags, List<InstanceId> ids) {
         return HostRecords.read(tags.client(), ids)
-                .thenAcceptAsync(
-                        records -> {
-                            for (ListedInstance host : records.available()) {
-                                if (isRejected(host, tags)
-                                        && rejected.add(host.instance().id())) {
-                                    listener.run();
-                                }
-                            }
-                        },
-                        thread);
+                .thenCompose(records -> records.available().isEmpty()
+                        ? CompletableFuture.completedFuture(null)
+                        // A host's new tags may use a concept that was uploaded just before them.
+                        : tags.refreshOntologies().thenRunAsync(() -> judge(records, tags), thread));
+    }
+
+    private void judge(HostRecords records, NamespaceTags tags) {
+        for (ListedInstance host : records.available()) {
+            if (isRejected(host, tags) && rejected.add(host.instance().id())) {
+                listener.run();
+            }
+        }
     }
 
     private boolean isRejected(ListedInstance host, NamespaceTags tags) {
@@ -128,7 +130,7 @@ final class RetainedHosts {
         if (loss == null || !loss.instance().namespace().equals(host.instance().namespace())) {
             return false;
         }
-        if (tags.reasoningFailure().isPresent() || tags.hasUnreadFacts(host)) {
+        if (!tags.usesLatestOntologies() || tags.hasUnreadFacts(host)) {
             return false;
         }
         if (mayLackFacts && HostRecords.entriesOf(host).anyMatch(loss.tag()::equals)) {

@@ -20,7 +20,8 @@
  *
  * <p>The tags of one registration have different homes, so they arrive separately and in any order. A host that has left its
  * last matching tag may therefore be moving to another one. It stays selected until its entry in {@code HostRecords}, which
- * has all of its tags, shows that it no longer matches.
+ * has all of its tags, shows that it no longer matches. If callers would keep it even then, as they do their last
+ * host, {@code RetainedHosts} tells them to drop it.
  *
  * <p>These threads do the work:
  *
