@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ final class ApplyConflictsTest {
     }
 
     /** With the port 1, both commands update their entries before they prune. With the port 2, they only prune. */
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void twoPrunesAtOnceLeaveOneWholeFile(int portBefore) {

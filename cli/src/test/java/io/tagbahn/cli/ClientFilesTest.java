@@ -18,10 +18,12 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Java client, while its token and certificate are being replaced. */
+@Tag("slow")
 final class ClientFilesTest {
 
     @Test

@@ -277,6 +277,7 @@ final class DamagedDirectoryTest {
                 .anyMatch(line -> line.contains("node-id is missing"));
     }
 
+    @Tag("slow")
     @Test
     void memberOfAClusterCopiesWhatIsMissingFromTheOthers() throws IOException {
         Path data = folder.resolve("second");
@@ -298,6 +299,7 @@ final class DamagedDirectoryTest {
     }
 
     /** A release without a manifest changes the files, and raises the incarnation when it starts. */
+    @Tag("slow")
     @Test
     void directoryOpensAfterARollback() throws IOException {
         Path data = directory("stopped");
@@ -310,6 +312,7 @@ final class DamagedDirectoryTest {
         assertThatThrownBy(() -> TestingNode.start(data).close()).hasMessageContaining(LOG);
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @EnumSource(names = {"CUT", "ZEROED", "REMOVED", "STALE"})
     void filesThatAreDamagedUnderARunningNodeAreWrittenAgainWhenItStops(Damage damage) throws IOException {

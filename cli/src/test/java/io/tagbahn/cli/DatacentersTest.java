@@ -228,6 +228,7 @@ final class DatacentersTest {
         eventually(() -> listed(usClient, "fields").get(0).instance().status() == InstanceStatus.DRAINING);
     }
 
+    @org.junit.jupiter.api.Tag("slow")
     @Test
     void copiesExpireWhileTheSourceIsDown(@TempDir Path data) throws Exception {
         TestingRun run;

@@ -232,6 +232,7 @@ final class ImportCommandTest {
         TestingRun.at(node, "deregister", "shop/leased");
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"created, --once", "updated, --persistent", "deleted, --once", "deleted, --persistent"})
     void instanceThatRegistersBetweenTheReadAndTheWriteStays(String change, String kind) {
@@ -442,6 +443,7 @@ final class ImportCommandTest {
         TestingRun.at(node, "deregister", id);
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"eureka", "service"})
     void overrideFollowsTheSourceButAnOperatorsStays(String kind) {

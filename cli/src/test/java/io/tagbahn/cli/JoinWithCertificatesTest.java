@@ -129,6 +129,7 @@ final class JoinWithCertificatesTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void refusedNodeSaysWhyOnceAndJoinsWhenItsCertificateIsReplaced() throws Exception {
         Path certificate = Files.copy(serverOnly, folder.resolve("node.pem"));
@@ -167,6 +168,7 @@ final class JoinWithCertificatesTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void nodeThatWaitsForAnHttpPortSaysSoAndStopsOnASignal() {
         try (LoggedWarnings warnings = new LoggedWarnings("io.tagbahn.server");

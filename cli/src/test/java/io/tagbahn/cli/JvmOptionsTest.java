@@ -39,6 +39,7 @@ final class JvmOptionsTest {
         }
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({
         "serve, TAGBAHN_JVM_OPTS, '', MaxGCPauseMillis = 50",

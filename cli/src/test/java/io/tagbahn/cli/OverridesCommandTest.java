@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -94,6 +95,7 @@ final class OverridesCommandTest {
         assertThat(run(team, "set-weight blue --clear").exitCode()).isZero();
     }
 
+    @Tag("slow")
     @Test
     void incompleteCountOfAServiceGivesATokenNoRightToItsOverrides() {
         String team = shop.token("operate tag-prefix=urn:cards:");
@@ -189,6 +191,7 @@ final class OverridesCommandTest {
         assertThat(shop.succeed("overrides").out()).doesNotContain("web@host");
     }
 
+    @Tag("slow")
     @Test
     void longListingComesInPages() {
         shop.close();

@@ -22,6 +22,7 @@ import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -199,6 +200,7 @@ instances:        | services:              | input:1: services: unknown key
         }
     }
 
+    @Tag("slow")
     @Test
     void damagedSnapshotChangesNothing() throws IOException {
         Path file = folder.resolve("backup.zip");

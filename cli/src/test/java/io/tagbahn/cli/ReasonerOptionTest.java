@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -186,6 +187,7 @@ final class ReasonerOptionTest {
                 .contains(rules.substring(rules.indexOf("@prefix")));
     }
 
+    @Tag("slow")
     @Test
     void documentedJavaCompiles() throws IOException {
         Path source = Files.writeString(folder.resolve("Example.java"), """

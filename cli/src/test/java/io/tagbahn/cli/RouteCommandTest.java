@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -81,6 +82,7 @@ final class RouteCommandTest {
                             "--listen-cert=" + files.certificate(),
                             "--listen-key=" + files.key(),
                             "--trust-forwarded",
+                            "--drain-timeout=1s",
                             "--upstream-cert=" + files.certificate(),
                             "--upstream-key=" + files.key(),
                             "--upstream-ca=" + files.authority()),
@@ -111,6 +113,7 @@ final class RouteCommandTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void unknownNamespaceStopsTheRouter() throws Exception {
         try (TestingNode node = TestingNode.start(folder.resolve("node"))) {

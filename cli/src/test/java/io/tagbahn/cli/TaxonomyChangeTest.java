@@ -27,6 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -218,6 +219,7 @@ final class TaxonomyChangeTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void historyThatIsInUseSurvivesALargeRemovalAndASnapshot(@TempDir Path own) throws Exception {
         String snapshot = own.resolve("backup.zip").toString();

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -241,6 +242,7 @@ final class UnsafeChangeTest {
                 .contains("tickets is draining");
     }
 
+    @Tag("slow")
     @Test
     void timeBeforeARestoreIsADoubt(@TempDir Path source, @TempDir Path target) {
         Path snapshot = folder.resolve("snapshot");

@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,6 +62,7 @@ final class WhoChangedWhatTest {
         assertThat(Instant.ofEpochMilli(millis)).isCloseTo(Instant.now(), within(Duration.ofHours(1)));
     }
 
+    @Tag("slow")
     @Test
     void anOverrideKeepsItsAuthorThroughARestartAndOnOtherNodes() {
         shop.succeed("namespace create prod");

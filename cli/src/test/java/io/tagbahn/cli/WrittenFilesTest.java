@@ -22,10 +22,12 @@ import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The files that commands and the client write reach the disk. The JDK's flight recorder shows each sync. */
+@Tag("slow")
 final class WrittenFilesTest {
 
     private static TestingNode node;

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a node remembers of earlier ontologies. */
@@ -137,6 +138,7 @@ final class ConceptHistoryTest {
                 .isPresent();
     }
 
+    @Tag("slow")
     @Test
     void historyGrowsWhileItIsUnknownWhatIsInUse() throws IOException {
         Closure none = Closure.empty();

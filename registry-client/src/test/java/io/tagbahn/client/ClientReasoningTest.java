@@ -139,6 +139,7 @@ class ClientReasoningTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void queriesFailUntilAVersionWorks() {
         put(CARD + ENDLESS_GROWTH);

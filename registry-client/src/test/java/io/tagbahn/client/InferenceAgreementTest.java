@@ -53,17 +53,17 @@ class InferenceAgreementTest {
 
     @Test
     void allWaysToAskAgree(@TempDir Path folder) throws IOException {
-        check(1, folder);
+        check(1, folder, false);
     }
 
     @org.junit.jupiter.api.Tag("slow")
     @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {2, 3})
-    void allWaysToAskAgreeForMoreSeeds(long seed, @TempDir Path folder) throws IOException {
-        check(seed, folder);
+    @ValueSource(longs = {1, 2, 3})
+    void allWaysToAskAgreeThroughAnOutage(long seed, @TempDir Path folder) throws IOException {
+        check(seed, folder, true);
     }
 
-    private static void check(long seed, Path folder) throws IOException {
+    private static void check(long seed, Path folder, boolean withOutage) throws IOException {
         Random random = new Random(seed);
         try (Node node = TestNodes.start(folder);
                 RegistryClient operator = RegistryClient.connect(TestClients.patient(node));
@@ -89,6 +89,10 @@ class InferenceAgreementTest {
             assertThat(all.get(2).last.values().stream().flatMap(answer -> answer.instances().stream()))
                     .as("seed " + seed + " finds instances in fallbacks")
                     .anyMatch(instance -> !instance.namespace().name().equals("preview"));
+
+            if (!withOutage) {
+                return;
+            }
 
             link.cut();
             eventually(seed, () -> all.forEach(Ways::checkStale));

@@ -142,6 +142,7 @@ class OutageAgreementTest {
         awaitAll(Marks.NONE, 1, 2, 5);
     }
 
+    @Tag("slow")
     @Test
     void allWaysDropWhatHasNotReturnedWithinTheRefillTime() {
         follow(Duration.ofSeconds(1));

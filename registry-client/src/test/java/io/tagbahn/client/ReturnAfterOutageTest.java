@@ -136,6 +136,7 @@ final class ReturnAfterOutageTest {
         clients.forEach(client -> client.nodes.forEach(node -> node.rejection = rejection));
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     void watchesReturnOverFiveSecondsAlthoughLookupsNoticeTheRestartAtOnce(long seed) {

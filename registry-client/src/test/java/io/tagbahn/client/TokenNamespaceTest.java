@@ -133,6 +133,7 @@ class TokenNamespaceTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void limitedTokenFollowsOnlyTheTagsAndFactsThatItMayRead() {
         InferenceAgreementTest.define(operator, "team", List.of());
@@ -214,6 +215,7 @@ class TokenNamespaceTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void firstRegistrationWaitsForARevokedTokenToBeReplacedUnlessItIsFixed(@TempDir Path folder) throws IOException {
         TokenRule rule = new TokenRule(Set.of(Scope.REGISTER), List.of("default"), TokenLimits.NONE);

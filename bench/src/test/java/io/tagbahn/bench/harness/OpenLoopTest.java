@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class OpenLoopTest {
@@ -20,6 +21,7 @@ final class OpenLoopTest {
         return nowNanos.addAndGet(TICK_NANOS);
     }
 
+    @Tag("slow")
     @Test
     void callsAreMadeAtTheRateAndAllAreCounted() throws InterruptedException {
         LoopOutcome outcome =

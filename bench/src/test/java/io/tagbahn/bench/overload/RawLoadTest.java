@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How the load generator counts responses, and how its callers react to rejection. */
@@ -96,6 +97,7 @@ class RawLoadTest {
         assertThat(offered.good).isEqualTo(offered.calls).isGreaterThan(20);
     }
 
+    @Tag("slow")
     @Test
     void naiveCallersRetryThreeTimesAndSendNoDeadline() throws Exception {
         Optional<EncodedResponse> refusal = Optional.of(refusal(Signal.TRY_ELSEWHERE, Optional.empty()));

@@ -19,6 +19,7 @@ final class ThesisBenchIT {
     @TempDir
     private Path folder;
 
+    @org.junit.jupiter.api.Tag("slow")
     @Test
     void everyExperimentIsMeasuredOnEverySetupWithAClusterForEachRun() {
         List<Tag> tags = ThesisBench.triples().subList(0, 130);
@@ -63,6 +64,23 @@ final class ThesisBenchIT {
         assertThat(rows)
                 .filteredOn(row -> row.nodes() == 2)
                 .allSatisfy(row -> assertThat(row.coldJvm()).isEmpty());
+    }
+
+    @Test
+    void everyExperimentRunsOnACluster() {
+        ThesisPlan plan = new ThesisPlan(
+                List.of(2),
+                List.of(2),
+                1,
+                1,
+                Duration.ZERO,
+                ThesisBench.triples().subList(0, 130));
+
+        List<ThesisRow> rows = ThesisBench.run(plan, new TestingClusters(folder), System::nanoTime, (share, now) -> {});
+
+        assertThat(rows).extracting(ThesisRow::experiment).containsExactlyInAnyOrder(Experiment.values());
+        assertThat(rows)
+                .allSatisfy(row -> assertThat(row.times().medianMillis()).isPositive());
     }
 
     @Test

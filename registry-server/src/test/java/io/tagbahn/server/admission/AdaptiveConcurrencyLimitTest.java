@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tagbahn.model.Criticality;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class AdaptiveConcurrencyLimitTest {
@@ -32,6 +33,7 @@ final class AdaptiveConcurrencyLimitTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void growsWhileLatencyIsStable() {
         AdaptiveConcurrencyLimit limit = new AdaptiveConcurrencyLimit(10_000, FAST);

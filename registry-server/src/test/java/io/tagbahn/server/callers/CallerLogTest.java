@@ -128,7 +128,6 @@ final class CallerLogTest {
                 .containsExactly("cards");
     }
 
-    @Tag("slow")
     @Test
     void aFloodOfUnknownNamesPushesOutNoCallerAndLosesNothingThatMatters() {
         List<String> real = realCallers(PROD, 2_000);
@@ -148,6 +147,7 @@ final class CallerLogTest {
         assertThat(log.droppedUntilMillis()).isEmpty();
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(ints = {1, 20_000})
     void aFloodOfCallerNamesPushesOutNoEarlierCallerAndCrowdsOutNoNamespace(int networks) {

@@ -210,6 +210,7 @@ class CheckpointSimulationTest {
         assertEverywhere(SERVICE, DegradedReason.NONE, live);
     }
 
+    @org.junit.jupiter.api.Tag("slow")
     @ParameterizedTest
     @ValueSource(ints = {1, 5})
     void restoredLeasesWaitUntilClientsReachTheCluster(int nodes) {
@@ -286,6 +287,7 @@ class CheckpointSimulationTest {
     }
 
     /** A home renews a lease when it reads the heartbeat, and a paused home reads it late. */
+    @org.junit.jupiter.api.Tag("slow")
     @Seeds(count = 6)
     void pausesOfHomesDelayAnExpiryByAtMostTheirLength(long seed) {
         start(seed, 5, 3);

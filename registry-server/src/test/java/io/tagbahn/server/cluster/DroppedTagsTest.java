@@ -198,6 +198,7 @@ class DroppedTagsTest {
         assertThat(found.result().degraded()).isFalse();
     }
 
+    @org.junit.jupiter.api.Tag("slow")
     @Test
     void silentHomeDoesNotMarkAnExclusionIfTheOthersAgreeWithThePostings() {
         start(5, 3);
@@ -265,6 +266,7 @@ class DroppedTagsTest {
         assertThat(found.degradedReason()).isEqualTo(DegradedReason.INCOMPLETE);
     }
 
+    @org.junit.jupiter.api.Tag("slow")
     @Test
     void homesThatHaveJustRestartedCannotVouchThatAnInstanceIsGone() {
         start(5, 1);

@@ -74,6 +74,7 @@ class HistorySimulationTest {
         assertThat(report.mustLack()).isPositive();
     }
 
+    @Tag("slow")
     @Test
     void faultThatTheCheckerIsNotToldOfViolatesAvailability() {
         HistoryScenario scenario = new HistoryScenario(FIRST_SEED, 1);
@@ -168,6 +169,7 @@ class HistorySimulationTest {
     }
 
     /** A node that doubts its ontologies delays concept lookups, and marks them if the machine is busy. */
+    @Tag("slow")
     @Seeds(count = 3)
     void plannedRestartLeavesTheOntologiesOfAllServingNodesCurrent(long seed) {
         HistoryScenario scenario = new HistoryScenario(seed, 3);
@@ -186,6 +188,7 @@ class HistorySimulationTest {
     }
 
     /** The new node has its share of the data long before it has loaded its ontologies. */
+    @Tag("slow")
     @Seeds(count = 3)
     void leaveDuringAJoinLeavesLookupsComplete(long seed) {
         HistoryScenario scenario = new HistoryScenario(seed, 1);

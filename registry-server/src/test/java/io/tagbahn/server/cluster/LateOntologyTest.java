@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Five nodes with tokens and a fallback list, of which some cannot compile an upload in time. */
@@ -93,6 +94,7 @@ final class LateOntologyTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void lateNodeMarksItsPreviousVersionAndRefusesWhatItCannotKnow() {
         uploadThatTwoNodesMiss();

@@ -100,6 +100,7 @@ final class ListingSimulationTest {
                 .containsExactlyInAnyOrderElementsOf(drainingOfFirstService);
     }
 
+    @Tag("slow")
     @ParameterizedTest(name = "{0} nodes, old: {1}, in {2}")
     @CsvSource({"1, '', default", "5, '', staging", "4, n1, default", "5, n1 n2 n3 n4, staging"})
     void filtersAndGroupsNeedNoUpgradeOfTheHomes(int nodes, String old, Namespace namespace) {

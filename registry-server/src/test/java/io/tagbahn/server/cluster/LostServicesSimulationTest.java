@@ -22,6 +22,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Losses and retirements outlast the nodes that saw them. */
@@ -78,6 +79,7 @@ class LostServicesSimulationTest {
         assertThat(lostServices("n1")).containsExactly("cards");
     }
 
+    @Tag("slow")
     @Test
     void deregistrationThatOverlapsTheExpiryRetiresTheService() {
         cluster.withServices = true;

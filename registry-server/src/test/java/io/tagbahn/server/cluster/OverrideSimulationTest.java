@@ -38,6 +38,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The last acknowledged write holds, whatever happens to instances, nodes, disks and clocks. */
@@ -280,6 +281,7 @@ class OverrideSimulationTest {
         assertThat(later.generation()).isGreaterThan(earlier.generation());
     }
 
+    @Tag("slow")
     @Seeds(first = 0, count = 3)
     void concurrentWeightAndStatusBothSurviveACrashOfAllNodes(long seed) {
         start(seed, 5, Duration.ofDays(7));
@@ -311,6 +313,7 @@ class OverrideSimulationTest {
         assertThat(returnedWeights()).containsOnly(Instance.WEIGHT_DEFAULT);
     }
 
+    @Tag("slow")
     @Test
     void weightExpiresOnlyOnceItsInstanceHasBeenGoneForTheRetention() {
         Duration retention = Duration.ofSeconds(32);

@@ -407,6 +407,7 @@ class ReadCacheSimulationTest {
         assertThat(stats().confirmations()).isEqualTo(1);
     }
 
+    @org.junit.jupiter.api.Tag("slow")
     @Test
     void manyDistinctReadsStayWithinTheBound() {
         assertFound("a");

@@ -61,6 +61,7 @@ class RecordVersionsTest {
         cluster.run(Duration.ofSeconds(1));
     }
 
+    @org.junit.jupiter.api.Tag("slow")
     @Seeds(count = 4)
     void excludedInstanceNeverAppearsWhileItRegistersOrDeregisters(long seed) {
         start(seed, seed % 2 == 0 ? 3 : 1);
@@ -82,6 +83,7 @@ class RecordVersionsTest {
         assertAllRight();
     }
 
+    @org.junit.jupiter.api.Tag("slow")
     @Seeds(count = 4)
     void tagAddedWithinAGenerationExcludesUntilTheInstanceIsGone(long seed) {
         start(seed, 1);
@@ -100,6 +102,7 @@ class RecordVersionsTest {
         }
     }
 
+    @org.junit.jupiter.api.Tag("slow")
     @Seeds(count = 4)
     void termsThatDifferentVersionsMeetDoNotMatchTogether(long seed) {
         start(seed, 1);
@@ -124,6 +127,7 @@ class RecordVersionsTest {
         assertAllRight();
     }
 
+    @org.junit.jupiter.api.Tag("slow")
     @Seeds(count = 4)
     void instanceStaysWhileItsOtherTagsChange(long seed) {
         start(seed, 1);
@@ -138,6 +142,7 @@ class RecordVersionsTest {
         assertAllRight();
     }
 
+    @org.junit.jupiter.api.Tag("slow")
     @Seeds(count = 2)
     void postingsFromAnEarlierReleaseLoseTheirFingerprintUntilTheNextRepair(long seed) {
         start(seed, 3);
@@ -253,6 +258,7 @@ class RecordVersionsTest {
         assertAllRight();
     }
 
+    @org.junit.jupiter.api.Tag("slow")
     @Seeds(count = 4)
     void instanceThatHasJustReturnedStaysWhileItReplacesItsTag(long seed) {
         start(seed, 1);

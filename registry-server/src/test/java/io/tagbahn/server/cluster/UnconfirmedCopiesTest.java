@@ -160,6 +160,7 @@ class UnconfirmedCopiesTest {
         assertThat(posted(cluster.node("n3"))).isEqualTo(wanted(cluster.node("n3")));
     }
 
+    @org.junit.jupiter.api.Tag("slow")
     @Test
     void twoNodesPausedTogetherDoNotConfirmEachOther() {
         standStillAndChangeAll("n3", "n4");
@@ -199,6 +200,7 @@ class UnconfirmedCopiesTest {
         }
     }
 
+    @org.junit.jupiter.api.Tag("slow")
     @Test
     void nodesAllPausedTogetherRecoverFromEachOther() {
         cluster.run(Duration.ofSeconds(5));
@@ -213,6 +215,7 @@ class UnconfirmedCopiesTest {
         }
     }
 
+    @org.junit.jupiter.api.Tag("slow")
     @Test
     void repeatedDeathReportsDoNotEachStartAStateTransfer() {
         cluster.run(Duration.ofSeconds(5));
@@ -226,6 +229,7 @@ class UnconfirmedCopiesTest {
         assertThat(cluster.firstPages - before).isBetween(5, 5 * 5);
     }
 
+    @org.junit.jupiter.api.Tag("slow")
     @Test
     void instanceStaysUnderTheTagsThatItKeepsWhileANodeCatchesUp() {
         SimulatedNode node = cluster.node("n1");

@@ -297,6 +297,7 @@ class WatchSimulationTest {
     }
 
     /** A watch that starts after a registration must not reuse an earlier or in-flight query's result. */
+    @org.junit.jupiter.api.Tag("slow")
     @ParameterizedTest(name = "another one has asked {0} ms before")
     @ValueSource(longs = {0, 1, 2, 5, 1_000})
     void newWatchSeesAPrecedingRegistration(long before) {

@@ -443,6 +443,7 @@ class AccessTest {
                 .isInstanceOf(StaleGeneration.class);
     }
 
+    @Tag("slow")
     @Test
     void batchWithAnotherServicesLeaseIsDeniedAndRenewsOnlyTheCallersOwn() {
         Node first = node("a");
@@ -539,6 +540,7 @@ class AccessTest {
         assertThat(waiting).succeedsWithin(Duration.ofSeconds(20)).isInstanceOf(Unauthorized.class);
     }
 
+    @Tag("slow")
     @Test
     void tokensAreValidOnAllNodesAndSurviveRestarts() {
         Node a = node("a");

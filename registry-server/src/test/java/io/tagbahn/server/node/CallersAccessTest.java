@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,6 +89,7 @@ final class CallersAccessTest {
                 });
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @EnumSource(TokenKind.class)
     void aTokenSeesTheCallersOfTheServicesThatItMayRead(TokenKind kind) {

@@ -242,6 +242,7 @@ final class CallersTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void anInstanceOfWeightZeroDoesNotMeetAQuery() {
         TestingWeb web = shop();
@@ -258,6 +259,7 @@ final class CallersTest {
         assertThat(unmetSeries(web)).contains("tagbahn_unmet_callers{namespace=\"default\",query=\"payment\"} 1");
     }
 
+    @Tag("slow")
     @Test
     void anInstanceOfWeightZeroLeavesItsCallersToTheFallback() {
         TestingWeb web = shop();
@@ -275,6 +277,7 @@ final class CallersTest {
         assertThat(rows(web, "ns=staging&unmet=true")).containsExactly("checkout: cards");
     }
 
+    @Tag("slow")
     @Test
     void aQueryIsUnmetAfterAnExpiryAndAfterAFailedCheck() throws IOException {
         TestingWeb web = shop();
@@ -294,6 +297,7 @@ final class CallersTest {
         assertThat(rows(web, "unmet=true")).containsExactly("gifts: wallet", "refunds: cards");
     }
 
+    @Tag("slow")
     @Test
     void anEmptyConceptIsNotBlamedOnAnInstanceThatHasRegisteredAgain() {
         TestingWeb web = shop();
@@ -371,6 +375,7 @@ final class CallersTest {
         assertThat(rows(web, "without=wallet-1")).containsExactly("tagged: payment --where tag=cards");
     }
 
+    @Tag("slow")
     @Test
     void anIgnoredCallerRaisesNoAlertForWhatTheChangeHasTaken() {
         TestingWeb web = shop();
@@ -472,6 +477,7 @@ final class CallersTest {
         assertThat(rows(first, "unmet=true&sinceMillis=" + sinceMillis)).containsExactly("checkout: cards");
     }
 
+    @Tag("slow")
     @Test
     void aRemovedConceptSelectsThoseWhoStillAskForIt() {
         TestingWeb web = shop();
@@ -492,6 +498,7 @@ final class CallersTest {
         assertThat(rows(web, "concept=billing")).contains("refunds: cards");
     }
 
+    @Tag("slow")
     @Test
     void streamsThatShareTheirPollsAndBlockingQueriesAreWatching() throws IOException {
         TestingWeb web = shop();
@@ -511,6 +518,7 @@ final class CallersTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void onlyAWatchThatOutlivesItsConceptIsNotUnmet() throws IOException {
         TestingWeb web = shop();

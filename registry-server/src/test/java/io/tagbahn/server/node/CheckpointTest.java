@@ -136,6 +136,7 @@ class CheckpointTest {
                 .isEqualTo(409);
     }
 
+    @Tag("slow")
     @Test
     void failedCheckStillHidesItsInstance() throws IOException {
         int closedPort = FreePorts.next();
@@ -204,6 +205,7 @@ class CheckpointTest {
         assertThat(mark()).isEqualTo("INCOMPLETE");
     }
 
+    @Tag("slow")
     @Test
     void queryWithAnExclusionIsAnsweredAfterACrash() {
         register("stable");
@@ -231,6 +233,7 @@ class CheckpointTest {
         assertThat(mark()).isEqualTo("INCOMPLETE");
     }
 
+    @Tag("slow")
     @Test
     void gracefulRestartAfterARecoveryMarksOnlyTheUnconfirmedLease() {
         web.put("/v1/namespaces/prod", "{}");
@@ -257,6 +260,7 @@ class CheckpointTest {
         await().until(() -> mark().equals("NONE"));
     }
 
+    @Tag("slow")
     @Test
     void crashAfterAGracefulRestartIsMarkedEvenIfNothingCouldBeWritten() throws IOException {
         register("cards-1");
@@ -380,6 +384,7 @@ class CheckpointTest {
         }
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void restoredCopyIsUnconfirmedUntilItsImporterRenewsIt(boolean crash) {
@@ -424,6 +429,7 @@ class CheckpointTest {
         assertThat(ids("")).isEmpty();
     }
 
+    @Tag("slow")
     @Test
     void removedCheckpointIsWrittenAgain() throws IOException {
         register("cards-1");
@@ -471,6 +477,7 @@ class CheckpointTest {
         assertThat(mark()).isEqualTo("INCOMPLETE");
     }
 
+    @Tag("slow")
     @Test
     void registrationThatMayLackItsLastPartsMustBeSentAgain() {
         long generation;

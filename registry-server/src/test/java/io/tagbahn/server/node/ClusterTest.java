@@ -171,6 +171,7 @@ class ClusterTest {
         cluster.ids().forEach(node -> assertAllFoundAt(node, INSTANCES));
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void allButOneOwnerMayFailTogether(int replicas) {
@@ -241,6 +242,7 @@ class ClusterTest {
         cluster.ids().forEach(node -> assertAllFoundAt(node, INSTANCES - 1));
     }
 
+    @Tag("slow")
     @Test
     void deregistrationThatANodeMissedReachesItLater() {
         start(2, "a", "b", "c");
@@ -361,6 +363,7 @@ class ClusterTest {
         cluster.ids().forEach(node -> assertAllFoundAt(node, INSTANCES));
     }
 
+    @Tag("slow")
     @Test
     void expiredLeaseIsGoneFromEveryNode() {
         start(2, "a", "b", "c", "d");
@@ -377,6 +380,7 @@ class ClusterTest {
         cluster.ids().forEach(node -> await().untilAsserted(() -> assertAllFoundAt(node, INSTANCES)));
     }
 
+    @Tag("slow")
     @Test
     void leasesSurviveAShutdownAndACrashOfAllNodes() {
         start(2, "a", "b", "c");

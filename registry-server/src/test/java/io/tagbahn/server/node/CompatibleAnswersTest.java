@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,6 +109,7 @@ final class CompatibleAnswersTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void chainOfAliasesEndsAtALoopAMissingNameOrItsLimit() {
         alias("ping", "pong.service.consul");

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,6 +54,7 @@ final class ConsulClusterTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void indexesAndHeartbeatsWorkAtEveryNodeAndAfterTheLossOfOne() throws IOException {
         cluster.startAndSettle("a", "b", "c", "d");

@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -251,6 +252,7 @@ final class ConsulFieldsTest {
         assertThat(answer.response().body()).startsWith(field + ": ");
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             'HTTP':'http://HERE/slow','Interval':'500ms','Timeout':'30s' | passing
@@ -272,6 +274,7 @@ final class ConsulFieldsTest {
         await().until(() -> requests.contains("HEAD /head shop.example"));
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             'HTTP':'https://127.0.0.1:%d/'
@@ -293,6 +296,7 @@ final class ConsulFieldsTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void warnsBeforeItTurnsCritical() {
         status.set(200);

@@ -19,6 +19,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.xbill.DNS.Type;
  * The ids and nodes that Consul's callers choose. The tokens of {@code blog} and {@code orders} are each limited to that
  * service, and all callers share an address unless a test says otherwise.
  */
+@Tag("slow")
 final class ConsulIdsTest {
 
     @TempDir
@@ -102,6 +104,7 @@ final class ConsulIdsTest {
         (blogFirst ? List.of(ofBlog, ofOrders) : List.of(ofOrders, ofBlog)).forEach(Runnable::run);
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"limited, true", "limited, false", "unlimited, true", "unlimited, false"})
     void aCheckIdThatAnotherServiceRepeatsStillWorks(String token, boolean blogFirst) {
@@ -136,6 +139,7 @@ final class ConsulIdsTest {
                 .isEqualTo(404);
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"limited, true", "limited, false", "unlimited, true", "unlimited, false"})
     void aServiceIdThatAnotherServiceRepeatsStillWorks(String token, boolean blogFirst) {

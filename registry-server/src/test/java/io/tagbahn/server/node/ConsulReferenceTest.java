@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -384,6 +385,7 @@ final class ConsulReferenceTest {
                 .isLessThan(1e14);
     }
 
+    @Tag("slow")
     @Test
     void aClientWithTheIndexOfAnEarlierReleaseNeitherSpinsNorSeesItFall() {
         long earlier = 946_512_345_678_901_234L;

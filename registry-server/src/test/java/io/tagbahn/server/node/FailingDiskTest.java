@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -95,6 +96,7 @@ class FailingDiskTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void changeThatNoNodeCanSaveIsNotAcknowledgedAndTheErrorSaysWhatIsInEffect() throws IOException {
         try (TestingCluster cluster = new TestingCluster(folder, 2, Map.of())) {
@@ -143,6 +145,7 @@ class FailingDiskTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void nodeThatCannotActivateItsFirstOntologyRefusesConceptsAndStaysReady() {
         try (TestingCluster cluster = new TestingCluster(folder, 2, Map.of())) {

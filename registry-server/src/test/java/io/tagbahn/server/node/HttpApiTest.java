@@ -99,6 +99,7 @@ final class HttpApiTest {
         assertThat(caller.allNames(10)).isEmpty();
     }
 
+    @Tag("slow")
     @Test
     void everyIdCanBeReadAndRemovedOrIsRefusedWhenItIsRegistered() {
         long seed = 16;

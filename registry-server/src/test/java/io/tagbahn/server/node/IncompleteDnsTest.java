@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Rcode;
@@ -44,6 +45,7 @@ final class IncompleteDnsTest {
         return caller;
     }
 
+    @Tag("slow")
     @Test
     void incompleteResultWithOnlyWeightZeroFailsInsteadOfBeingEmpty(@TempDir Path folder) {
         try (TestingCluster cluster = new TestingCluster(folder, 1, SETTINGS)) {

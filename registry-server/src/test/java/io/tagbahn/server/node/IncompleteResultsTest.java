@@ -27,6 +27,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,6 +81,7 @@ class IncompleteResultsTest {
         return answer.header("tagbahn-degraded-reason");
     }
 
+    @Tag("slow")
     @Test
     void lossOfAllHomesMarksListingsAndSparesTheOtherLeasesOfABatch(@TempDir Path folder) throws IOException {
         Token.Created root = Token.bootstrap(Optional.empty(), Instant.now(), new SecureRandom());

@@ -63,6 +63,7 @@ class LostServicesRestartTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void singleNodeRemembersThem() {
         // The checkpoint may still have the leases, which then wait two default leases for a heartbeat.

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Rcode;
@@ -87,6 +88,7 @@ class MarkedResultsTest {
                 .toList();
     }
 
+    @Tag("slow")
     @Test
     void dnsAnswersBothAddressTypesOfAKnownServiceInAnyLetterCase() {
         crash("5m", Duration.ZERO);
@@ -137,6 +139,7 @@ class MarkedResultsTest {
                 .isEqualTo(200);
     }
 
+    @Tag("slow")
     @Test
     void restoredLeaseMarksOnlyTheResultsThatHoldIt() {
         crash("1s", Duration.ZERO);

@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -102,6 +103,7 @@ class NamespaceIsolationTest {
         return references.getOrDefault(namespace, nodes.get(0));
     }
 
+    @Tag("slow")
     @Test
     void eachNamespaceBehavesLikeARegistryOfItsOwn() {
         long seed = Long.getLong("namespaces.seed", 1);

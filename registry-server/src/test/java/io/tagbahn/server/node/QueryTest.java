@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -295,6 +296,7 @@ final class QueryTest {
         assertThat(ids("/v1/query?all=britain", "")).containsExactly("b");
     }
 
+    @Tag("slow")
     @Test
     void termMayExceedAMessageOnlyOnTheNodeThatJoins() {
         try (TestingCluster pair = new TestingCluster(folder.resolve("small"), 1, Map.of("rpc.frame-bytes", "64KiB"))) {

@@ -70,6 +70,7 @@ final class RacingUploadsTest {
                 .toList();
     }
 
+    @Tag("slow")
     @Test
     void onlyOneOfTwoConditionalChangesSucceeds() {
         raceInRounds(6);

@@ -79,6 +79,7 @@ class RegistrationEdgeCasesTest {
     }
 
     /** An id with slashes, percent signs or spaces is either rejected with a reason or works in every operation. */
+    @Tag("slow")
     @Test
     void oddIdIsRefusedAtRegistrationOrCanBeReadAndRemoved() {
         SplittableRandom random = new SplittableRandom(16);

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -97,6 +98,7 @@ class RegistrationsTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void nothingIsMissingAfterANodeHasGoneSilent() {
         cluster.silence("b");

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,6 +58,7 @@ class RestartTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void verdictOfAPersistentInstanceSurvivesARestartOfTheOnlyNode() throws IOException {
         int closedPort = FreePorts.next();

@@ -496,6 +496,7 @@ class SparqlTest {
         return doubled(times).replace("CONCAT(", "(").replace(", ?v", " * ?v").replace("\"0123456789\"", "1234567890");
     }
 
+    @Tag("slow")
     @Test
     void valuesDoNotGrowWithoutBounds() {
         assertRefused(post(doubled(40)), "65536 characters");
@@ -560,6 +561,7 @@ class SparqlTest {
                 .containsExactly("ab0$cb0$d");
     }
 
+    @Tag("slow")
     @Test
     void functionValuesCountTowardsTheMemoryLimit() {
         String rows = "VALUES ?t { '" + "a".repeat(50_000) + "' } VALUES ?n { " + "1 ".repeat(700) + "} ";

@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,6 +78,7 @@ class StaleReadsTest {
         assertThat(web.get(path).response().body()).contains("10.0.0.1");
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -222,6 +223,7 @@ class ClusterIdTest {
         assertOneClusterWithin(cluster, Duration.ofSeconds(15));
     }
 
+    @Tag("slow")
     @Test
     void retiredSeedDelaysTheIdByAnHour() {
         SwimCluster cluster = new SwimCluster(1);

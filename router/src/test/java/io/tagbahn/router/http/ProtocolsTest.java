@@ -45,6 +45,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -116,6 +117,7 @@ final class ProtocolsTest {
         assertThat(get.body()).startsWith("GET /");
     }
 
+    @Tag("slow")
     @Test
     void http1SubtletiesSurvive() throws IOException {
         fixture.backend("shapes", request -> {

@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ConnectionLimitsTest extends RouterFixture {
@@ -67,6 +68,7 @@ class ConnectionLimitsTest extends RouterFixture {
                 .get(0);
     }
 
+    @Tag("slow")
     @Test
     void stalledHandshakesAndFramesAreRefused() throws IOException {
         InetSocketAddress router = router(10, 10, BUFFER_BYTES, STALL_TIMEOUT);
@@ -138,6 +140,7 @@ class ConnectionLimitsTest extends RouterFixture {
         assertThat(slow.readUntilClosed()).isLessThan(flood.length - BUFFER_BYTES);
     }
 
+    @Tag("slow")
     @Test
     void instanceThatStopsReadingIsDisconnectedAndItsCallerCarriesOn() throws IOException {
         Backend backend = registered("deaf");

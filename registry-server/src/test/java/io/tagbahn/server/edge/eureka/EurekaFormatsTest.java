@@ -119,6 +119,7 @@ final class EurekaFormatsTest {
                 .containsEntry("\0", "a\uFFFD\uFFFDb");
     }
 
+    @org.junit.jupiter.api.Tag("slow")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aDamagedDocumentIsRejectedOrCanBeListed(boolean json) {

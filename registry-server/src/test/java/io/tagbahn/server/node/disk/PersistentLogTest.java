@@ -162,6 +162,7 @@ class PersistentLogTest {
     }
 
     /** The manifest is written last, so a crash in the middle of a write leaves the earlier one. */
+    @Tag("slow")
     @Test
     void crashAtAnyByteOfAnUnacknowledgedWriteNeedsNoOperator() throws IOException {
         reopen(record("a", 1, ""));
