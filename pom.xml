@@ -103,8 +103,8 @@
     <skipITs>${skipTests}</skipITs>
     <javadoc.doclint>all,-missing</javadoc.doclint>
 
-    <!-- The number of JVMs that run the test classes of one module at once. -->
-    <test.forks>4</test.forks>
+    <!-- The number of JVMs that run the test classes of one module at once. Each takes seconds of CPU to warm up. -->
+    <test.forks>3</test.forks>
     <test.heap>1g</test.heap>
     <!-- Tracking buffers costs CPU, so only the modules in which a leak fails a test turn it on. -->
     <test.leakDetection>disabled</test.leakDetection>

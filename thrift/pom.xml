@@ -16,6 +16,7 @@
 
   <properties>
     <module.name>io.tagbahn.thrift</module.name>
+    <test.forks>2</test.forks>
     <!-- For the tests that use NoLeaks. -->
     <test.leakDetection>paranoid</test.leakDetection>
     <!-- A new call in the IDL adds a method to a generated interface. That is allowed. -->

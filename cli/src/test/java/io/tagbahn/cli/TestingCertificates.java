@@ -94,7 +94,9 @@ final class TestingCertificates {
 
     private void run(String... arguments) throws IOException {
         List<String> line = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+                "-J-XX:TieredStopAtLevel=1",
+                "-J-XX:+UseSerialGC"));
         line.addAll(List.of(arguments));
         line.addAll(List.of(
                 "-keystore",

@@ -79,7 +79,9 @@ final class KubernetesSourceTest {
 
     static SSLContext certificate(Path folder, String prefix, String name) throws Exception {
         List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+                "-J-XX:TieredStopAtLevel=1",
+                "-J-XX:+UseSerialGC"));
         command.addAll(List.of("-genkeypair -keyalg EC -dname CN=api -ext san=%s -keystore %sstore -storepass changeit"
                 .formatted(name, prefix)
                 .split(" ", -1)));
