@@ -11,7 +11,6 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.Tag;
-import io.tagbahn.semantics.description.DescriptionText;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
@@ -195,20 +194,20 @@ class DescribedSelectionTest {
     }
 
     @Test
-    void explanationHasOriginalNamesAndMarksTheFactsOfOthers() {
+    void explanationHasOriginalNamesAndFollowsTheDescriptionsLinks() {
         String acme = ":acme a :card ; :offers [ :via :bank ] .";
         MatchResult result = ask(
                 rules("[(?p :offers ?o) (?o :via ?b) (?b :in :EU)" + CHOOSE),
                 "chosen",
                 List.of(acme, ":giro a :card ; :of :bank . :bank :in :EU ."));
-        assertThat(DescriptionText.markForeign(result.matches().get(0).explanation(), tags(acme)))
+        assertThat(result.matches().get(0).explanation())
                 .map(step -> step.replaceAll("<[^#]*#([^>]*)>", "$1"))
                 .containsExactly(
                         "acme type chosen # derived",
                         "acme type card # tag",
                         "acme offers _:b0 # tag",
                         "_:b0 via bank # tag",
-                        "bank in EU # tag of another host");
+                        "bank in EU # tag");
     }
 
     @Test

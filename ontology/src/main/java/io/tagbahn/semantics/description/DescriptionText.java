@@ -3,17 +3,14 @@ package io.tagbahn.semantics.description;
 
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.model.Match;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Shows the tags of descriptions with the names that their authors wrote. Tags are in canonical spelling. It loads no class of Jena.
@@ -85,16 +82,5 @@ public final class DescriptionText {
         return iri.equals(Facts.TYPE.value())
                 ? Statement.RDF_TYPE.ntriples()
                 : OwnedIri.parse(iri).map(OwnedIri::original).orElse("<" + iri + ">");
-    }
-
-    /** Marks the facts of an explanation that are not among a host's tags with {@link Match#FOREIGN_TAG}. */
-    public static List<String> markForeign(List<String> explanation, Collection<String> hostTags) {
-        Set<String> own =
-                hostTags.stream().map(tag -> withOriginalNames(tag) + Match.TAG).collect(Collectors.toSet());
-        return explanation.stream()
-                .map(step -> step.endsWith(Match.TAG) && !own.contains(step)
-                        ? step.substring(0, step.length() - Match.TAG.length()) + Match.FOREIGN_TAG
-                        : step)
-                .toList();
     }
 }

@@ -82,11 +82,6 @@ public record OwnedIri(String description, int statements, String node) {
         return end < 0 ? Optional.empty() : parse(tag.substring(1, end));
     }
 
-    /** Returns the description that owns a tag in canonical spelling. */
-    public static Optional<String> descriptionOf(String tag) {
-        return subjectOf(tag).map(OwnedIri::description);
-    }
-
     public boolean isProvider() {
         return node.isEmpty();
     }
