@@ -8,11 +8,9 @@ import java.io.UncheckedIOException;
 import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -30,24 +28,21 @@ class ElasticGrowthTest {
 
     @Test
     void backlogOfTasksThatComputeStartsFewThreads() throws InterruptedException {
-        Set<Thread> threads = ConcurrentHashMap.newKeySet();
-        AtomicLong work = new AtomicLong();
-        CountDownLatch finished = new CountDownLatch(TASKS);
-        for (int i = 0; i < TASKS; i++) {
-            executor.execute(() -> {
-                threads.add(Thread.currentThread());
-                // All tasks end together, so none finishes while the executor decides.
-                while (work.incrementAndGet() < 20_000_000) {
-                    if (threads.size() > 32) {
-                        break;
+        CountDownLatch tooManyStarted = new CountDownLatch(33);
+        AtomicBoolean isOver = new AtomicBoolean();
+        try {
+            for (int i = 0; i < TASKS; i++) {
+                executor.execute(() -> {
+                    tooManyStarted.countDown();
+                    while (!isOver.get()) {
+                        Thread.onSpinWait();
                     }
-                }
-                finished.countDown();
-            });
+                });
+            }
+            assertThat(tooManyStarted.await(1, TimeUnit.SECONDS)).isFalse();
+        } finally {
+            isOver.set(true);
         }
-
-        assertThat(finished.await(60, TimeUnit.SECONDS)).isTrue();
-        assertThat(threads.size()).isLessThanOrEqualTo(32);
     }
 
     @Test
