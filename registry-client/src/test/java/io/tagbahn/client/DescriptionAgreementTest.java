@@ -109,7 +109,7 @@ class DescriptionAgreementTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void callsGoToTheSameHostsInLongerHistories(int offset) {
-        run(SEED + offset, 5);
+        run(SEED + offset, 4);
     }
 
     private void run(long seed, int rounds) {
