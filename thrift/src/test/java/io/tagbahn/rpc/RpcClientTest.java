@@ -13,7 +13,7 @@ import io.tagbahn.model.Signal;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.net.LoopTimes;
-import io.tagbahn.net.SystemError;
+import io.tagbahn.text.SystemError;
 import io.tagbahn.thrift.Discovery;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli.console;
 
-import io.tagbahn.net.SystemError;
+import io.tagbahn.text.SystemError;
 import java.io.IOException;
 
 /** A write to standard output failed. */

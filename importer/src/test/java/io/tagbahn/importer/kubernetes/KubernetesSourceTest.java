@@ -17,7 +17,7 @@ import io.tagbahn.importer.Source;
 import io.tagbahn.importer.kubernetes.TestingProxy.Behaviour;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.net.Pem;
-import io.tagbahn.net.SystemError;
+import io.tagbahn.text.SystemError;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

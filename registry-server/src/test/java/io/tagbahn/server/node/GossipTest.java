@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.model.NotReady;
-import io.tagbahn.net.SystemError;
 import io.tagbahn.server.swim.SwimCounter;
+import io.tagbahn.text.SystemError;
 import io.tagbahn.thrift.CallContext;
 import io.tagbahn.thrift.MemberState;
 import io.tagbahn.thrift.RegisterQuery;

@@ -5,13 +5,13 @@ import static io.tagbahn.server.node.TestingCaller.instance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.tagbahn.net.SystemError;
 import io.tagbahn.server.security.BadKeys;
 import io.tagbahn.server.security.ClusterKeys;
 import io.tagbahn.server.security.KeyFolder;
 import io.tagbahn.server.security.PacketCipher;
 import io.tagbahn.server.security.TestingKeys;
 import io.tagbahn.server.swim.TestingPackets;
+import io.tagbahn.text.SystemError;
 import io.tagbahn.thrift.MemberInfo;
 import java.io.IOException;
 import java.net.DatagramPacket;

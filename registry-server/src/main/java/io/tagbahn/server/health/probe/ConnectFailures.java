@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.health.probe;
 
-import io.tagbahn.net.SystemError;
 import io.tagbahn.server.health.ProbeResult;
+import io.tagbahn.text.SystemError;
 import java.net.BindException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;

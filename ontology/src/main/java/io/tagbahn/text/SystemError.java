@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.net;
+package io.tagbahn.text;
 
+import io.tagbahn.annotation.Internal;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,7 +16,11 @@ import java.nio.channels.SocketChannel;
  * An error of the operating system for which the JDK has neither a type nor a code. Only its message identifies it, and the
  * C library translates that message. Each factory method therefore causes its error once, within this machine, to learn the
  * local wording. The factory methods may block. Immutable.
+ *
+ * @hidden
  */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class SystemError {
 
     private static final SocketAddress ANY_LOOPBACK_PORT = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
