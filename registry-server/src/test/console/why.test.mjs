@@ -2,12 +2,12 @@
 // The query page names the cause of a missing or unexpected instance.
 
 import assert from 'node:assert/strict';
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import { after, before, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { TestingNode } from './testing-node.mjs';
+import { TestingNode, tagbahn } from './testing-node.mjs';
 
 const { chromium } = createRequire(resolve(process.env.CONSOLE_TOOLS ?? '.') + '/')('playwright-core');
 
@@ -117,4 +117,26 @@ test('the form asks about one service, and the address keeps the question', asyn
     await says("'wallet' is not in the result");
   });
   assert.equal(await page.getByLabel('Explain a service').inputValue(), 'wallet');
+});
+
+test('a description appears with the names that its author wrote', async () => {
+  const file = resolve(node.folder, 'acme.ttl');
+  await writeFile(file, `PREFIX : <https://shop.example/ns#> :acme-pay a :card-payment ; :offers <#plan>, [ :note '${MARKUP}' ] .`);
+  await register('acme-1', { tags: ['eu', ...JSON.parse((await tagbahn('to-tags', '--json', file)).out)] });
+  for (const [query, tags] of [
+    ['card-payment', ['acme-pay a card-payment']],
+    ['* <https://shop.example/ns#offers> *', ['acme-pay offers <#plan>', 'acme-pay offers _:b0']],
+  ]) {
+    await page.goto('about:blank');
+    await page.goto(`${node.url}#/query?all=${encodeURIComponent(query)}`);
+    for (const tag of tags) {
+      await page.getByRole('link', { name: tag, exact: true }).waitFor();
+    }
+  }
+  await page.goto(node.url + '#/services?service=acme');
+  await page.getByRole('button', { name: 'acme-1', exact: true }).click();
+  assert.match(await page.locator('dialog pre').textContent(), /:acme-pay a :card-payment[^~]*<img/);
+  assert.deepEqual(await page.locator('dialog ul.plain li').allTextContents(), ['eu']);
+  assert.equal(await page.locator('img[src=x]').count(), 0);
+  assert.deepEqual(errors, []);
 });

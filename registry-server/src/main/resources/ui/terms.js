@@ -5,8 +5,6 @@ import { keptPrefixes } from './kept.js';
 
 const TYPE = 'http://www.w3.org/1999/02/22-rdf-syntax-ns#type';
 
-/** A description states the types of nodes other than its provider with this predicate. */
-const NODE_TYPE = 'https://tagbahn.io/ns#type';
 const UNNAMED_PROVIDER = /^urn:tagbahn:provider(?:-r(.*))?$/;
 
 /** An IRI that a description has generated, as OwnedIri.java defines it. */
@@ -101,7 +99,7 @@ export function short(term) {
     return term;
   }
   const iri = term.replace(/^<|>$/g, '');
-  if (iri === TYPE || iri === NODE_TYPE) {
+  if (iri === TYPE) {
     return 'a';
   }
   const [, provider, blank, relative] = OWNED.exec(iri) ?? [];
