@@ -23,7 +23,7 @@ final class RegistrationRefresh implements ApplicationListener<EnvironmentChange
     private static final ConfigurationPropertyName TAGBAHN = ConfigurationPropertyName.of("tagbahn");
     private static final ConfigurationPropertyName REGISTRATION = TAGBAHN.append("registration");
     private static final List<ConfigurationPropertyName> REFRESHABLE = Stream.of(
-                    "weight", "metadata", "tags", "named-ports", "drain")
+                    "weight", "metadata", "tags", "description", "provider", "named-ports", "drain")
             .map(REGISTRATION::append)
             .toList();
 
@@ -44,7 +44,7 @@ final class RegistrationRefresh implements ApplicationListener<EnvironmentChange
         if (!ignored.isEmpty()) {
             log.warn("restart the application to apply the change of {}", String.join(", ", ignored));
         }
-        // A change of any key can reach the registration through a placeholder.
+        // A change of any key can reach the registration through a placeholder, and a changed file changes no key.
         registration.ifAvailable(automatic -> automatic.refresh(
                 Binder.get(environment).bindOrCreate(REGISTRATION.toString(), TagbahnProperties.Registered.class)));
     }

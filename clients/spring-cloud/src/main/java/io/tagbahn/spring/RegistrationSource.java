@@ -9,7 +9,9 @@ import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -37,7 +39,7 @@ final class RegistrationSource {
     }
 
     /**
-     * Returns the registration, or empty if no port is known.
+     * Returns the registration without its description, or empty if no port is known.
      *
      * @throws io.tagbahn.model.RegistryException if a property is invalid
      */
@@ -57,12 +59,15 @@ final class RegistrationSource {
         if (config.instanceId() != null) {
             instance = instance.withId(new InstanceId(config.instanceId()));
         }
-        return described(instance, managementPort, config);
+        return described(instance, managementPort, config, List.of());
     }
 
     /** Gives an instance the properties that may change while it runs: its named ports, metadata, weight and tags. */
     TagbahnRegistration described(
-            Instance instance, Optional<Integer> managementPort, TagbahnProperties.Registered config) {
+            Instance instance,
+            Optional<Integer> managementPort,
+            TagbahnProperties.Registered config,
+            List<Tag> descriptionTags) {
         Map<String, Integer> ports = new HashMap<>();
         managementPort.ifPresent(value -> ports.put("management", value));
         ports.putAll(config.namedPorts());
@@ -70,9 +75,10 @@ final class RegistrationSource {
         boolean secure = Objects.requireNonNullElse(properties.registration().secure(), serverHasTls);
         metadata.put(TagbahnServiceInstance.SECURE, String.valueOf(secure));
         metadata.putAll(config.metadata());
+        List<Tag> tags = new ArrayList<>(Tag.parseAll("tagbahn.registration.tags", config.tags()));
+        tags.addAll(descriptionTags);
         return new TagbahnRegistration(
-                instance.withNamedPorts(ports).withMetadata(metadata).withWeight(config.weight()),
-                Tag.parseAll("tagbahn.registration.tags", config.tags()));
+                instance.withNamedPorts(ports).withMetadata(metadata).withWeight(config.weight()), tags);
     }
 
     private ServiceName serviceName() {

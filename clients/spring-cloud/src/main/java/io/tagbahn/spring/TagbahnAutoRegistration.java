@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.spring;
 
+import io.tagbahn.model.Tag;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +41,7 @@ public final class TagbahnAutoRegistration implements AutoServiceRegistration, S
     /** The properties as of the last refresh. */
     private volatile TagbahnProperties.Registered config;
 
+    private volatile List<Tag> descriptionTags;
     private volatile boolean running;
     private volatile boolean draining;
 
@@ -55,6 +57,7 @@ public final class TagbahnAutoRegistration implements AutoServiceRegistration, S
         this.availability = availability;
         this.followReadiness = config.followReadiness();
         this.config = config;
+        this.descriptionTags = DescriptionResource.tags(config, context);
         this.concepts = config.concepts();
     }
 
@@ -83,7 +86,7 @@ public final class TagbahnAutoRegistration implements AutoServiceRegistration, S
                         port("local.server.port"),
                         managementPort(),
                         !followReadiness || availability.getReadinessState() == ReadinessState.ACCEPTING_TRAFFIC)
-                .map(initial -> source.described(initial.instance(), managementPort(), config));
+                .map(initial -> source.described(initial.instance(), managementPort(), config, descriptionTags));
         if (made.isEmpty()) {
             log.info("not registering: there is no web server and tagbahn.registration.port is not set");
             return;
@@ -97,14 +100,15 @@ public final class TagbahnAutoRegistration implements AutoServiceRegistration, S
     }
 
     /**
-     * Applies the weight, metadata, tags, named ports and drain time, without a gap in the registration.
+     * Applies the weight, metadata, tags, description, named ports and drain time, without a gap in the registration.
      *
      * @throws io.tagbahn.model.RegistryException if a value is invalid or forbidden; the previous values then stay
      */
     synchronized void refresh(TagbahnProperties.Registered changed) {
+        List<Tag> changedTags = DescriptionResource.tags(changed, context);
         TagbahnRegistration before = current;
         if (before != null && !draining) {
-            TagbahnRegistration after = source.described(before.instance(), managementPort(), changed);
+            TagbahnRegistration after = source.described(before.instance(), managementPort(), changed, changedTags);
             if (!after.equals(before)) {
                 registry.update(before, after);
                 current = after;
@@ -114,6 +118,7 @@ public final class TagbahnAutoRegistration implements AutoServiceRegistration, S
             }
         }
         config = changed;
+        descriptionTags = changedTags;
     }
 
     private Optional<Integer> managementPort() {

@@ -221,6 +221,10 @@ public record TagbahnProperties(
      * @param concepts Concepts that this application offers, by short name, PREFIX:NAME or IRI.
      * @param standby Whether to stand by if another process registers this instance id, and register again once the id
      *     is free. Otherwise the registration ends, and the health indicator reports DOWN.
+     * @param description RDF document that describes this application, as classpath:NAME or the path of a file. A refresh
+     *     reads it again.
+     * @param provider Resource of the description that stands for this application, as an IRI or with a prefix of the
+     *     document. Defaults to the document itself, or else its only root.
      */
     public record Registered(
             @DefaultValue("true") boolean enabled,
@@ -238,7 +242,9 @@ public record TagbahnProperties(
             @DefaultValue("2s") Duration closeTimeout,
             @DefaultValue("true") boolean followReadiness,
             @DefaultValue List<String> concepts,
-            @DefaultValue("true") boolean standby) {
+            @DefaultValue("true") boolean standby,
+            @Nullable String description,
+            @Nullable String provider) {
 
         @ConstructorBinding
         public Registered {
@@ -248,11 +254,56 @@ public record TagbahnProperties(
             serviceName = unlessBlank(serviceName);
             instanceId = unlessBlank(instanceId);
             host = unlessBlank(host);
+            description = unlessBlank(description);
+            provider = unlessBlank(provider);
+            if (provider != null && description == null) {
+                throw new IllegalArgumentException(
+                        "tagbahn.registration.provider needs tagbahn.registration.description");
+            }
             namedPorts = Map.copyOf(namedPorts);
             tags = List.copyOf(tags);
             metadata = Map.copyOf(metadata);
             concepts = List.copyOf(concepts);
             concepts.forEach(ConceptQuery::fullIri);
+        }
+
+        /** Has no description. */
+        public Registered(
+                boolean enabled,
+                @Nullable String serviceName,
+                @Nullable String instanceId,
+                @Nullable String host,
+                @Nullable Integer port,
+                Map<String, Integer> namedPorts,
+                List<String> tags,
+                Map<String, String> metadata,
+                int weight,
+                @Nullable Boolean secure,
+                Duration lease,
+                Duration drain,
+                Duration closeTimeout,
+                boolean followReadiness,
+                List<String> concepts,
+                boolean standby) {
+            this(
+                    enabled,
+                    serviceName,
+                    instanceId,
+                    host,
+                    port,
+                    namedPorts,
+                    tags,
+                    metadata,
+                    weight,
+                    secure,
+                    lease,
+                    drain,
+                    closeTimeout,
+                    followReadiness,
+                    concepts,
+                    standby,
+                    null,
+                    null);
         }
 
         /** Stands by if it is superseded. */
