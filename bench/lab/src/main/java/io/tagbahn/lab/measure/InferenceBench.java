@@ -11,10 +11,13 @@ import io.tagbahn.client.SemanticIndex;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Iri;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.Reasoning;
@@ -24,6 +27,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
+import java.lang.ref.Reference;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,6 +62,8 @@ import org.apache.jena.vocabulary.RDF;
  * bench/run InferenceBench LAUNCHER --against OTHER   the same, paired five times with the node and client of another distribution
  * bench/run InferenceBench LAUNCHER fifty             fifty simultaneous lookups among 100,000 tags
  * bench/run InferenceBench LAUNCHER first             the first answer of a new JVM, paired five times with a bare Jena program
+ * bench/run InferenceBench LAUNCHER first OTHER       the first answer among 10,000 descriptions, paired five times with the
+ *                                                     client of another distribution among as many plain tags
  * </pre>
  *
  * <p>{@code lookups} must use only the API of release 0.2.0, because {@code --against} runs it with the jars of each distribution.
@@ -70,7 +77,16 @@ public final class InferenceBench {
     private static final Duration SAMPLE = Duration.ofMillis(1_500);
     private static final int WARM_UP_SAMPLES = 3;
     private static final int FACTS = 10_000;
+    private static final int DESCRIPTIONS = 10_000;
     private static final int PAIRS = 5;
+
+    private static final String PREFIX = "@prefix : <" + SHOP + "> .\n";
+    private static final String FAST_RULE =
+            PREFIX + "[(?p :settlementDays ?days) le(?days, 2) -> (?p rdfs:subClassOf :fast-payment)]";
+    private static final String TEN_STATEMENTS = PREFIX + """
+            :pay-%s a :card ; :settlementDays %s ; :accepts :EUR, :USD ;
+                :offers [ :currency :EUR ; :fee 0.25 ], [ :currency :USD ; :fee 0.40 ] .
+            """;
 
     /** Finds the figures that {@code --against} compares, in the output of {@code lookups}. */
     private static final Pattern COMPARED = Pattern.compile(
@@ -96,14 +112,20 @@ public final class InferenceBench {
                     + cpuMillis(ProcessHandle.current()));
             return;
         }
+        if (args.length == 3 && args[0].equals("--child")) {
+            selectWithRule(args[1], args[2]);
+            return;
+        }
         if (args.length == 3 && args[1].equals("--against") && isLauncher(args[0]) && isLauncher(args[2])) {
             compare(Path.of(args[0]), Path.of(args[2]));
             return;
         }
-        if (args.length != 2
+        boolean withDescriptions = args.length == 3 && args[1].equals("first") && isLauncher(args[2]);
+        if ((args.length != 2 && !withDescriptions)
                 || !isLauncher(args[0])
                 || !List.of("lookups", "fifty", "first").contains(args[1])) {
-            System.err.println("usage: bench/run InferenceBench LAUNCHER lookups|fifty|first|--against LAUNCHER");
+            System.err.println(
+                    "usage: bench/run InferenceBench LAUNCHER lookups|fifty|first [LAUNCHER]|--against LAUNCHER");
             System.exit(2);
         }
         Process node = new ProcessBuilder(
@@ -120,7 +142,8 @@ public final class InferenceBench {
             String address = firstLine(node).replace("ready ", "");
             try (RegistryClient client = connect(address)) {
                 InferenceBench bench = new InferenceBench(node, address, client);
-                switch (args[1]) {
+                switch (withDescriptions ? "descriptions" : args[1]) {
+                    case "descriptions" -> bench.measureDescriptions(Path.of(args[0]), Path.of(args[2]));
                     case "first" -> bench.measureFirstAnswer();
                     case "fifty" -> bench.measureFiftyAtOnce();
                     default -> bench.measureLookups();
@@ -145,27 +168,32 @@ public final class InferenceBench {
                         Double.parseDouble(after.group(figure + 1)) / Double.parseDouble(before.group(figure + 1));
             }
         }
+        printRatios(COMPARED_NAMES, ratios);
+    }
+
+    private static void printRatios(List<String> names, double[][] ratios) {
         for (int figure = 0; figure < ratios.length; figure++) {
             Arrays.sort(ratios[figure]);
             System.out.printf(
                     "ratio of %s: median %.3f, from %.3f to %.3f%n",
-                    COMPARED_NAMES.get(figure),
-                    ratios[figure][PAIRS / 2],
-                    ratios[figure][0],
-                    ratios[figure][PAIRS - 1]);
+                    names.get(figure), ratios[figure][PAIRS / 2], ratios[figure][0], ratios[figure][PAIRS - 1]);
         }
     }
 
-    /** Runs {@code lookups} in a new JVM, with the jars of the launcher's distribution. */
-    private static MatchResult runLookups(Path launcher) throws IOException {
+    /** Returns the class path of this program with the jars of the launcher's distribution. */
+    private static String classPath(Path launcher) throws IOException {
         // bench/run puts the lab's own classes first.
-        String classPath = System.getProperty("java.class.path").split(File.pathSeparator, -1)[0]
+        return System.getProperty("java.class.path").split(File.pathSeparator, -1)[0]
                 + File.pathSeparator
                 + launcher.toRealPath().resolveSibling("../lib").normalize()
                 + File.separator
                 + "*";
+    }
+
+    /** Runs {@code lookups} in a new JVM. */
+    private static MatchResult runLookups(Path launcher) throws IOException {
         Process child = startJvm(
-                List.of("-Xmx256m", "-Duser.language=en", "-Duser.country=US", "-cp", classPath),
+                List.of("-Xmx256m", "-Duser.language=en", "-Duser.country=US", "-cp", classPath(launcher)),
                 launcher.toString(),
                 "lookups");
         String output = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -194,8 +222,13 @@ public final class InferenceBench {
     }
 
     private static RegistryClient connect(String address) {
+        return connect(address, "default");
+    }
+
+    private static RegistryClient connect(String address, String namespace) {
         return RegistryClient.connect(RegistryClientConfig.defaults()
                 .withRegistries(address)
+                .withNamespace(namespace)
                 .withCall(CallConfig.defaults().withReadTimeout(PATIENCE).withWriteTimeout(PATIENCE)));
     }
 
@@ -205,14 +238,19 @@ public final class InferenceBench {
 
     private void register(int count, int tagsPerHost, IntFunction<String> tag) {
         for (int first = 0; first < count; first += tagsPerHost) {
-            Instance host = Instance.of(new ServiceName("provider"), HostPort.parse("10.0.0.1:" + ++hosts));
-            List<Tag> tags = IntStream.range(first, first + tagsPerHost)
-                    .mapToObj(tag)
-                    .map(Tag::parse)
-                    .toList();
-            client.advertise(new RegisterRequest(
-                    host, tags, Optional.of(Duration.ofHours(1)), RegisterMode.REPLACE, OptionalLong.empty()));
+            register(
+                    client,
+                    IntStream.range(first, first + tagsPerHost)
+                            .mapToObj(tag)
+                            .map(Tag::parse)
+                            .toList());
         }
+    }
+
+    private void register(RegistryClient registry, List<Tag> tags) {
+        Instance host = Instance.of(new ServiceName("provider"), HostPort.parse("10.0.0.1:" + ++hosts));
+        registry.advertise(new RegisterRequest(
+                host, tags, Optional.of(Duration.ofHours(1)), RegisterMode.REPLACE, OptionalLong.empty()));
     }
 
     private static String cardPayment(String subject) {
@@ -358,10 +396,74 @@ public final class InferenceBench {
 
     /** Returns the number of selected providers and the CPU time of a new JVM. */
     private static String[] runChild(String argument) throws IOException {
-        Process child = startJvm(List.of("-cp", System.getProperty("java.class.path")), "--child", argument);
+        return figures(startJvm(List.of("-cp", System.getProperty("java.class.path")), "--child", argument));
+    }
+
+    private static String[] figures(Process child) throws IOException {
         String line = firstLine(child);
         child.onExit().join();
         return line.split(" ", -1);
+    }
+
+    private void measureDescriptions(Path launcher, Path other) throws IOException {
+        registerPayments();
+        registerDescriptions();
+        double[][] ratios = new double[2][PAIRS];
+        for (int pair = 0; pair < PAIRS; pair++) {
+            String[] plain = runRule(other, "plain");
+            String[] described = runRule(launcher, "described");
+            for (int figure = 0; figure < ratios.length; figure++) {
+                ratios[figure][pair] = Double.parseDouble(described[figure]) / Double.parseDouble(plain[figure]);
+            }
+        }
+        printRatios(List.of("the client's CPU", "the live heap"), ratios);
+    }
+
+    /** The plain tags are those of the descriptions without their digests. */
+    private void registerDescriptions() {
+        Pattern digest = Pattern.compile("~d\\p{XDigit}+-\\d+");
+        List.of("plain", "described")
+                .forEach(name -> client.namespaces().put(new NamespaceInfo(new Namespace(name), List.of())));
+        try (RegistryClient plain = connect(address, "plain");
+                RegistryClient described = connect(address, "described")) {
+            for (int i = 0; i < DESCRIPTIONS; i++) {
+                byte[] turtle = TEN_STATEMENTS.formatted(i, 1 + i % 20).getBytes(StandardCharsets.UTF_8);
+                List<Tag> tags = Description.read("provider.ttl", turtle).tags();
+                register(described, tags);
+                register(
+                        plain,
+                        tags.stream()
+                                .map(tag ->
+                                        Tag.parse(digest.matcher(tag.spelling()).replaceAll("")))
+                                .toList());
+            }
+        }
+    }
+
+    private String[] runRule(Path launcher, String namespace) throws IOException {
+        String[] figures =
+                figures(startJvm(List.of("-Xmx512m", "-cp", classPath(launcher)), "--child", address, namespace));
+        System.out.printf("%s: %s ms of CPU, %s KiB of live heap%n", namespace, figures[0], figures[1]);
+        return figures;
+    }
+
+    /** Prints the CPU time until the first answer, and the heap that is then live. Uses only the API of release 0.3.0. */
+    private static void selectWithRule(String address, String namespace) {
+        try (RegistryClient client = connect(address, namespace)) {
+            SemanticIndex index = SemanticIndex.over(
+                    client,
+                    Reasoning.rules("fast.rules", FAST_RULE.getBytes(StandardCharsets.UTF_8))
+                            .withTags());
+            int selected = index.discover(SHOP + "fast-payment").instances().size();
+            double cpuMillis = cpuMillis(ProcessHandle.current());
+            if (selected != DESCRIPTIONS / 10) {
+                throw new IllegalStateException("the rule selected " + selected + " hosts instead of a tenth");
+            }
+            MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
+            memory.gc();
+            System.out.println(cpuMillis + " " + memory.getHeapMemoryUsage().getUsed() / 1024);
+            Reference.reachabilityFence(index);
+        }
     }
 
     private static int selectWithIndex(String address) {
