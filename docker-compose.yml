@@ -189,8 +189,8 @@ services:
       - --name=paintings
       - --address=backend:8082
       - --ttl=10s
-      - --prefix==http://example.org/obras#
-      - "--tag=:Obra a :Pintura"
+      - --description=/etc/paintings.ttl
+    volumes: ["./examples/paintings.ttl:/etc/paintings.ttl:ro,z"]
     healthcheck:
       <<: *lookup-check
       test: ["CMD", "tagbahn", "discover", "--name", "paintings", "--timeout", "3s"]

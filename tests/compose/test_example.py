@@ -76,7 +76,7 @@ class Processes:
 
     def localize(self, name, command):
         local = {"0.0.0.0": self.addresses[name], "127.0.0.1": self.addresses[name], "$$": "$"}
-        local["=backend:"] = f"={self.addresses['backend']}:"  # the router's resolver does not read the file of hosts
+        local["backend:"] = f"{self.addresses['backend']}:"  # the router's resolver does not read the file of hosts
         for volume in self.services[name].get("volumes", ()):
             local[volume["target"]] = str(self.work.path / volume["source"])
         return [re.sub("|".join(map(re.escape, local)), lambda match: local[match[0]], word) for word in command]
@@ -123,6 +123,9 @@ class ExampleTest(unittest.TestCase):
     def test_a_tag_is_on_two_of_the_three_nodes(self):
         eventually(lambda: self.assertEqual(set(NODES), self.printed(r"node-\d", "members")))
         eventually(lambda: self.assertEqual(2, len(self.printed(r"node-\d", "owners"))))
+
+    def test_the_paintings_have_a_description(self):
+        eventually(lambda: self.assertEqual({":Pintura"}, self.printed(r":galeria a (\S+)", "describe")))
 
     def test_the_host_calls_the_books_through_the_router(self):
         self.assertEqual("Hello from books\n", eventually(lambda: self.example.get_from_host(documented("curl")[1])))

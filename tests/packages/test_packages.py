@@ -28,7 +28,7 @@ class PackagesTest(unittest.TestCase):
         cls.node.await_ready()
         cls.operator = cls.node.bootstrap_token("operator.token")
         cls.node.load_shop(cls.operator)
-        for namespace in ("guide", "files"):
+        for namespace in ("guide", "files", "described"):
             cls.node.request("PUT", f"/v1/namespaces/{namespace}", cls.operator, {})
         cls.node.create_token(cls.operator, work.path / "service.token", ["*"])
 
@@ -43,6 +43,24 @@ class PackagesTest(unittest.TestCase):
     def save(self, name, page, language):
         (self.work.path / name).write_text(code_block(ROOT / page, language))
         return name
+
+    def test_guide_registers_a_description(self):
+        page = ROOT / "docs/guides/python-and-node.md"
+        tags = self.work.run([LAUNCHER, "to-tags", ROOT / "examples/shop/acme.ttl"])
+        (self.work.path / "acme.tags").write_text(tags)
+        python = "import signal, tagbahn\nregistry = tagbahn.Client()\n%s\nsignal.pause()"
+        js = "import { Client } from 'tagbahn'; const registry = new Client(); %s setInterval(() => {}, 1000);"
+        for number, (command, language, program) in enumerate(
+            [([self.python, "-c"], "python", python), (["node", "--input-type=module", "-e"], "js", js)]
+        ):
+            source = program % code_block(page, language, "acme.tags").replace(":8080", f":808{number}")
+            self.addCleanup(self.work.start(f"acme-{language}", [*command, source], self.variables("described")).kill)
+
+        def check():
+            instances = self.node.request("GET", "/v1/instances?ns=described", self.operator)["instances"]
+            self.assertEqual([set(tags.splitlines())] * 2, [set(each["tags"]) for each in instances])
+
+        eventually(check)
 
     def test_guide_services_stop_without_a_failed_call(self):
         variables = self.variables("guide")

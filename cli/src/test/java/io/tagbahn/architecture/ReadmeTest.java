@@ -32,6 +32,7 @@ final class ReadmeTest {
         assertThat(examples).hasSize(1);
         assertThat(examples.get(0).lines()).as("a short example").hasSizeLessThanOrEqualTo(8);
         String source = "import io.tagbahn.client.*;\nimport io.tagbahn.semantics.*;\n"
+                + "import io.tagbahn.model.*;\nimport java.nio.file.Path;\n"
                 + "final class Example {\n void run() {\n" + examples.get(0) + "\n }\n}\n";
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StringWriter complaints = new StringWriter();
@@ -59,6 +60,13 @@ final class ReadmeTest {
     void taxonomyIsTheStartOfTheShop() throws IOException {
         assertThat(Files.readString(README.resolveSibling("examples/shop/shop.yaml")))
                 .startsWith(blocks("yaml").get(0));
+    }
+
+    @Test
+    void descriptionIsTheShippedOne() throws IOException {
+        for (String copy : List.of("examples/shop/acme.ttl", "docs/guides/jena.md")) {
+            assertThat(Files.readString(README.resolveSibling(copy))).contains(blocks("turtle"));
+        }
     }
 
     private static List<String> blocks(String language) throws IOException {

@@ -90,7 +90,7 @@ final class DistributionIT {
             String address = demo.awaitLine("Registry nodes run at ").replaceAll("\\.$", "");
             demo.awaitLine("Which services offer horror works?");
             assertThat(TestingRun.of("names", "--registry", address).out().lines())
-                    .hasSize(9 + 6 + 6);
+                    .hasSize(9 + 6 + 8);
             await().untilAsserted(() -> assertThat(
                             TestingRun.of("callers", "--registry", address).out())
                     .containsSubsequence("checkout", "fast-payment", "parcels", "storefront", "catalog"));

@@ -21,6 +21,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.TagPeers;
+import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.OntologyReader;
@@ -260,14 +261,13 @@ class DocumentedExamplesTest {
                     .put(OntologyFile.read(new Iri("https://shop.example/methods"), shop.resolve("methods.ttl")));
             // [end]
             // [facts]
-            String isPayment = "<https://shop.example/ns#%s> a <https://shop.example/ns#payment>";
-            String settlesIn = "<https://shop.example/ns#%s> <https://shop.example/ns#settlementDays>"
-                    + " \"%d\"^^<http://www.w3.org/2001/XMLSchema#integer>";
+            Instance current = Instance.of(new ServiceName("acme"), HostPort.parse("10.0.0.8:8080"));
+            Description oneDay = Description.read(shop.resolve("acme.ttl"));
+            registry.register(current, oneDay.tags());
 
-            registry.register(
-                    "acme", "10.0.0.8:8080", isPayment.formatted("acme-pay"), settlesIn.formatted("acme-pay", 1));
-            registry.register(
-                    "giro", "10.0.0.9:8080", isPayment.formatted("giro-pay"), settlesIn.formatted("giro-pay", 5));
+            Instance canary = Instance.of(new ServiceName("acme"), HostPort.parse("10.0.0.9:8080"));
+            Description fiveDays = Description.read(shop.resolve("acme-slow.ttl"));
+            registry.register(canary, fiveDays.tags());
             // [end]
             // [call]
             Reasoning reasoning = Reasoning.rules(shop.resolve("fast.rules")).withTags();

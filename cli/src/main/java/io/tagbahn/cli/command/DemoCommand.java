@@ -12,9 +12,12 @@ import io.tagbahn.client.SemanticIndex;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Reasoning;
+import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.node.config.ClusterSettings;
@@ -141,13 +144,21 @@ public final class DemoCommand implements Callable<Integer> {
 
     private void showFacts(RegistryClient client, DemoShop shop) throws InterruptedException {
         List<Tag> tags = new ArrayList<>(Tag.parseAll("services", DemoShop.SERVICES));
-        tags.addAll(shop.addProvider("acme-pay", 1));
-        tags.addAll(shop.addProvider("slow-pay", 30));
-        narrate("", "2. Two new providers, which the YAML does not name, register facts about themselves as tags.");
-        narrate("A consistent hashing ring gives each name and tag to two of the three nodes:", "");
+        narrate("", "2. Two new providers, which the YAML does not name, describe themselves in Turtle:", "");
+        for (Description each : List.of(shop.addProvider("acme-pay", 1), shop.addProvider("slow-pay", 30))) {
+            quote(each.toString().replaceAll("@prefix.*", "").strip());
+            each.tags().stream()
+                    .filter(tag -> tag instanceof Statement statement && !Facts.isLinkToOriginal(statement))
+                    .forEach(tags::add);
+        }
+        narrate(
+                "",
+                "Each statement becomes a tag. A consistent hashing ring gives each name and tag to two of the three nodes:",
+                "");
         show(tags.stream()
                 .map(Tag::spelling)
-                .map(tag -> List.of("  " + DemoShop.TERMS.abbreviate(tag), String.join(", ", client.owners(tag))))
+                .map(tag -> List.of(
+                        "  " + DiscoveryReport.shown(tag, DemoShop.TERMS), String.join(", ", client.owners(tag))))
                 .toList());
 
         narrate(
@@ -203,6 +214,7 @@ public final class DemoCommand implements Callable<Integer> {
         for (String command : List.of(
                 "discover --concept payment --explain",
                 "callers",
+                "describe acme-pay-1",
                 "owners cards",
                 "concepts",
                 "names",

@@ -15,6 +15,7 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.text.Durations;
@@ -77,13 +78,13 @@ final class DemoShop implements AutoCloseable {
         SERVICES.forEach(service -> register(service, List.of()));
     }
 
-    /** Registers a payment provider that the taxonomy does not name, and returns its tags. */
-    List<Tag> addProvider(String name, int settlementDays) {
-        List<Tag> facts = List.of(
-                Tag.parse(TERMS.statement(":" + name + " a :payment")),
-                Tag.parse(TERMS.statement(":" + name + " :settlementDays \"" + settlementDays + "\"^^xsd:integer")));
-        register(name, facts);
-        return facts;
+    /** Registers a payment provider that the taxonomy does not name, and returns its description. */
+    Description addProvider(String name, int settlementDays) {
+        String turtle =
+                "@prefix : <%s#> . :%s a :payment ; :settlementDays %s .".formatted(IRI.value(), name, settlementDays);
+        Description description = Description.read(name + ".ttl", turtle.getBytes(StandardCharsets.UTF_8));
+        register(name, description.tags());
+        return description;
     }
 
     private void register(String service, List<Tag> tags) {
