@@ -68,6 +68,9 @@ class DescriptionAgreementTest {
     /** This host gets a new description in every round, and each qualifies for every selection. */
     private static final int CHANGING_PORT = 1;
 
+    /** The statement that excludes this host is missing in every other round, as if its home were slow. */
+    private static final int SUSPENDED_PORT = 2;
+
     private static final OntologyFile SHOP = ontology("""
             :euro-offer owl:equivalentClass [ a owl:Restriction ; owl:onProperty :currency ; owl:hasValue :EUR ] .
             :euro-payment owl:equivalentClass [ owl:intersectionOf
@@ -85,7 +88,7 @@ class DescriptionAgreementTest {
     private final Random random = new Random(SEED);
     private TestCluster cluster;
     private RegistryClient writer;
-    private int lastPort = CHANGING_PORT;
+    private int lastPort = SUSPENDED_PORT;
     private long generation;
 
     @BeforeEach
@@ -128,6 +131,11 @@ class DescriptionAgreementTest {
                     new GenericRuleReasoner(Rule.parseRules(RULE)));
             for (int round = 0; round < rounds; round++) {
                 List<Runnable> steps = planRound();
+                boolean isWhole = round % 2 == 1;
+                steps.add(() -> describe(
+                        SUSPENDED_PORT,
+                        ":acme a :checkout ; :settlementDays 1 ; :offers [ a :offer ] ; :suspended true .",
+                        tag -> isWhole || !tag.contains("suspended")));
                 if (round % 2 == 1) {
                     steps.add(() -> cluster.restart(List.of(random.nextInt(NODES))));
                 }
@@ -208,13 +216,19 @@ class DescriptionAgreementTest {
     }
 
     private void describe(int port, String turtle) {
+        describe(port, turtle, tag -> true);
+    }
+
+    private void describe(int port, String turtle, Predicate<String> isSent) {
         Model data = ModelFactory.createDefaultModel()
                 .read(new ByteArrayInputStream(SHOP.document()), NS, "TTL")
                 .read(new ByteArrayInputStream(utf8(turtle)), NS, "TTL");
         selections.forEach(selection -> selection.expect(port, selection.reference.test(data)));
         RegisterRequest request = new RegisterRequest(
                 instance(port),
-                Description.read("acme.ttl", utf8(turtle)).tags(),
+                Description.read("acme.ttl", utf8(turtle)).tags().stream()
+                        .filter(tag -> isSent.test(tag.spelling()))
+                        .toList(),
                 Optional.of(Duration.ofHours(1)),
                 RegisterMode.REPLACE,
                 OptionalLong.of(++generation));
