@@ -460,9 +460,12 @@ public final class InferenceBench {
                 throw new IllegalStateException("the rule selected " + selected + " hosts instead of a tenth");
             }
             MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
-            memory.gc();
-            System.out.println(cpuMillis + " " + memory.getHeapMemoryUsage().getUsed() / 1024);
-            Reference.reachabilityFence(index);
+            try {
+                memory.gc();
+                System.out.println(cpuMillis + " " + memory.getHeapMemoryUsage().getUsed() / 1024);
+            } finally {
+                Reference.reachabilityFence(index);
+            }
         }
     }
 
