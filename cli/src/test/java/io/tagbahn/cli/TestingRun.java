@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli;
 
-import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
+import static io.tagbahn.testsupport.Timeouts.PATIENCE;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;

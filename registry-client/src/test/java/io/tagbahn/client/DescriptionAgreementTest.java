@@ -5,7 +5,7 @@ import static io.tagbahn.client.TestShop.NS;
 import static io.tagbahn.client.TestShop.ontology;
 import static io.tagbahn.client.TestShop.ports;
 import static io.tagbahn.client.TestShop.utf8;
-import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
+import static io.tagbahn.testsupport.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

@@ -9,7 +9,7 @@ import static io.tagbahn.client.TestShop.ontology;
 import static io.tagbahn.client.TestShop.ports;
 import static io.tagbahn.client.TestShop.provider;
 import static io.tagbahn.client.TestShop.rules;
-import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
+import static io.tagbahn.testsupport.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.grpc;
 
-import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
+import static io.tagbahn.testsupport.Timeouts.PATIENCE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;

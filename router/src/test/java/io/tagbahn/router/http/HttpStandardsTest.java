@@ -4,7 +4,7 @@ package io.tagbahn.router.http;
 import static io.tagbahn.router.http.ProxyFixture.plain;
 import static io.tagbahn.router.http.ScriptedInstance.Version.HTTP_1;
 import static io.tagbahn.router.http.ScriptedInstance.Version.HTTP_2;
-import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
+import static io.tagbahn.testsupport.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

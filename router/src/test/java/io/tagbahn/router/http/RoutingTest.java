@@ -6,7 +6,7 @@ import static io.tagbahn.router.http.ProxyFixture.plain;
 import static io.tagbahn.router.http.ProxyFixture.raw;
 import static io.tagbahn.router.http.ProxyFixture.request;
 import static io.tagbahn.router.http.ProxyFixture.saying;
-import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
+import static io.tagbahn.testsupport.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

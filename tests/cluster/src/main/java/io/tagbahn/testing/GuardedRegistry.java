@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.testing;
 
-import static io.tagbahn.testsupport.PollingDefaults.PATIENCE;
+import static io.tagbahn.testsupport.Timeouts.PATIENCE;
 import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.client.RegistryClient;

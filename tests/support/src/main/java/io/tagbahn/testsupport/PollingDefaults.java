@@ -12,9 +12,6 @@ import org.junit.platform.launcher.LauncherSessionListener;
  */
 public final class PollingDefaults implements LauncherSessionListener {
 
-    /** How long a test waits for something that must happen. Only a failing test waits that long. */
-    public static final Duration PATIENCE = Duration.ofMinutes(1);
-
     private static final long INTERVAL_STEP_MILLIS = 5;
     private static final long INTERVAL_MILLIS_MAX = 100;
 
@@ -26,6 +23,6 @@ public final class PollingDefaults implements LauncherSessionListener {
         Awaitility.setDefaultPollDelay(Duration.ZERO);
         Awaitility.setDefaultPollInterval(
                 (polls, previous) -> Duration.ofMillis(Math.min(INTERVAL_MILLIS_MAX, polls * INTERVAL_STEP_MILLIS)));
-        Awaitility.setDefaultTimeout(PATIENCE);
+        Awaitility.setDefaultTimeout(Timeouts.PATIENCE);
     }
 }
