@@ -645,7 +645,6 @@
       <properties>
         <test.groups>slow | split</test.groups>
         <test.cases>others</test.cases>
-        <test.forks>2</test.forks>
         <test.excludedGroups/>
       </properties>
     </profile>

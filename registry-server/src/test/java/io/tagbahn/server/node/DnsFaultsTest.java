@@ -206,7 +206,11 @@ class DnsFaultsTest {
                             .setMetadata(Map.of("k", "v".repeat(4_000))));
         }
 
-        assertThat(at.dns().tcp("large.service.tagbahn.", Type.A).code()).isEqualTo(Rcode.SERVFAIL);
+        awaitNames();
+        assertThat(at.dns()
+                        .tcpOnce(at.dns().query("large.service.tagbahn.", Type.A))
+                        .code())
+                .isEqualTo(Rcode.SERVFAIL);
     }
 
     // ------------------------------------------------------------ negative responses

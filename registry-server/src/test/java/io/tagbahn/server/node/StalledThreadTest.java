@@ -5,6 +5,7 @@ import static io.tagbahn.server.node.TestingCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.tagbahn.testsupport.ClassCleanup;
 import io.tagbahn.testsupport.Suites;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -155,13 +156,12 @@ final class StalledThreadTest {
     @Tag("slow")
     @Test
     void noNodeListsAnInstanceWhoseDeregistrationAStalledWriterMissed() {
-        Map<String, String> joining =
-                Map.of("cluster.seeds", node.advertised().toString(), "cluster.peer-timeout", "1s");
-        TestingWeb other =
-                new TestingWeb(others.start("b", joining).httpAddress().orElseThrow());
-        others.start("c", joining);
+        Map<String, String> joining = Map.of("cluster.seeds", node.advertised().toString(), "cluster.settle", "300ms");
+        Node second = TestNodes.startWithDefaults(ClassCleanup.newDirectory(), joining);
+        TestNodes.startWithDefaults(ClassCleanup.newDirectory(), joining);
+        TestingWeb other = new TestingWeb(second.httpAddress().orElseThrow());
         eventually(() -> node.cluster().view().currentRing().size() == 3
-                && others.node("b").cluster().view().currentRing().size() == 3
+                && second.cluster().view().currentRing().size() == 3
                 && other.put("/v1/instances/old", "{'service':'cards','host':'127.0.0.1','port':1}")
                                 .status()
                         < 300

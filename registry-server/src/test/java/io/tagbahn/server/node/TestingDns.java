@@ -28,8 +28,8 @@ import org.xbill.DNS.TextParseException;
 import org.xbill.DNS.Type;
 
 /**
- * A DNS client that uses an independent library for encoding. Like a resolver, it retries temporary failures, which are
- * common on a slow machine.
+ * A DNS client that uses an independent library for encoding. Like a resolver, it retries temporary failures, which a
+ * node returns until it has loaded its names.
  */
 final class TestingDns implements AutoCloseable {
 
@@ -173,7 +173,7 @@ final class TestingDns implements AutoCloseable {
         return answered(() -> tcpOnce(query));
     }
 
-    private Answer tcpOnce(Message query) {
+    Answer tcpOnce(Message query) {
         try (Socket socket = connect()) {
             socket.getOutputStream().write(framed(query.toWire()));
             return read(new DataInputStream(socket.getInputStream()));
