@@ -24,7 +24,7 @@ final class RegisterIT {
                 trap 'echo reloading now' USR1
                 trap 'trap "exit 5" USR1; echo stopping now' TERM
                 echo started now
-                while :; do sleep 0.05; done""";
+                while kill -0 $PPID; do sleep 0.05; done""";
         try (TestingNode node = TestingNode.start(folder.resolve("data"));
                 TestingProcess register = TestingProcess.start(
                         folder,
@@ -42,7 +42,7 @@ final class RegisterIT {
                         "-c",
                         script)) {
             register.awaitLine("started ");
-            await().until(() -> register.err().contains("registered web"));
+            await().untilAsserted(() -> assertThat(register.err()).contains("registered web"));
             register.signal("USR1");
             register.awaitLine("reloading ");
             assertThat(TestingRun.at(node, "discover", "web").exitCode()).isZero();
