@@ -74,7 +74,11 @@ class AccessTest {
 
     private ConfigurableApplicationContext consumer(String token) {
         return Shop.consumer(
-                registry.address(), authorities(), token, "--tagbahn.discovery.timeout=" + PATIENCE.toMillis());
+                registry.address(),
+                authorities(),
+                token,
+                "--tagbahn.read-timeout=" + PATIENCE.toMillis(),
+                "--tagbahn.discovery.timeout=" + PATIENCE.toMillis());
     }
 
     @Test
