@@ -56,7 +56,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Providers are deployed, described anew, drained and removed on five nodes with two replicas, while nodes crash. The reference
+ * Providers are deployed, redescribed, drained and removed on five nodes with two replicas, while nodes crash. The reference
  * is bare Jena on the ontology and one host's description. Run other seeds with {@code -Ddescriptions.seed=N}.
  */
 class DescriptionAgreementTest {
