@@ -2,6 +2,7 @@
 package io.tagbahn.server.callers;
 
 import io.tagbahn.model.Origin.Family;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -29,21 +30,30 @@ public record RecordedLookup(
     /** A node whose copy lags, or whose clock is ahead, may still find the withdrawn instances this long after a change. */
     private static final long WAIVER_LAG_MILLIS = 5_000;
 
+    // Each order breaks ties by the value that it chooses.
+    private static final Comparator<RecordedLookup> BY_FIRST_LOOKUP =
+            Comparator.comparingLong(RecordedLookup::firstSeenMillis).thenComparingInt(RecordedLookup::network);
+    private static final Comparator<RecordedLookup> BY_LAST_LOOKUP = Comparator.comparingLong(
+                    RecordedLookup::lastSeenMillis)
+            .thenComparing(row -> row.outcome == LookupOutcome.FOUND);
+    private static final Comparator<RecordedLookup> BY_LAST_FIND = Comparator.comparingLong(RecordedLookup::foundMillis)
+            .thenComparing(row -> String.join("\n", row.lastFound));
+
     public RecordedLookup {
         lastFound = List.copyOf(lastFound);
     }
 
-    /** Merges two nodes' rows for the same caller and query. */
+    /** Merges two nodes' rows for the same caller and query. Any number of rows give the same result in every order. */
     public RecordedLookup merge(RecordedLookup other) {
-        boolean isLater = lastSeenMillis >= other.lastSeenMillis;
+        boolean isLater = BY_LAST_LOOKUP.compare(this, other) >= 0;
         return new RecordedLookup(
                 caller,
                 query,
-                network,
+                BY_FIRST_LOOKUP.compare(this, other) <= 0 ? network : other.network,
                 Math.min(firstSeenMillis, other.firstSeenMillis),
                 Math.max(lastSeenMillis, other.lastSeenMillis),
                 watching || other.watching,
-                other.lastFound.isEmpty() || (isLater && !lastFound.isEmpty()) ? lastFound : other.lastFound,
+                BY_LAST_FIND.compare(this, other) >= 0 ? lastFound : other.lastFound,
                 isLater ? other.outcome.then(outcome) : outcome.then(other.outcome),
                 family.or(other.family),
                 Math.max(foundMillis, other.foundMillis),
