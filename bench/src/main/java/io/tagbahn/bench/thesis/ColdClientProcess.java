@@ -14,6 +14,8 @@ import io.tagbahn.rpc.RpcClient;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.thrift.TBase;
@@ -26,6 +28,9 @@ final class ColdClientProcess implements AutoCloseable {
 
     private static final String READY = "ready";
 
+    /** The time of an experiment, and the number of calls that were retried within it. */
+    record Timing(long nanos, int retries) {}
+
     private final ChildProcess process;
     private final List<Experiment> experiments;
 
@@ -34,11 +39,13 @@ final class ColdClientProcess implements AutoCloseable {
         this.experiments = experiments;
     }
 
-    /** Starts the JVM and waits until it has parsed the tags. */
-    static ColdClientProcess start(List<Tag> tags, List<Experiment> experiments) throws IOException {
+    /** Starts the JVM and waits until it has parsed the tags. Its log goes into the folder. */
+    static ColdClientProcess start(List<Tag> tags, List<Experiment> experiments, Path folder) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(Integer.toString(tags.size())));
         experiments.forEach(experiment -> arguments.add(experiment.name()));
-        ChildProcess process = Jvm.start(Jvm.NODE_FLAGS, ColdClientProcess.class, arguments);
+        Path log = Files.createDirectories(folder).resolve("client.log");
+        ChildProcess process =
+                Jvm.start(Jvm.NODE_FLAGS, ColdClientProcess.class, arguments, ProcessBuilder.Redirect.to(log.toFile()));
         try {
             for (Tag tag : tags) {
                 process.sendLine(tag.spelling());
@@ -51,14 +58,15 @@ final class ColdClientProcess implements AutoCloseable {
         }
     }
 
-    /** Runs the experiments against a node and returns their times in nanoseconds, in order. */
-    List<Long> run(HostPort node) throws IOException {
+    /** Runs the experiments against a node and returns their timings, in order. */
+    List<Timing> run(HostPort node) throws IOException {
         process.sendLine(node.toString());
-        List<Long> nanos = new ArrayList<>();
+        List<Timing> timings = new ArrayList<>();
         for (Experiment experiment : experiments) {
-            nanos.add(Long.valueOf(process.readLine(experiment.name())));
+            String[] fields = process.readLine(experiment.name()).split(" ", -1);
+            timings.add(new Timing(Long.parseLong(fields[0]), Integer.parseInt(fields[1])));
         }
-        return nanos;
+        return timings;
     }
 
     @Override
@@ -82,33 +90,35 @@ final class ColdClientProcess implements AutoCloseable {
             try (RpcClient node = Workload.connect(loops, HostPort.parse(address))) {
                 for (String name : List.of(args).subList(1, args.length)) {
                     Experiment experiment = Experiment.valueOf(name);
-                    long nanos = experiment == Experiment.CONSUMER_FLOW
+                    Timing timing = experiment == Experiment.CONSUMER_FLOW
                             ? timedFlow(address)
                             : timed(experiment, workload, node);
-                    System.out.println(name + " " + nanos);
+                    System.out.println(name + " " + timing.nanos() + " " + timing.retries());
                 }
             }
         }
     }
 
     /** Times all that a new consumer does: load Jena, parse the ontology, reason, connect and discover. */
-    private static long timedFlow(String address) {
+    private static Timing timedFlow(String address) {
         long startNanos = System.nanoTime();
         try (RegistryClient client = RegistryClient.connect(address)) {
             ConsumerFlow.prepare().discover(client);
-            return System.nanoTime() - startNanos;
+            return new Timing(
+                    System.nanoTime() - startNanos, (int) client.counters().retries());
         }
     }
 
-    private static long timed(Experiment experiment, Workload workload, RpcClient node) {
+    private static Timing timed(Experiment experiment, Workload workload, RpcClient node) {
         if (experiment == Experiment.DISCOVER_AT_ONCE) {
             workload.send(workload.registerLookedUp(), node); // this cluster has only tags so far
         }
         Steps steps = workload.steps(experiment);
+        int retriesBefore = workload.retries();
         long startNanos = System.nanoTime();
         TBase<?, ?> response = workload.send(steps, node);
         long nanos = System.nanoTime() - startNanos;
         workload.verify(response);
-        return nanos;
+        return new Timing(nanos, workload.retries() - retriesBefore);
     }
 }

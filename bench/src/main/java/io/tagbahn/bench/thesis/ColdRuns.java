@@ -12,6 +12,7 @@ import static io.tagbahn.bench.thesis.Experiment.REGISTER_SINGLE;
 import io.tagbahn.bench.harness.Progress;
 import io.tagbahn.bench.harness.ReusedProcesses;
 import io.tagbahn.bench.harness.RunningCluster;
+import io.tagbahn.bench.thesis.ColdClientProcess.Timing;
 import io.tagbahn.bench.thesis.ThesisPlan.Setup;
 import io.tagbahn.model.Tag;
 import java.io.IOException;
@@ -75,7 +76,7 @@ public final class ColdRuns {
      * @param folder for the nodes' data and logs
      */
     public List<ThesisRow> addTo(List<ThesisRow> rows, Path folder, Progress progress) {
-        Map<Key, List<Long>> nanos = new HashMap<>();
+        Map<Key, List<Timing>> timings = new HashMap<>();
         double clusters = (double) runs * setups.size() * SESSIONS.size();
         int done = 0;
         // Interleave the setups, so that a busy period on the machine affects them all alike.
@@ -83,22 +84,22 @@ public final class ColdRuns {
             for (Setup setup : setups) {
                 for (List<Experiment> session : SESSIONS) {
                     progress.at(done / clusters, "cold run " + run + " of " + runs + ": " + setup.label());
-                    measure(setup, session, folder.resolve("cold-" + done), nanos);
+                    measure(setup, session, folder.resolve("cold-" + done), timings);
                     done++;
                 }
             }
         }
-        return rows.stream().map(row -> withCold(row, nanos)).toList();
+        return rows.stream().map(row -> withCold(row, timings)).toList();
     }
 
-    private void measure(Setup setup, List<Experiment> session, Path folder, Map<Key, List<Long>> nanos) {
+    private void measure(Setup setup, List<Experiment> session, Path folder, Map<Key, List<Timing>> timings) {
         List<Experiment> all = session.stream().filter(experiments::contains).toList();
-        try (ColdClientProcess client = ColdClientProcess.start(tags, all);
+        try (ColdClientProcess client = ColdClientProcess.start(tags, all, folder);
                 ReusedProcesses processes = new ReusedProcesses(folder, classArchive()); // for this one cluster only
                 RunningCluster cluster = processes.start(setup.nodes(), setup.replicas(), List.of())) {
-            List<Long> times = client.run(cluster.nodes().get(0).address());
+            List<Timing> times = client.run(cluster.nodes().get(0).address());
             for (int i = 0; i < all.size(); i++) {
-                nanos.computeIfAbsent(new Key(setup, all.get(i)), key -> new ArrayList<>())
+                timings.computeIfAbsent(new Key(setup, all.get(i)), key -> new ArrayList<>())
                         .add(times.get(i));
             }
         } catch (IOException e) {
@@ -114,11 +115,12 @@ public final class ColdRuns {
                 .toList();
     }
 
-    private static ThesisRow withCold(ThesisRow row, Map<Key, List<Long>> nanos) {
-        List<Long> times = nanos.get(new Key(Setup.of(row.nodes(), row.replicas()), row.experiment()));
+    private static ThesisRow withCold(ThesisRow row, Map<Key, List<Timing>> timings) {
+        List<Timing> times = timings.get(new Key(Setup.of(row.nodes(), row.replicas()), row.experiment()));
         return times == null
                 ? row
-                : row.withColdJvm(Summary.ofNanos(
-                        times.stream().mapToLong(Long::longValue).toArray()));
+                : row.withColdJvm(
+                        Summary.ofNanos(times.stream().mapToLong(Timing::nanos).toArray()),
+                        times.stream().mapToInt(Timing::retries).sum());
     }
 }

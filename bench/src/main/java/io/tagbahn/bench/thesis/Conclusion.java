@@ -3,6 +3,7 @@ package io.tagbahn.bench.thesis;
 
 import io.tagbahn.bench.plot.Figure;
 import io.tagbahn.bench.thesis.ThesisPlan.Setup;
+import io.tagbahn.text.Plural;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -57,7 +58,26 @@ final class Conclusion {
             lines.add("  There were no cold runs, so no ratio can be compared with the thesis's.");
         }
         best.ifPresent(times -> lines.add("  Best case (warm, all tags in one call):   " + times.evidence()));
+        lines.addAll(basis(rows));
         return lines;
+    }
+
+    /** Says how many runs the ratios rest on, and whether load shedding is part of them. */
+    private static List<String> basis(List<ThesisRow> rows) {
+        ThesisRow first = rows.get(0);
+        String runs = "The figures come from " + Plural.of(first.coldJvmRuns(), "cold run") + ", and from "
+                + Plural.of(first.times().samples(), "sample") + " in " + Plural.of(first.runs(), "warm run") + ".";
+        int repeated = rows.stream()
+                .filter(row -> row.table().equals(Experiment.REGISTER_SINGLE.table()))
+                .mapToInt(row -> row.repeated() + row.coldJvmRepeated())
+                .sum();
+        return repeated == 0
+                ? List.of(runs)
+                : List.of(
+                        runs,
+                        "The nodes were overloaded, so the times to register include "
+                                + Plural.of(repeated, "repeated call") + ".",
+                        "'tagbahn bench register' limits the calls in flight, which avoids that.");
     }
 
     private static Optional<Comparison> compare(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.bench.thesis;
 
+import io.tagbahn.bench.plot.Figure;
 import java.util.Arrays;
 
 /**
@@ -8,7 +9,14 @@ import java.util.Arrays;
  *
  * @param stdevMillis the sample standard deviation; 0 for a single timing
  */
-public record Summary(int samples, double meanMillis, double medianMillis, double p95Millis, double stdevMillis) {
+public record Summary(
+        int samples,
+        double meanMillis,
+        double medianMillis,
+        double p95Millis,
+        double stdevMillis,
+        double minMillis,
+        double maxMillis) {
 
     private static final double NANOS_PER_MILLI = 1e6;
 
@@ -30,6 +38,13 @@ public record Summary(int samples, double meanMillis, double medianMillis, doubl
                 mean,
                 (millis[(count - 1) / 2] + millis[count / 2]) / 2,
                 millis[(int) Math.ceil(0.95 * count) - 1],
-                count == 1 ? 0 : Math.sqrt(squares / (count - 1)));
+                count == 1 ? 0 : Math.sqrt(squares / (count - 1)),
+                millis[0],
+                millis[count - 1]);
+    }
+
+    /** Formats the shortest and the longest timing. */
+    String range() {
+        return Figure.of(minMillis) + " to " + Figure.of(maxMillis);
     }
 }

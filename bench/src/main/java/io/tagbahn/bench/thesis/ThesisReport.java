@@ -25,7 +25,8 @@ public final class ThesisReport implements Report {
             "cold:   mean; new node processes and a new client JVM for each run, as in the thesis.",
             "        The Jena row includes parsing the DBpedia ontology and reasoning over it.",
             "warm:   median; new, empty clusters in JVMs that have run for --warm-up. The Jena row reuses the reasoning.",
-            "k:      the number of replicas.");
+            "k:      the number of replicas.",
+            "Repeated calls are those that a busy node refused and the client sent again, summed over all runs.");
 
     /** How much the text and the HTML page show. The CSV, the JSON and the plots' files are the same for both. */
     public enum Form {
@@ -84,7 +85,11 @@ public final class ThesisReport implements Report {
         return columns.add("operation", row -> row.experiment().label())
                 .add("thesis ms", ThesisReport::quoted)
                 .add("cold ms", ThesisRow::coldJvmMeanMillis)
-                .add("warm ms", row -> row.times().medianMillis());
+                .add("cold range", row -> row.coldJvm().map(Summary::range))
+                .add("cold repeated", row -> row.coldJvm().map(cold -> row.coldJvmRepeated()))
+                .add("warm ms", row -> row.times().medianMillis())
+                .add("warm range", row -> row.times().range())
+                .add("warm repeated", ThesisRow::repeated);
     }
 
     @Override
@@ -127,7 +132,12 @@ public final class ThesisReport implements Report {
                 .add("coldJvmMeanMillis", row -> orNull(row.coldJvmMeanMillis()))
                 .add("coldJvmMedianMillis", row -> orNull(row.coldJvmMedianMillis()))
                 .add("thesisMillis", ThesisReport::quoted)
-                .tableOnly("thesisSource", row -> row.thesisMillis().isPresent() ? ThesisFigures.SOURCE : "-");
+                .tableOnly("thesisSource", row -> row.thesisMillis().isPresent() ? ThesisFigures.SOURCE : "-")
+                .add("minMillis", row -> row.times().minMillis())
+                .add("maxMillis", row -> row.times().maxMillis())
+                .add("coldJvmMinMillis", row -> row.coldJvm().map(Summary::minMillis))
+                .add("coldJvmMaxMillis", row -> row.coldJvm().map(Summary::maxMillis))
+                .add("coldJvmRepeated", row -> row.coldJvm().map(cold -> row.coldJvmRepeated()));
     }
 
     @Override

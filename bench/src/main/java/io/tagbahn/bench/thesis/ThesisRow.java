@@ -15,6 +15,7 @@ import java.util.OptionalDouble;
  * @param repeated calls that were retried, over all warm samples
  * @param coldMillis median of the first sample on each new cluster, in JVMs that are already warm
  * @param coldJvm the {@linkplain ColdRuns cold runs}, in new JVMs; empty if there were none
+ * @param coldJvmRepeated calls that were retried, over all cold runs
  */
 public record ThesisRow(
         Experiment experiment,
@@ -26,7 +27,8 @@ public record ThesisRow(
         double rawMillis,
         int repeated,
         double coldMillis,
-        Optional<Summary> coldJvm) {
+        Optional<Summary> coldJvm,
+        int coldJvmRepeated) {
 
     /** Creates a row without cold runs. */
     ThesisRow(
@@ -39,10 +41,21 @@ public record ThesisRow(
             double rawMillis,
             int repeated,
             double coldMillis) {
-        this(experiment, nodes, replicas, runs, times, floorMillis, rawMillis, repeated, coldMillis, Optional.empty());
+        this(
+                experiment,
+                nodes,
+                replicas,
+                runs,
+                times,
+                floorMillis,
+                rawMillis,
+                repeated,
+                coldMillis,
+                Optional.empty(),
+                0);
     }
 
-    ThesisRow withColdJvm(Summary cold) {
+    ThesisRow withColdJvm(Summary cold, int coldRepeated) {
         return new ThesisRow(
                 experiment,
                 nodes,
@@ -53,7 +66,8 @@ public record ThesisRow(
                 rawMillis,
                 repeated,
                 coldMillis,
-                Optional.of(cold));
+                Optional.of(cold),
+                coldRepeated);
     }
 
     public String table() {

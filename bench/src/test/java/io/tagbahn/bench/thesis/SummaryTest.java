@@ -14,6 +14,7 @@ final class SummaryTest {
     void statisticsMatchTextbookValues() {
         Summary summary = Summary.ofNanos(new long[] {4_000_000, 2_000_000, 9_000_000, 5_000_000});
         assertThat(summary.samples()).isEqualTo(4);
+        assertThat(summary.range()).isEqualTo("2 to 9");
         assertThat(summary.meanMillis()).isEqualTo(5);
         assertThat(summary.medianMillis()).isEqualTo(4.5);
         assertThat(summary.p95Millis()).isEqualTo(9);

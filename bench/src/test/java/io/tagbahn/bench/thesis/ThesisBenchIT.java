@@ -49,8 +49,8 @@ final class ThesisBenchIT {
         List<ThesisRow> warm = new ArrayList<>();
         for (Experiment experiment : Experiment.values()) {
             plan.nodes()
-                    .forEach(nodes ->
-                            warm.add(new ThesisRow(experiment, nodes, 1, 1, new Summary(1, 2, 2, 2, 0), 1, 1, 0, 1)));
+                    .forEach(nodes -> warm.add(
+                            new ThesisRow(experiment, nodes, 1, 1, new Summary(1, 2, 2, 2, 0, 2, 2), 1, 1, 0, 1)));
         }
         List<ThesisRow> rows = new ColdRuns(plan, 1, 1).addTo(warm, folder, (share, now) -> {});
         assertThat(rows)

@@ -20,7 +20,15 @@ final class ThesisReportTest {
             for (int nodes : List.of(2, 5)) {
                 for (int replicas : List.of(1, 10)) {
                     rows.add(new ThesisRow(
-                            experiment, nodes, replicas, 3, new Summary(15, 4.5, 4.25, 9, 1.5), 0.5, 0.2, 0, 120));
+                            experiment,
+                            nodes,
+                            replicas,
+                            3,
+                            new Summary(15, 4.5, 4.25, 9, 1.5, 4.25, 9),
+                            0.5,
+                            0.2,
+                            0,
+                            120));
                 }
             }
         }
@@ -75,14 +83,14 @@ final class ThesisReportTest {
     @Test
     void thesisFiguresAreQuotedUnroundedWithTheirSource() {
         ThesisReport report = new ThesisReport(List.of(
-                row(Experiment.REGISTER_SINGLE, 5, 30).withColdJvm(new Summary(3, 900, 800, 1200, 50)),
+                row(Experiment.REGISTER_SINGLE, 5, 30).withColdJvm(new Summary(3, 900, 800, 1200, 50, 800, 1200), 932),
                 row(Experiment.REGISTER_AT_ONCE, 5, 4)));
         List<String> lines = report.csv().lines().toList();
         assertThat(lines.get(0))
-                .endsWith("coldJvmRuns,coldJvmMeanMillis,coldJvmMedianMillis,thesisMillis,thesisSource");
-        assertThat(lines.get(1)).endsWith(",3,900,800,2847.2,Barrozo 2016 (another machine)");
-        assertThat(lines.get(2)).endsWith(",0,-,-,-,-");
-        assertThat(report.overview().get(1)).endsWith("2847.2", "900", "30");
+                .contains("coldJvmRuns,coldJvmMeanMillis,coldJvmMedianMillis,thesisMillis,thesisSource");
+        assertThat(lines.get(1)).endsWith(",3,900,800,2847.2,Barrozo 2016 (another machine),30,30,800,1200,932");
+        assertThat(lines.get(2)).endsWith(",0,-,-,-,-,4,4,-,-,-");
+        assertThat(report.overview().get(1)).endsWith("2847.2", "900", "800 to 1200", "932", "30", "30 to 30", "0");
         assertThat(report.plots().get("T2-k1"))
                 .contains("single, thesis", "single, cold", "single, warm", "another machine")
                 .doesNotContain("multi, thesis", "multi, cold", "NaN");
@@ -110,7 +118,8 @@ final class ThesisReportTest {
     @Test
     void consumerFlowHasItsOwnRowAndPlotButNoThesisFigure() {
         ThesisReport report = new ThesisReport(List.of(row(Experiment.CONSUMER_FLOW, 5, 6)));
-        assertThat(report.overview().get(1)).endsWith("list, infer with Jena, fetch hosts", "-", "-", "6");
+        assertThat(report.overview().get(1))
+                .endsWith("list, infer with Jena, fetch hosts", "-", "-", "-", "-", "6", "6 to 6", "0");
         assertThat(report.table().get(1)).startsWith("flow", "jena");
         assertThat(report.plots()).containsOnlyKeys("flow", "flow-k1");
     }
@@ -119,16 +128,19 @@ final class ThesisReportTest {
     void conclusionLeadsWithTheLikeForLikeRatioOnTheLargestCluster() {
         ThesisReport report = new ThesisReport(List.of(
                 row(Experiment.REGISTER_SINGLE, 2, 20),
-                row(Experiment.REGISTER_SINGLE, 5, 30).withColdJvm(new Summary(1, 900, 900, 900, 0)),
-                row(Experiment.REGISTER_BATCHES, 5, 6).withColdJvm(new Summary(1, 450, 450, 450, 0)),
+                row(Experiment.REGISTER_SINGLE, 5, 30).withColdJvm(new Summary(1, 900, 900, 900, 0, 900, 900), 932),
+                row(Experiment.REGISTER_BATCHES, 5, 6).withColdJvm(new Summary(1, 450, 450, 450, 0, 450, 450), 0),
                 row(Experiment.REGISTER_AT_ONCE, 2, 10),
-                row(Experiment.REGISTER_AT_ONCE, 5, 4).withColdJvm(new Summary(1, 300, 300, 300, 0))));
+                row(Experiment.REGISTER_AT_ONCE, 5, 4).withColdJvm(new Summary(1, 300, 300, 300, 0, 300, 300), 0)));
         assertThat(report.conclusion())
                 .containsExactly(
                         "Multi-tag registration is 2 times as fast as single-name registration (5 nodes, k = 1).",
                         "  Like for like (cold, 30 tags per call):   2 times as fast, 450 ms against 900 ms",
                         "  The thesis (the same, another machine):   6.36 times as fast, 448 ms against 2850 ms",
-                        "  Best case (warm, all tags in one call):   7.5 times as fast, 4 ms against 30 ms");
+                        "  Best case (warm, all tags in one call):   7.5 times as fast, 4 ms against 30 ms",
+                        "The figures come from 1 cold run, and from 1 sample in 1 warm run.",
+                        "The nodes were overloaded, so the times to register include 932 repeated calls.",
+                        "'tagbahn bench register' limits the calls in flight, which avoids that.");
     }
 
     @Test
@@ -136,7 +148,7 @@ final class ThesisReportTest {
         ThesisReport report = new ThesisReport(
                 List.of(row(Experiment.REGISTER_SINGLE, 1, 5), row(Experiment.REGISTER_AT_ONCE, 1, 10)));
         assertThat(report.conclusion())
-                .hasSize(3)
+                .hasSize(4)
                 .first()
                 .asString()
                 .contains("2 times as slow as", "in the best case");
@@ -151,8 +163,16 @@ final class ThesisReportTest {
                         "Listing all entries (5 nodes, k = 1)");
         assertThat(report().summaries().get("Listing all entries (5 nodes, k = 1)"))
                 .containsExactly(
-                        List.of("operation", "thesis ms", "cold ms", "warm ms"),
-                        List.of("list all entries", "35.8", "-", "4.25"));
+                        List.of(
+                                "operation",
+                                "thesis ms",
+                                "cold ms",
+                                "cold range",
+                                "cold repeated",
+                                "warm ms",
+                                "warm range",
+                                "warm repeated"),
+                        List.of("list all entries", "35.8", "-", "-", "-", "4.25", "4.25 to 9", "0"));
         ThesisReport details = new ThesisReport(List.of(row(Experiment.LIST, 5, 3)), ThesisReport.Form.DETAILS);
         assertThat(details.summaries()).isEmpty();
         assertThat(details.html("a machine")).contains("stdevMillis");
@@ -167,6 +187,7 @@ final class ThesisReportTest {
     }
 
     private static ThesisRow row(Experiment experiment, int nodes, double millis) {
-        return new ThesisRow(experiment, nodes, 1, 1, new Summary(1, millis, millis, millis, 0), 1, 1, 0, 1);
+        return new ThesisRow(
+                experiment, nodes, 1, 1, new Summary(1, millis, millis, millis, 0, millis, millis), 1, 1, 0, 1);
     }
 }

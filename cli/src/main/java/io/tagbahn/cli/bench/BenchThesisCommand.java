@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
                     + " 100 names and list all entries, with single-name and multi-tag calls. The last one is the whole"
                     + " consumer flow: list all tags, infer with Jena, fetch the hosts. Cold runs start new node"
                     + " processes and a new client JVM each time, as the thesis did. Warm runs start new, empty"
-                    + " clusters in warmed-up JVMs."
+                    + " clusters in warmed-up JVMs. All single-name calls are sent at once, so the nodes may shed some of them."
         },
         footer = {
             "",
@@ -99,7 +99,7 @@ final class BenchThesisCommand implements Callable<Integer> {
     @Option(
             names = "--quick",
             description =
-                    "Finish in about a minute: five nodes, a short warm-up, one warm run for each K and one cold run for the first K.")
+                    "Use five nodes, a short warm-up, one warm run for each K and one cold run for the first K. This takes one to three minutes on two cores.")
     private boolean quick;
 
     @Option(
