@@ -266,6 +266,16 @@ final class BenchIT {
     }
 
     @Test
+    void registerStartsItsOwnNodes() throws IOException {
+        try (TestingProcess bench =
+                TestingBench.start(folder, "bench", "register", "--tags", "40", "--duration", "0s")) {
+            assertThat(bench.exitCode()).as(bench.err()).isZero();
+            assertThat(bench.out())
+                    .contains("40 tags, up to 20 calls in flight, 5 rounds", "register, all tags in one call");
+        }
+    }
+
+    @Test
     void missingTagsFileErrorNamesTheOption() {
         TestingRun.Outcome outcome = TestingRun.of("bench", "thesis", "--tags", "nowhere");
         assertThat(outcome.exitCode()).isEqualTo(2);
@@ -275,6 +285,10 @@ final class BenchIT {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "register --tags 0",
+                "register --in-flight 1001",
+                "register --tls",
+                "register -n prod",
                 "thesis --nodes 0",
                 "thesis --nodes 2,x",
                 "thesis --replicas 99",

@@ -85,6 +85,10 @@ public record WireCall<R extends TBase<R, F>, F extends TFieldIdEnum>(
             ServiceName name, HostPort address, List<Tag> tags, RegisterMode mode, long generation) {
         RegisterRequest request = new RegisterRequest(
                 Instance.of(name, address), tags, Optional.of(LEASE), mode, OptionalLong.of(generation));
+        return register(request);
+    }
+
+    public static WireCall<?, ?> register(RegisterRequest request) {
         return new WireCall<>(
                 "advertise",
                 new Discovery.advertise_args(WireLease.toWire(request, CallContext.NONE)),

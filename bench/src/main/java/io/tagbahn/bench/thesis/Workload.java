@@ -24,7 +24,7 @@ import org.apache.thrift.TFieldIdEnum;
 /** Builds and sends the Thrift calls of each experiment. Cold and warm runs share it, so they send the same bytes. */
 final class Workload {
 
-    private static final int BATCH = 30;
+    static final int BATCH = 30;
     private static final int LOOKED_UP = 100;
     private static final int CALLS_PENDING_MAX = 4_096;
 

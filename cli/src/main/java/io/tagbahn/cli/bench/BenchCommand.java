@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "bench",
         description = "Run benchmarks on this machine.",
-        footer = {"", "Example:", "  tagbahn bench thesis --quick"})
+        footer = {"", "Example:", "  tagbahn bench register"})
 public final class BenchCommand {
 
     private final Environment environment;
@@ -20,6 +20,7 @@ public final class BenchCommand {
 
     public CommandLine commandLine() {
         return new CommandLine(this)
+                .addSubcommand(new BenchRegisterCommand(environment))
                 .addSubcommand(new BenchThesisCommand(environment))
                 .addSubcommand(new BenchLoadCommand(environment))
                 .addSubcommand(new BenchPeersCommand(environment))

@@ -17,6 +17,7 @@ final class ProgressLine {
     private final long startNanos;
     private final boolean overwriting;
     private String last = "";
+    private boolean isLineOpen;
 
     ProgressLine(Environment environment) {
         this.environment = environment;
@@ -43,11 +44,20 @@ final class ProgressLine {
             environment.err().println(line);
         } else {
             environment.err().print("\r" + line + " ".repeat(Math.max(0, 100 - line.length())));
+            isLineOpen = true;
             if (share >= 1) {
-                environment.err().println();
+                endLine();
             }
         }
         environment.err().flush();
+    }
+
+    /** Ends the line of the bar, so that a message can follow it. */
+    void endLine() {
+        if (isLineOpen) {
+            environment.err().println();
+            isLineOpen = false;
+        }
     }
 
     private String left(double share) {

@@ -63,7 +63,7 @@ final class RoundOptions {
                 wholeSeconds("--warm-up", warmUp == null ? defaults.warmUp() : warmUp, 0));
     }
 
-    private static Duration wholeSeconds(String option, Duration value, int min) {
+    static Duration wholeSeconds(String option, Duration value, int min) {
         if (value.toNanosPart() != 0 || value.toSeconds() < min || value.toSeconds() > 120) {
             throw new UsageError(option + " must be whole seconds between " + min + "s and 120s");
         }

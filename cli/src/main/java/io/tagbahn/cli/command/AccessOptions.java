@@ -13,7 +13,9 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -59,6 +61,10 @@ public final class AccessOptions {
 
     @Option(names = "--tls-key", paramLabel = "FILE", description = "Use this unencrypted PEM key for --tls-cert.")
     private @Nullable Path key;
+
+    boolean isGiven() {
+        return tls || Stream.of(token, tokenFile, authorities, certificate, key).anyMatch(Objects::nonNull);
+    }
 
     /** Applies these options and their environment variables to a client configuration. */
     RegistryClientConfig apply(RegistryClientConfig config, Environment environment) {

@@ -63,7 +63,7 @@ public final class RegistryOptions {
     }
 
     /** Connects for a person, whose lookups raise no alert and make no change breaking. */
-    static RegistryClient connect(RegistryClientConfig config) {
+    public static RegistryClient connect(RegistryClientConfig config) {
         return RegistryClient.connect(config).identifyAs("cli", CallerKind.PERSON);
     }
 
@@ -84,9 +84,19 @@ public final class RegistryOptions {
         return this;
     }
 
-    RegistryClientConfig apply(Environment environment, Optional<Namespace> namespace) {
+    public RegistryClientConfig apply(Environment environment, Optional<Namespace> namespace) {
         RegistryClientConfig config = apply(environment);
         return namespace.map(config::withNamespace).orElse(config);
+    }
+
+    /** Returns true if {@code --registry} is on the command line. */
+    public boolean namesNodes() {
+        return !registries.isEmpty();
+    }
+
+    /** Returns true if the command line has one of these options other than {@code --registry}. */
+    public boolean hasOtherOptions() {
+        return timeout != null || access.isGiven();
     }
 
     /** Returns the validated {@code --timeout}, if given. */
@@ -113,7 +123,7 @@ public final class RegistryOptions {
     }
 
     /** Returns the default client configuration of commands. */
-    static RegistryClientConfig configOf(List<HostPort> nodes) {
+    public static RegistryClientConfig configOf(List<HostPort> nodes) {
         RegistryClientConfig config = RegistryClientConfig.defaults().withRegistries(nodes);
         return config.withCall(config.call().withReadTimeout(READ_TIMEOUT));
     }

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.bench.thesis;
+
+import com.google.gson.JsonObject;
+import io.tagbahn.bench.paired.Spread;
+import io.tagbahn.bench.plot.BarPlot;
+import io.tagbahn.bench.plot.Columns;
+import io.tagbahn.bench.plot.Figure;
+import io.tagbahn.bench.plot.Page;
+import io.tagbahn.bench.plot.Report;
+import io.tagbahn.bench.thesis.RegisterBench.Plan;
+import io.tagbahn.bench.thesis.RegisterBench.Sample;
+import io.tagbahn.text.Plural;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+
+/** The results of {@link RegisterBench}. Every ratio compares two timings of the same round. */
+public final class RegisterReport implements Report {
+
+    /** A run is noisy if the true median of its ratios may differ from the measured one by more than this share. */
+    private static final double ERROR_MAX = 0.25;
+
+    private record Row(Experiment way, Summary times, int calls, long bytes, long repeated, Spread ratio) {}
+
+    private final Plan plan;
+    private final List<Map<Experiment, Sample>> rounds;
+    private final List<Row> rows;
+
+    RegisterReport(Plan plan, List<Map<Experiment, Sample>> rounds) {
+        this.plan = plan;
+        this.rounds = List.copyOf(rounds);
+        this.rows = rounds.get(0).keySet().stream().sorted().map(this::row).toList();
+    }
+
+    private List<Sample> samples(Experiment way) {
+        return rounds.stream()
+                .map(round -> Objects.requireNonNull(round.get(way)))
+                .toList();
+    }
+
+    private Row row(Experiment way) {
+        List<Sample> samples = samples(way);
+        return new Row(
+                way,
+                Summary.ofNanos(samples.stream().mapToLong(Sample::nanos).toArray()),
+                samples.get(0).calls(),
+                samples.get(0).bytes(),
+                samples.stream().mapToLong(Sample::repeated).sum(),
+                Spread.of(Arrays.stream(sortedRatios(way))));
+    }
+
+    private double[] sortedRatios(Experiment way) {
+        List<Sample> single = samples(Experiment.REGISTER_SINGLE);
+        List<Sample> other = samples(way);
+        return IntStream.range(0, rounds.size())
+                .mapToDouble(i -> (double) single.get(i).nanos() / other.get(i).nanos())
+                .sorted()
+                .toArray();
+    }
+
+    private double ratio() {
+        return row(Experiment.REGISTER_BATCHES).ratio().median();
+    }
+
+    private long repeated() {
+        return rows.stream().mapToLong(Row::repeated).sum();
+    }
+
+    /** Uses the median's 95% confidence interval, which spans the square root of the number of samples in ranks on each side. */
+    private boolean ratiosDisagree() {
+        double[] ratios = sortedRatios(Experiment.REGISTER_BATCHES);
+        int outside = Math.max(0, (int) (ratios.length / 2.0 - Math.sqrt(ratios.length)));
+        return ratios[outside] < ratio() * (1 - ERROR_MAX)
+                || ratios[ratios.length - 1 - outside] > ratio() * (1 + ERROR_MAX);
+    }
+
+    @Override
+    public List<String> conclusion() {
+        List<String> lines = new ArrayList<>();
+        lines.add("Registering 30 tags per call is " + Figure.of(ratio())
+                + " times as fast as registering one name per call.");
+        if (repeated() > 0) {
+            lines.add("This run is too noisy to trust: its times include " + Plural.of(repeated(), "repeated call")
+                    + ". Try a lower --in-flight.");
+        } else if (ratiosDisagree()) {
+            lines.add(
+                    "This run is too noisy to trust: its rounds disagree. Run it again on a quiet machine, or with a longer --duration.");
+        }
+        return lines;
+    }
+
+    private String title() {
+        return Plural.of(plan.tags(), "tag") + ", up to " + Plural.of(plan.inFlight(), "call") + " in flight, "
+                + Plural.of(rounds.size(), "round");
+    }
+
+    private List<List<String>> summary() {
+        return new Columns<Row>()
+                .add("operation", row -> row.way().label())
+                .add("median ms", row -> row.times().medianMillis())
+                .add("range", row -> row.times().range())
+                .add("calls", Row::calls)
+                .add("bytes", Row::bytes)
+                .add("repeated", Row::repeated)
+                .add("ratio", row -> row.ratio().median())
+                .add(
+                        "ratio range",
+                        row -> Figure.of(row.ratio().min()) + " to "
+                                + Figure.of(row.ratio().max()))
+                .table(rows);
+    }
+
+    @Override
+    public Map<String, List<List<String>>> summaries() {
+        return Map.of(title(), summary());
+    }
+
+    @Override
+    public List<String> legend() {
+        return List.of(
+                "Calls and bytes count the requests of one round. Repeated calls are summed over all rounds.",
+                "A ratio divides the single-name time by that row's time in the same round. The table has the median.",
+                "Every tag was discovered after each registration.");
+    }
+
+    private static Columns<Row> columns() {
+        return new Columns<Row>()
+                .add("mode", row -> row.way().mode())
+                .add("medianMillis", row -> row.times().medianMillis())
+                .add("minMillis", row -> row.times().minMillis())
+                .add("maxMillis", row -> row.times().maxMillis())
+                .add("calls", Row::calls)
+                .add("bytes", Row::bytes)
+                .add("repeated", Row::repeated)
+                .add("ratio", row -> row.ratio().median())
+                .add("ratioMin", row -> row.ratio().min())
+                .add("ratioMax", row -> row.ratio().max());
+    }
+
+    @Override
+    public List<List<String>> table() {
+        return columns().table(rows);
+    }
+
+    @Override
+    public JsonObject json() {
+        JsonObject document = columns().document(rows);
+        document.addProperty("tags", plan.tags());
+        document.addProperty("inFlight", plan.inFlight());
+        document.addProperty("rounds", rounds.size());
+        document.addProperty("ratio", Figure.rounded(ratio()));
+        document.addProperty("repeated", repeated());
+        document.addProperty("noisy", repeated() > 0 || ratiosDisagree());
+        document.addProperty("conclusion", String.join("\n", conclusion()));
+        return document;
+    }
+
+    private String plot() {
+        List<BarPlot.Bar> bars = rows.stream()
+                .map(row -> BarPlot.Bar.of(row.times().medianMillis()))
+                .toList();
+        List<String> labels = rows.stream().map(row -> row.way().label()).toList();
+        return new BarPlot(title(), "ms", labels, List.of(new BarPlot.Series("median", bars)), "Lower is better.")
+                .linearSvg();
+    }
+
+    @Override
+    public Map<String, String> plots() {
+        return Map.of("times", plot());
+    }
+
+    @Override
+    public String html(String machine) {
+        return new Page("Single-name and multi-tag registration")
+                .preformatted(conclusion())
+                .paragraph("The client ran on " + machine + ".")
+                .plot(plot())
+                .table(summary())
+                .preformatted(legend())
+                .end();
+    }
+}

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.bench.thesis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tagbahn.bench.thesis.RegisterBench.Plan;
+import io.tagbahn.bench.thesis.RegisterBench.Sample;
+import java.time.Duration;
+import java.util.Map;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+final class RegisterReportTest {
+
+    /** In every round, 30 tags per call take 10 ms. */
+    private static RegisterReport report(int repeated, long... singleMillis) {
+        return new RegisterReport(
+                new Plan("test-", 60, 20, Duration.ZERO),
+                LongStream.of(singleMillis)
+                        .mapToObj(millis -> Map.of(
+                                Experiment.REGISTER_SINGLE, new Sample(millis * 1_000_000, 60, 9_000, repeated),
+                                Experiment.REGISTER_BATCHES, new Sample(10_000_000, 2, 3_000, 0)))
+                        .toList());
+    }
+
+    @Test
+    void oneOutlierAmongManyRoundsChangesOnlyTheRange() {
+        RegisterReport report = report(0, 80, 75, 85, 80, 400, 78, 82, 80, 80);
+        assertThat(report.csv().lines())
+                .contains("single,80,75,400,60,9000,0,1,1,1", "batch30,10,10,10,2,3000,0,8,7.5,40");
+        assertThat(report.json().get("ratio").getAsDouble()).isEqualTo(8);
+        assertThat(report.json().get("noisy").getAsBoolean()).isFalse();
+        assertThat(report.conclusion()).hasSize(1);
+    }
+
+    @Test
+    void roundsThatDisagreeMakeTheRunNoisy() {
+        RegisterReport report = report(0, 40, 60, 80, 100, 120);
+        assertThat(report.json().get("noisy").getAsBoolean()).isTrue();
+        assertThat(report.conclusion().get(1)).contains("too noisy", "rounds disagree");
+    }
+
+    @Test
+    void repeatedCallsMakeTheRunNoisy() {
+        RegisterReport report = report(2, 80, 80, 80, 80, 80);
+        assertThat(report.json().get("repeated").getAsInt()).isEqualTo(10);
+        assertThat(report.conclusion().get(1)).contains("too noisy", "10 repeated calls");
+    }
+}
