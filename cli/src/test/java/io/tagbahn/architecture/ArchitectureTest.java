@@ -15,6 +15,9 @@ final class ArchitectureTest {
     static final ArchTests cores = ArchTests.in(CoresRules.class);
 
     @ArchTest
+    static final ArchTests optionalParts = ArchTests.in(OptionalPartsRules.class);
+
+    @ArchTest
     static final ArchTests dependencyDirection = ArchTests.in(DependencyDirectionRules.class);
 
     @ArchTest
