@@ -2,13 +2,19 @@
 package io.tagbahn.server.edge.sparql;
 
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.model.Signal;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.apache.jena.query.ARQ;
 import org.apache.jena.query.QueryCancelledException;
+import org.apache.jena.sparql.ARQConstants;
+import org.apache.jena.sparql.algebra.optimize.Optimize;
+import org.apache.jena.sparql.algebra.optimize.RewriteFactory;
+import org.apache.jena.sparql.engine.main.QC;
+import org.apache.jena.sparql.function.FunctionRegistry;
+import org.apache.jena.sparql.pfunction.PropertyFunctionRegistry;
+import org.apache.jena.sparql.util.Context;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,9 +33,9 @@ final class Budget {
 
     private static final int STEPS_PER_CHECK = 64;
 
-    private final SparqlTerms config;
+    private final int rowsMax;
     private final LongSupplier ticker;
-    private final Duration time;
+    private final Supplier<RegistryException> timeout;
     private final long endNanos;
 
     private int steps;
@@ -37,17 +43,46 @@ final class Budget {
     private long chars;
     private @Nullable RegistryException failure;
 
-    /** @param time the time limit, starting now */
-    Budget(SparqlTerms config, LongSupplier ticker, Duration time) {
-        this.config = config;
+    /**
+     * @param rowsMax the most rows in memory
+     * @param time the time limit, starting now
+     * @param timeout creates the error for a query that reaches the time limit
+     */
+    Budget(int rowsMax, LongSupplier ticker, Duration time, Supplier<RegistryException> timeout) {
+        this.rowsMax = rowsMax;
         this.ticker = ticker;
-        this.time = time;
+        this.timeout = timeout;
         this.endNanos = ticker.getAsLong() + time.toNanos();
     }
 
-    /** Returns the failure that aborted the query, if any. */
-    Optional<RegistryException> failure() {
-        return Optional.ofNullable(failure);
+    /** Runs a query, and throws the failure that aborted it, even if Jena has replaced or swallowed that. */
+    <T> T enforce(Supplier<T> query) {
+        T result;
+        try {
+            result = query.get();
+        } catch (RuntimeException e) {
+            throw failure == null ? e : failure;
+        }
+        if (failure != null) {
+            throw failure;
+        }
+        return result;
+    }
+
+    /** Creates an execution context that disables all external access and enforces the budget. */
+    Context newContext() {
+        Context context = ARQ.getContext().copy();
+        context.set(ARQ.httpServiceAllowed, false);
+        context.set(ARQ.propertyFunctions, false);
+        FunctionRegistry.set(context, new Casts());
+        PropertyFunctionRegistry.set(context, new PropertyFunctionRegistry());
+        QC.setFactory(context, execution -> new BoundedExecutor(execution, this));
+        BoundedFunctions functions = new BoundedFunctions(this);
+        MeteredValues values = new MeteredValues(this);
+        RewriteFactory optimizer = where -> operation ->
+                values.metered(Optimize.stdOptimizationFactory.create(where).rewrite(functions.bound(operation)));
+        context.set(ARQConstants.sysOptimizerFactory, optimizer);
+        return context;
     }
 
     long nanosLeft() {
@@ -71,23 +106,19 @@ final class Budget {
 
     /** Checks the deadline now. Call before an operation that may cost thousands of steps. */
     void checkDeadline() {
-        if (nanosLeft() <= 0) {
-            throw fail(new Overloaded(
-                    "query took longer than " + time.toMillis()
-                            + " ms; narrow it, or put its most selective pattern first",
-                    Signal.STOP,
-                    Optional.empty()));
+        if (nanosLeft() <= 0 || Thread.currentThread().isInterrupted()) {
+            throw fail(timeout.get());
         }
     }
 
     /** Call for every row kept in memory. */
     void retainRow() {
         step();
-        if (++retainedRows > config.rowsHeld()) {
+        if (++retainedRows > rowsMax) {
             throw fail(
                     new InvalidArgument(
                             "query",
-                            "needs more than " + config.rowsHeld()
+                            "needs more than " + rowsMax
                                     + " rows in memory to sort, group, join or deduplicate; narrow the input of these operations"));
         }
     }

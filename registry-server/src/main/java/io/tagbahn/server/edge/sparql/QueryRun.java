@@ -17,30 +17,22 @@ import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.irix.IRIException;
-import org.apache.jena.query.ARQ;
 import org.apache.jena.query.Query;
 import org.apache.jena.query.QueryFactory;
 import org.apache.jena.riot.RDFWriter;
 import org.apache.jena.shared.InvalidPropertyURIException;
-import org.apache.jena.sparql.ARQConstants;
-import org.apache.jena.sparql.algebra.optimize.Optimize;
-import org.apache.jena.sparql.algebra.optimize.RewriteFactory;
 import org.apache.jena.sparql.core.DatasetGraph;
 import org.apache.jena.sparql.core.DatasetGraphMapLink;
 import org.apache.jena.sparql.core.DynamicDatasets;
 import org.apache.jena.sparql.core.Quad;
 import org.apache.jena.sparql.core.Var;
 import org.apache.jena.sparql.engine.binding.Binding;
-import org.apache.jena.sparql.engine.main.QC;
 import org.apache.jena.sparql.exec.QueryExec;
 import org.apache.jena.sparql.exec.QueryExecBuilder;
 import org.apache.jena.sparql.exec.RowSet;
 import org.apache.jena.sparql.exec.RowSetStream;
-import org.apache.jena.sparql.function.FunctionRegistry;
 import org.apache.jena.sparql.graph.GraphFactory;
-import org.apache.jena.sparql.pfunction.PropertyFunctionRegistry;
 import org.apache.jena.sparql.resultset.ResultsWriter;
-import org.apache.jena.sparql.util.Context;
 
 /** One execution of a query against its dataset. Confined to the worker thread. */
 final class QueryRun {
@@ -135,24 +127,8 @@ final class QueryRun {
     }
 
     private QueryExec execution(Query executed) {
-        QueryExecBuilder builder = QueryExec.dataset(dataset).query(executed).context(context());
+        QueryExecBuilder builder = QueryExec.dataset(dataset).query(executed).context(budget.newContext());
         return builder.build();
-    }
-
-    /** Creates an execution context that disables all external access and enforces the budget. */
-    private Context context() {
-        Context context = ARQ.getContext().copy();
-        context.set(ARQ.httpServiceAllowed, false);
-        context.set(ARQ.propertyFunctions, false);
-        FunctionRegistry.set(context, new Casts());
-        PropertyFunctionRegistry.set(context, new PropertyFunctionRegistry());
-        QC.setFactory(context, execution -> new BoundedExecutor(execution, budget));
-        BoundedFunctions functions = new BoundedFunctions(budget);
-        MeteredValues values = new MeteredValues(budget);
-        RewriteFactory optimizer = where -> operation ->
-                values.metered(Optimize.stdOptimizationFactory.create(where).rewrite(functions.bound(operation)));
-        context.set(ARQConstants.sysOptimizerFactory, optimizer);
-        return context;
     }
 
     private RowSet limited(RowSet rows) {

@@ -158,16 +158,15 @@ public final class SparqlResource implements WebResource, AutoCloseable {
             throw busy(); // the query spent its whole time limit in the queue
         }
         Jena.startOffline();
-        Budget budget = new Budget(config, ticker, time);
-        try {
-            WebResponse response = execute(request, context, budget);
-            budget.failure().ifPresent(failure -> {
-                throw failure;
-            });
-            return response;
-        } catch (RuntimeException e) {
-            throw budget.failure().<RuntimeException>map(failure -> failure).orElse(e);
-        }
+        Budget budget = new Budget(config.rowsHeld(), ticker, time, () -> tooSlow(time));
+        return budget.enforce(() -> execute(request, context, budget));
+    }
+
+    private static Overloaded tooSlow(Duration time) {
+        return new Overloaded(
+                "query took longer than " + time.toMillis() + " ms; narrow it, or put its most selective pattern first",
+                Signal.STOP,
+                Optional.empty());
     }
 
     private WebResponse execute(SparqlRequest request, CallContext context, Budget budget) {

@@ -4,7 +4,7 @@ package io.tagbahn.server.edge.sparql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.model.InvalidArgument;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,9 +20,10 @@ class PatternsTest {
     /** Allows a hundred clock reads before the timeout. */
     private static Patterns patterns() {
         return new Patterns(new Budget(
-                NodeConfig.defaults().sparql().orElseThrow(),
+                1,
                 new AtomicLong()::incrementAndGet,
-                Duration.ofNanos(100)));
+                Duration.ofNanos(100),
+                () -> new InvalidArgument("query", "too slow")));
     }
 
     @Test
