@@ -10,6 +10,7 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.sparql.Budget;
 import io.tagbahn.server.service.lookup.QueryService;
 import io.tagbahn.server.service.lookup.SemanticDiscoverResult;
 import java.time.Duration;

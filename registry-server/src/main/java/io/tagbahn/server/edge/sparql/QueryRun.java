@@ -4,6 +4,7 @@ package io.tagbahn.server.edge.sparql;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.OntologyInfo;
+import io.tagbahn.semantics.sparql.Budget;
 import io.tagbahn.server.edge.http.WebResponse;
 import java.util.HashSet;
 import java.util.Iterator;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.sparql;
 
+import io.tagbahn.semantics.sparql.Budget;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

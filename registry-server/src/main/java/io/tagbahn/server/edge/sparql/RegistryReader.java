@@ -11,6 +11,7 @@ import io.tagbahn.model.Member;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.sparql.Budget;
 import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.service.Services;
 import io.tagbahn.server.store.InstanceView;

@@ -7,6 +7,7 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.Member;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.sparql.Budget;
 import io.tagbahn.server.listing.RegistrationView;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -11,6 +11,8 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Signal;
 import io.tagbahn.semantics.Jena;
+import io.tagbahn.semantics.sparql.Budget;
+import io.tagbahn.semantics.sparql.CheckedQuery;
 import io.tagbahn.server.edge.http.Json;
 import io.tagbahn.server.edge.http.WebRequest;
 import io.tagbahn.server.edge.http.WebResource;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.edge.sparql;
+package io.tagbahn.semantics.sparql;
 
 /** A string that charges every access to the budget, so that catastrophic regex backtracking is aborted. */
 final class MeteredText implements CharSequence {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.edge.sparql;
+package io.tagbahn.semantics.sparql;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
 import java.time.Duration;
@@ -22,8 +23,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Once a limit is exceeded, every later step fails too, because Jena treats some exceptions as expression errors and
  * would otherwise continue.
+ *
+ * @hidden
  */
-final class Budget {
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
+public final class Budget {
 
     /** Maximum length of a computed string, and maximum digits of a computed number. */
     static final int VALUE_CHARS_MAX = 65_536;
@@ -48,7 +53,7 @@ final class Budget {
      * @param time the time limit, starting now
      * @param timeout creates the error for a query that reaches the time limit
      */
-    Budget(int rowsMax, LongSupplier ticker, Duration time, Supplier<RegistryException> timeout) {
+    public Budget(int rowsMax, LongSupplier ticker, Duration time, Supplier<RegistryException> timeout) {
         this.rowsMax = rowsMax;
         this.ticker = ticker;
         this.timeout = timeout;
@@ -56,7 +61,7 @@ final class Budget {
     }
 
     /** Runs a query, and throws the failure that aborted it, even if Jena has replaced or swallowed that. */
-    <T> T enforce(Supplier<T> query) {
+    public <T> T enforce(Supplier<T> query) {
         T result;
         try {
             result = query.get();
@@ -70,7 +75,7 @@ final class Budget {
     }
 
     /** Creates an execution context that disables all external access and enforces the budget. */
-    Context newContext() {
+    public Context newContext() {
         Context context = ARQ.getContext().copy();
         context.set(ARQ.httpServiceAllowed, false);
         context.set(ARQ.propertyFunctions, false);
@@ -85,12 +90,12 @@ final class Budget {
         return context;
     }
 
-    long nanosLeft() {
+    public long nanosLeft() {
         return endNanos - ticker.getAsLong();
     }
 
     /** Call for every triple, row and character examined. */
-    void step() {
+    public void step() {
         if (isCheckDue()) {
             checkDeadline();
         }
@@ -112,7 +117,7 @@ final class Budget {
     }
 
     /** Call for every row kept in memory. */
-    void retainRow() {
+    public void retainRow() {
         step();
         if (++retainedRows > rowsMax) {
             throw fail(
@@ -151,7 +156,7 @@ final class Budget {
         }
     }
 
-    QueryCancelledException fail(RegistryException reason) {
+    public QueryCancelledException fail(RegistryException reason) {
         if (failure == null) {
             failure = reason;
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.edge.sparql;
+package io.tagbahn.semantics.sparql;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import java.util.Set;
 import org.apache.jena.query.Query;
@@ -29,8 +30,12 @@ import org.apache.jena.vocabulary.XSD;
 
 /**
  * Parses a query and rejects features that could reach outside its dataset, such as SERVICE and extension functions.
+ *
+ * @hidden
  */
-final class CheckedQuery {
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
+public final class CheckedQuery {
 
     /** The casts of SPARQL 1.1, section 17.5, and casts to types derived from those. */
     static final Set<String> CASTS = Set.of(
@@ -52,7 +57,7 @@ final class CheckedQuery {
     /**
      * @throws InvalidArgument with field {@code query}; the reason starts with the line and column if they are known
      */
-    static Query parse(String text) {
+    public static Query parse(String text) {
         Query query;
         try {
             query = QueryFactory.create(text, "urn:tagbahn:", Syntax.syntaxSPARQL_11);
@@ -70,7 +75,7 @@ final class CheckedQuery {
         return query;
     }
 
-    static InvalidArgument tooDeep() {
+    public static InvalidArgument tooDeep() {
         return new InvalidArgument("query", "is nested too deeply");
     }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.server.edge.sparql;
+package io.tagbahn.semantics.sparql;
 
 import java.util.ArrayList;
 import java.util.HashSet;
