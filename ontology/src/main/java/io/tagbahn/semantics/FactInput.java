@@ -5,6 +5,7 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.Literal;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
+import io.tagbahn.model.Term;
 import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.semantics.description.WholeDescriptions;
@@ -86,7 +87,10 @@ final class FactInput {
         return Optional.of(Triple.create(subject, nodes.apply(isType ? Statement.RDF_TYPE : fact.predicate()), object));
     }
 
-    private static Node nodeOf(Literal literal) {
+    static Node nodeOf(Term term) {
+        if (!(term instanceof Literal literal)) {
+            return Vocabulary.node(((Iri) term).value());
+        }
         try {
             return literal.language()
                     .map(language -> NodeFactory.createLiteralLang(literal.lexical(), language))
@@ -97,7 +101,7 @@ final class FactInput {
         }
     }
 
-    private static boolean isComparable(Node literal) {
+    static boolean isComparable(Node literal) {
         return !literal.getLiteralDatatypeURI().equals(UNREADABLE)
                 && literal.getLiteral().isWellFormed()
                 && !isNonFinite(literal.getLiteralValue());

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.model.Degree;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.Term;
+import io.tagbahn.semantics.description.DescriptionText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -71,6 +74,42 @@ final class IndexSearch {
         return result(query, bestFirst(query, patterns, Integer.MAX_VALUE), List.of(), List.of());
     }
 
+    MatchResult select(Providers providers, int tagsMax, Predicate<String> isTag) {
+        Map<String, Match> matches = new LinkedHashMap<>();
+        Set<String> serviceNames = new HashSet<>();
+        for (int i = 0; i < providers.iris().size() && matches.size() < tagsMax; i++) {
+            for (Scored each : selectedBy(providers.iris().get(i))) {
+                String tag = each.match().tag();
+                if (matches.putIfAbsent(tag, new Match(tag, Degree.EXACT, i + 1, List.of())) == null
+                        && each.isService()) {
+                    serviceNames.add(tag);
+                }
+            }
+        }
+        List<String> diagnostics = new ArrayList<>(providers.diagnostics());
+        providers.unknownTerms().forEach((term, warning) -> {
+            if (!isTag.test(term)) {
+                diagnostics.add(warning);
+            }
+        });
+        if (matches.isEmpty() && !providers.iris().isEmpty()) {
+            diagnostics.add("no host offers any value of ?provider, such as "
+                    + DescriptionText.withOriginalNames("<" + providers.iris().get(0) + ">"));
+        }
+        addReasonerDiagnostics(diagnostics);
+        return new MatchResult(
+                matches.values().stream().sorted(Match.BEST_FIRST).toList(), diagnostics, List.of(), serviceNames);
+    }
+
+    private List<Scored> selectedBy(String provider) {
+        try {
+            TagPattern term = new TagPattern.Concept(new Iri(provider));
+            return bestFirst(MatchQuery.of(term), List.of(term), Integer.MAX_VALUE);
+        } catch (InvalidArgument e) {
+            return List.of(); // a rule or the query has made an IRI that no tag can have
+        }
+    }
+
     private MatchResult result(MatchQuery query, List<Scored> best, List<String> diagnostics, List<String> nearMisses) {
         List<Match> matches = new ArrayList<>(best.size());
         Set<String> serviceNames = new HashSet<>();
@@ -106,11 +145,15 @@ final class IndexSearch {
                     .filter(term -> closure.derivation().concludedPredicates().contains(term.value()))
                     .ifPresent(term -> diagnostics.add("a rule concludes statements with " + term
                             + ", but a pattern matches only registered tags; let a rule conclude a type, as in"
-                            + " (?provider rdf:type :concept), and ask for that concept"));
+                            + " (?provider rdf:type :concept), and ask for that concept, or select with SPARQL"));
         }
+        addReasonerDiagnostics(diagnostics);
+        return diagnostics;
+    }
+
+    private void addReasonerDiagnostics(List<String> diagnostics) {
         diagnostics.addAll(closure.derivation().diagnostics());
         closure.facts().ifPresent(facts -> diagnostics.addAll(facts.incomplete()));
-        return diagnostics;
     }
 
     private void warnAbout(Term term, List<String> diagnostics) {

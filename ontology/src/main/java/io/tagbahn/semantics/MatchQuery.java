@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param explain whether each match includes the axioms that led to it
  * @param limit maximum number of matches, best first; 1 to 100,000
  */
-public record MatchQuery(TagPattern pattern, MatchMode mode, boolean subjects, boolean explain, int limit) {
+public record MatchQuery(TagPattern pattern, MatchMode mode, boolean subjects, boolean explain, int limit)
+        implements HostQuery {
 
     public static final int LIMIT_DEFAULT = 10_000;
     public static final int LIMIT_MAX = 100_000;

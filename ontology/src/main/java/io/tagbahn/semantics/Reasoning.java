@@ -4,6 +4,7 @@ package io.tagbahn.semantics;
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
+import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.rules.RuleTerms;
 import io.tagbahn.semantics.rules.StandardRules;
 import io.tagbahn.text.Causes;
@@ -19,13 +20,16 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.rdf.model.Model;
+import org.apache.jena.rdf.model.ModelFactory;
 import org.apache.jena.reasoner.InfGraph;
 import org.apache.jena.reasoner.Reasoner;
 import org.apache.jena.reasoner.rulesys.GenericRuleReasoner;
@@ -48,7 +52,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The reasoner runs once per ontology version, over the ontologies only, unless you add {@link #withTags}.
  * Its conclusions (subclass, subproperty, type,
- * equivalence, inverse, sameAs and the SKOS hierarchy) are compiled into a {@link Closure}, so queries never call Jena.
+ * equivalence, inverse, sameAs and the SKOS hierarchy) are compiled into a {@link Closure}, so only a {@link SparqlSelector} calls Jena.
  * Domain and range assign no types, and {@code owl:imports} is not followed.
  *
  * <p>Jena's types appear here, not in the client's signatures, so that a client that does not infer needs no Jena.
@@ -60,7 +64,11 @@ import org.slf4j.LoggerFactory;
  * <p>A run is stopped at its {@link ReasoningLimits}, except in your own builtins, and in a {@code regex} pattern that
  * backtracks without reading its text. The caller then gets the error up to 10 s late, but the daemon thread runs on.
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class Reasoning {
+
+    /** The maximum size of a file of rules. */
+    public static final int RULES_BYTES_MAX = RulesReader.BYTES_MAX;
 
     private static final Logger log = LoggerFactory.getLogger(Reasoning.class);
 
@@ -154,6 +162,22 @@ public final class Reasoning {
     }
 
     /**
+     * Returns the reasoner that a command line or a configuration names: {@code rdfs}, {@code owl}, or a file of rules.
+     *
+     * @param files reads the file, if the setting names one
+     *
+     * @hidden
+     */
+    @Internal
+    public static Reasoning named(String setting, Function<String, byte[]> files) {
+        return switch (setting.strip().toLowerCase(Locale.ROOT)) {
+            case "rdfs" -> rdfs();
+            case "owl" -> owl();
+            default -> rules(setting, files.apply(setting));
+        };
+    }
+
+    /**
      * Takes the rules, settings and bound schema of Jena's RDFS, OWL, transitive or generic rule reasoner. The reasoner
      * is not modified.
      *
@@ -242,7 +266,6 @@ public final class Reasoning {
      * @hidden
      */
     @Internal
-    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
     public Closure compile(Collection<Ontology> ontologies, OntologyScope scope, MemoryBudget memory) {
         if (readsTags) {
             throw new IllegalStateException(
@@ -252,9 +275,31 @@ public final class Reasoning {
         if (rules.isEmpty()) {
             return Closure.of(all, scope);
         }
-        Derivation derivation = derive(all, scope, new FactInput(List.of(), predicate -> false), terms(), memory);
+        Derivation derivation =
+                derive(all, scope, new FactInput(List.of(), predicate -> false), terms(), memory, Optional.empty());
         derivation.diagnostics().forEach(log::warn);
         return Closure.withDerived(all, scope, derivation);
+    }
+
+    /**
+     * Returns the graph that a {@link SparqlSelector} would query if these ontologies were uploaded and these descriptions were
+     * registered. It needs no registry, so use it to test rules and queries. It implies {@link #withTags}.
+     *
+     * @return a new plain model with the ontologies, the facts and all conclusions, in which each provider has its
+     *     {@linkplain Description#provider generated IRI}
+     * @throws InvalidArgument if a limit is exceeded or a rule fails
+     */
+    public Model infer(Collection<Ontology> ontologies, Collection<Description> descriptions) {
+        List<String> facts = descriptions.stream()
+                .flatMap(description -> description.tags().stream())
+                .filter(TagReasoner::isFact)
+                .map(Tag::spelling)
+                .toList();
+        TagReasoner.Conclusions conclusions = new TagReasoner(this, ontologies, OntologyScope.EVERYTHING)
+                .concludeWithGraph(facts, MemoryBudget.UNLIMITED);
+        conclusions.diagnostics().forEach(log::warn);
+        return ModelFactory.createModelForGraph(
+                conclusions.graph().orElseThrow().graph());
     }
 
     /**
@@ -263,7 +308,6 @@ public final class Reasoning {
      * @hidden
      */
     @Internal
-    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
     public String fingerprint() {
         List<String> parts = new ArrayList<>(List.of("tags " + readsTags + ", model " + hasModel()));
         excluded.forEach(ontology -> parts.add("without " + ontology));
@@ -276,6 +320,23 @@ public final class Reasoning {
                 .forEach(triple -> parts.add(triple.toString().replaceAll("_:\\S+", "_")));
         Collections.sort(parts);
         return OntologyParser.sha256(String.join("\n", parts).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Returns the IRIs that the rules use, except those of RDF, RDFS, OWL, XML Schema and SKOS.
+     *
+     * @hidden
+     */
+    @Internal
+    public Set<String> ruleTerms() {
+        return rules.stream()
+                .flatMap(set -> set.rules().stream())
+                .flatMap(RuleTerms::irisOf)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    ReasoningLimits limits() {
+        return limits;
     }
 
     RuleTerms terms() {
@@ -300,9 +361,18 @@ public final class Reasoning {
         return all;
     }
 
-    /** Runs the reasoner over the {@link #documents} and the facts, and returns the conclusions that they do not state. */
+    /**
+     * Runs the reasoner over the {@link #documents} and the facts, and returns the conclusions that they do not state.
+     *
+     * @param entailed if present, receives all triples, stated and concluded
+     */
     Derivation derive(
-            List<Ontology> documents, OntologyScope scope, FactInput facts, RuleTerms terms, MemoryBudget memory) {
+            List<Ontology> documents,
+            OntologyScope scope,
+            FactInput facts,
+            RuleTerms terms,
+            MemoryBudget memory,
+            Optional<Graph> entailed) {
         List<Ontology> included = included(documents);
         List<String> diagnostics = new ArrayList<>();
         excluded.stream()
@@ -312,7 +382,7 @@ public final class Reasoning {
                 .sorted()
                 .forEachOrdered(diagnostics::add);
         try {
-            List<Axiom> axioms = run(included, scope, facts, memory, diagnostics);
+            List<Axiom> axioms = run(included, scope, facts, memory, diagnostics, entailed);
             return new Derivation(axioms, List.copyOf(diagnostics), terms.concluded());
         } catch (InvalidArgument e) {
             throw hasModel() || included.size() < 2
@@ -333,16 +403,23 @@ public final class Reasoning {
     }
 
     private List<Axiom> run(
-            List<Ontology> all, OntologyScope scope, FactInput facts, MemoryBudget memory, List<String> diagnostics) {
+            List<Ontology> all,
+            OntologyScope scope,
+            FactInput facts,
+            MemoryBudget memory,
+            List<String> diagnostics,
+            Optional<Graph> entailed) {
         DerivedAxioms derived = ReasoningBudget.run(limits, memory, budget -> {
             boolean axiomsSuffice = isRdfs && ReasonerInput.hasNoAxiomAliases(all);
-            List<Node> predicates = axiomsSuffice ? ReasonerInput.AXIOM_PREDICATES : ReasonerInput.ALL_PREDICATES;
+            List<Node> predicates =
+                    axiomsSuffice && entailed.isEmpty() ? ReasonerInput.AXIOM_PREDICATES : ReasonerInput.ALL_PREDICATES;
             Graph data = ReasonerInput.merge(all, predicates, scope, budget);
             facts.addTo(data, predicates, budget);
             Optional<RuleSet> needed = axiomsSuffice ? rules.map(RuleSet::withoutAxiomAliases) : rules;
             SafeBuiltins builtins = new SafeBuiltins(budget);
-            DerivedAxioms result = new DerivedAxioms(
-                    data, needed.isPresent() ? needed.get().bind(data, builtins, budget) : data, budget);
+            Graph inferred = needed.isPresent() ? needed.get().bind(data, builtins, budget) : data;
+            DerivedAxioms result = new DerivedAxioms(data, inferred, budget);
+            entailed.ifPresent(target -> FactGraph.materialize(inferred, target, budget));
             diagnostics.addAll(builtins.diagnostics());
             return result;
         });

@@ -170,6 +170,15 @@ public final class TagIndex {
         return search(WorkLimit.NONE).matchAll(query);
     }
 
+    /**
+     * Returns the tags that providers select. The distance of a match is the position of its provider, starting at 1.
+     *
+     * @param tagsMax no further provider is examined once there are this many tags
+     */
+    public MatchResult select(Providers providers, int tagsMax) {
+        return search(WorkLimit.NONE).select(providers, tagsMax, this::holds);
+    }
+
     /** Returns whether any tag matches. An unknown or ambiguous short name matches nothing. */
     public boolean hasMatch(MatchQuery query) {
         return search(WorkLimit.NONE).hasMatch(query);

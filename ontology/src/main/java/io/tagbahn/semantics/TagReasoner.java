@@ -10,7 +10,10 @@ import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.semantics.rules.RuleTerms;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
+import org.apache.jena.graph.Graph;
+import org.apache.jena.rdf.model.ModelFactory;
 
 /**
  * Runs a reasoner over one version of the ontologies, together with the tags of a namespace. Immutable and thread-safe.
@@ -27,9 +30,14 @@ public final class TagReasoner {
      * @param illTyped the plain tags that were left out, because their literals are not valid for their datatypes, or are NaN or infinite
      * @param incomplete messages about the descriptions that were left out
      * @param diagnostics other messages, such as those about builtins that failed on a value
+     * @param graph present if the run was asked for it
      */
     public record Conclusions(
-            Closure closure, List<String> illTyped, List<String> incomplete, List<String> diagnostics) {}
+            Closure closure,
+            List<String> illTyped,
+            List<String> incomplete,
+            List<String> diagnostics,
+            Optional<FactGraph> graph) {}
 
     private final Reasoning reasoning;
     private final List<Ontology> ontologies;
@@ -79,14 +87,27 @@ public final class TagReasoner {
      * @throws InvalidArgument if a limit is exceeded or a rule fails
      */
     public Conclusions conclude(Collection<String> facts, MemoryBudget memory) {
-        FactInput input = new FactInput(facts, readsPredicate);
+        return conclude(facts, memory, Optional.empty());
+    }
+
+    /** Like {@link #conclude}, but reads every fact, and keeps the graph for selectors. */
+    public Conclusions concludeWithGraph(Collection<String> facts, MemoryBudget memory) {
+        // A model's graph compares literals by value, so a query's 0.40 matches a tag's canonical 0.4.
+        return conclude(
+                facts, memory, Optional.of(ModelFactory.createDefaultModel().getGraph()));
+    }
+
+    private Conclusions conclude(Collection<String> facts, MemoryBudget memory, Optional<Graph> entailed) {
+        FactInput input = new FactInput(facts, entailed.isPresent() ? predicate -> true : readsPredicate);
         try {
-            Reasoning.Derivation derived = reasoning.derive(ontologies, stated.scope(), input, terms, memory);
+            Reasoning.Derivation derived = reasoning.derive(ontologies, stated.scope(), input, terms, memory, entailed);
+            Closure closure = Closure.withFacts(ontologies, stated.scope(), derived, input.types(), input.accepted());
             return new Conclusions(
-                    Closure.withFacts(ontologies, stated.scope(), derived, input.types(), input.accepted()),
+                    closure,
                     input.illTyped(),
                     input.incomplete(),
-                    derived.diagnostics());
+                    derived.diagnostics(),
+                    entailed.map(graph -> new FactGraph(graph, closure, ontologies, reasoning)));
         } catch (InvalidArgument e) {
             throw new InvalidArgument(e.field(), e.reason() + " (tags that state facts: " + facts.size() + ")");
         }

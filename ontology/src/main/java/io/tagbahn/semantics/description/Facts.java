@@ -11,6 +11,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.jena.vocabulary.OWL;
+import org.apache.jena.vocabulary.RDF;
+import org.apache.jena.vocabulary.RDFS;
+import org.apache.jena.vocabulary.SKOS;
+import org.apache.jena.vocabulary.XSD;
 
 /**
  * Tells facts from axioms. A reasoner reads only facts from tags, so that a registration cannot change the schema.
@@ -31,14 +36,12 @@ public final class Facts {
     public static final Iri TYPE = new Iri("https://tagbahn.io/ns#type");
 
     /** Leads from a provider's generated IRI to its original one. */
-    static final Iri SPECIALIZATION_OF = new Iri("http://www.w3.org/ns/prov#specializationOf");
+    public static final Iri SPECIALIZATION_OF = new Iri("http://www.w3.org/ns/prov#specializationOf");
 
     static final Iri FIRST = new Iri(RDF + "first");
     static final Iri REST = new Iri(RDF + "rest");
 
-    /** The last two are those in which the OWL rules, ours and Jena's, keep what they know about the schema. */
-    private static final List<String> SCHEMA_NAMESPACES =
-            List.of(RDF, RDFS, OWL, XSD, SKOS, "urn:tagbahn:reasoning:", "urn:x-hp-");
+    private static final List<String> SCHEMA_NAMESPACES = List.of(RDF, RDFS, OWL, XSD, SKOS);
 
     /** The standard properties and classes that say nothing about the schema. */
     private static final Set<String> DATA_TERMS = Stream.of(
@@ -85,13 +88,18 @@ public final class Facts {
         return isStandard(iri) && !DATA_TERMS.contains(iri) && !iri.startsWith(RDF + "_");
     }
 
-    static boolean isStandard(String iri) {
+    public static boolean isStandard(String iri) {
         for (String namespace : SCHEMA_NAMESPACES) {
             if (iri.startsWith(namespace)) {
                 return true;
             }
         }
-        return false;
+        return isAuxiliary(iri);
+    }
+
+    /** Returns whether a term is one in which the OWL rules, ours or Jena's, keep what they know about the schema. */
+    public static boolean isAuxiliary(String iri) {
+        return iri.startsWith("urn:tagbahn:reasoning:") || iri.startsWith("urn:x-hp-");
     }
 
     /** Returns the IRIs of a statement, without those that the encoding of a description has added. */

@@ -62,6 +62,17 @@ public final class RuleTerms {
         return terms.readsAll ? new RuleTerms(StandardRules.others(rules), /* hasStandardRules= */ true) : terms;
     }
 
+    /** Returns the IRIs in a rule or a part of one, except the standard ones. */
+    public static Stream<String> irisOf(ClauseEntry clause) {
+        if (clause instanceof Rule rule) {
+            return Stream.of(rule.getBody(), rule.getHead()).flatMap(Stream::of).flatMap(RuleTerms::irisOf);
+        }
+        Stream<Node> terms = clause instanceof TriplePattern pattern
+                ? Stream.of(pattern.getSubject(), pattern.getPredicate(), pattern.getObject())
+                : Stream.of(((Functor) clause).getArgs());
+        return terms.filter(Node::isURI).map(Node::getURI).filter(iri -> !Facts.isStandard(iri));
+    }
+
     private void scan(Rule rule) {
         for (ClauseEntry clause : rule.getBody()) {
             if (clause instanceof TriplePattern pattern) {

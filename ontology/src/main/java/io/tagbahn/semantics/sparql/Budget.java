@@ -110,7 +110,7 @@ public final class Budget {
     }
 
     /** Checks the deadline now. Call before an operation that may cost thousands of steps. */
-    void checkDeadline() {
+    public void checkDeadline() {
         if (nanosLeft() <= 0 || Thread.currentThread().isInterrupted()) {
             throw fail(timeout.get());
         }

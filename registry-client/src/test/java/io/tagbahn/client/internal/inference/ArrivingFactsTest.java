@@ -19,6 +19,7 @@ import io.tagbahn.semantics.TagReasoner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -93,7 +94,8 @@ class ArrivingFactsTest {
         FactWarnings warnings = new FactWarnings(client.polling(), logged::add);
 
         for (List<String> incomplete : List.of(List.of("arriving", "hidden"), List.of("hidden"), List.of("hidden"))) {
-            warnings.update(new TagReasoner.Conclusions(Closure.empty(), List.of(), incomplete, List.of("divisor 0")));
+            warnings.update(new TagReasoner.Conclusions(
+                    Closure.empty(), List.of(), incomplete, List.of("divisor 0"), Optional.empty()));
             client.timer.run(FactWarnings.INCOMPLETE_DELAY.minusSeconds(1));
         }
 

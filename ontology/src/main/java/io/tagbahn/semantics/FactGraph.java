@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import io.tagbahn.annotation.Internal;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
+import io.tagbahn.semantics.description.Facts;
+import io.tagbahn.semantics.description.OwnedIri;
+import io.tagbahn.semantics.sparql.Budget;
+import io.tagbahn.text.TermWarnings;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.jena.graph.Graph;
+import org.apache.jena.graph.Node;
+import org.apache.jena.graph.Triple;
+import org.apache.jena.reasoner.rulesys.Functor;
+import org.apache.jena.sparql.core.Var;
+import org.apache.jena.sparql.engine.binding.Binding;
+import org.apache.jena.sparql.engine.binding.BindingBuilder;
+import org.apache.jena.vocabulary.RDF;
+import org.apache.jena.vocabulary.RDFS;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ontologies, the facts and all conclusions of one run of a reasoner, for selectors to query. Immutable and thread-safe.
+ *
+ * <p>The conclusions are materialized, because an inference graph changes when it is read, and so serves only one query at a time.
+ *
+ * @hidden
+ */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
+public final class FactGraph {
+
+    private final Graph graph;
+    private final Closure closure;
+    private final List<Ontology> ontologies;
+    private final ReasoningLimits limits;
+    private final Set<String> ruleTerms;
+
+    /** Built on first use. No lock is needed, because all threads build equal ones. */
+    private volatile @Nullable TermSuggester suggester;
+
+    FactGraph(Graph graph, Closure closure, List<Ontology> ontologies, Reasoning reasoning) {
+        this.graph = graph;
+        this.closure = closure;
+        this.ontologies = ontologies;
+        this.limits = reasoning.limits();
+        this.ruleTerms = reasoning.ruleTerms();
+    }
+
+    /** Copies what an inference graph entails, without the triples in which rules keep their intermediate results. */
+    static void materialize(Graph inferred, Graph target, ReasoningBudget budget) {
+        Map<Node, Node> literals = new HashMap<>();
+        inferred.find()
+                .filterKeep(triple -> termsOf(triple).noneMatch(FactGraph::isAuxiliary))
+                .forEach(triple -> {
+                    budget.charge(1);
+                    Node object = triple.getObject();
+                    if (!triple.getSubject().isLiteral()) {
+                        target.add(
+                                triple.getSubject(),
+                                triple.getPredicate(),
+                                object.isLiteral() ? literals.computeIfAbsent(object, first -> first) : object);
+                    }
+                });
+    }
+
+    private static Stream<Node> termsOf(Triple triple) {
+        return Stream.of(triple.getSubject(), triple.getPredicate(), triple.getObject());
+    }
+
+    private static boolean isAuxiliary(Node term) {
+        return term.isURI() ? Facts.isAuxiliary(term.getURI()) : !term.isConcrete() || Functor.isFunctor(term);
+    }
+
+    Graph graph() {
+        return graph;
+    }
+
+    boolean isInOntology(Triple triple) {
+        return ontologies.stream().anyMatch(ontology -> ontology.graph().contains(triple));
+    }
+
+    public ReasoningLimits limits() {
+        return limits;
+    }
+
+    /**
+     * Runs a selector's query on the calling thread.
+     *
+     * @throws InvalidArgument if the query exceeds the budget or fails
+     */
+    public Providers select(SparqlSelector selector, Budget budget) {
+        BindingBuilder builder = Binding.builder();
+        selector.boundTerms().forEach((variable, term) -> builder.add(Var.alloc(variable), FactInput.nodeOf(term)));
+        Binding values = builder.build();
+        Set<Node> found = budget.enforce(() -> {
+            budget.checkDeadline();
+            return selector.query().run(graph, values, budget);
+        });
+        Map<String, String> unknownTerms = new TreeMap<>();
+        List<String> diagnostics = new ArrayList<>();
+        Set<String> terms = selector.terms();
+        for (String term : terms) {
+            if (!knows(term)) {
+                unknownTerms.put(term, unknown(term));
+            } else if (!terms.contains(Facts.SPECIALIZATION_OF.value()) && isOriginalName(term)) {
+                diagnostics.add(TermWarnings.about(
+                        term,
+                        "has a generated IRI in each of its descriptions; to match it, write ?provider "
+                                + Facts.SPECIALIZATION_OF.ntriples() + " <" + term + ">"));
+            } else if (closure.defines(term) && !Vocabulary.isReserved(term)) {
+                closure.concepts().deprecation(new Iri(term)).ifPresent(diagnostics::add);
+            }
+        }
+        selector.query().classes(values).stream()
+                .filter(this::lacksInstancesOfSubclasses)
+                .forEach(type -> diagnostics.add(TermWarnings.about(
+                        type.getURI(),
+                        "has subclasses whose instances the query misses; add @include <RDFS>. to the rules")));
+        if (found.stream().anyMatch(Node::isLiteral)) {
+            diagnostics.add("some values of ?provider are literals, which select no host");
+        }
+        return new Providers(
+                found.stream().filter(Node::isURI).map(Node::getURI).toList(), unknownTerms, diagnostics);
+    }
+
+    private boolean knows(String iri) {
+        Node term = Vocabulary.node(iri);
+        return Facts.isStandard(iri)
+                || closure.defines(iri)
+                || ruleTerms.contains(iri)
+                || graph.contains(Node.ANY, term, Node.ANY)
+                || graph.contains(Node.ANY, Node.ANY, term)
+                || graph.contains(term, Node.ANY, Node.ANY);
+    }
+
+    private String unknown(String iri) {
+        TermSuggester known = suggester;
+        if (known == null) {
+            known = new TermSuggester(graph.stream()
+                    .flatMap(FactGraph::termsOf)
+                    .filter(Node::isURI)
+                    .map(Node::getURI)
+                    .distinct()
+                    .filter(term -> OwnedIri.parse(term).isEmpty() && !PlainNames.isTerm(term))
+                    .toList());
+            suggester = known;
+        }
+        return TermWarnings.about(
+                iri,
+                "is unknown: no ontology and no tag has it"
+                        + known.nearest(iri)
+                                .map(meant -> "; did you mean " + meant + "?")
+                                .orElse(""));
+    }
+
+    private boolean isOriginalName(String iri) {
+        return graph.contains(Node.ANY, Vocabulary.node(Facts.SPECIALIZATION_OF.value()), Vocabulary.node(iri));
+    }
+
+    /** Tries one instance of each subclass, which shows whether the rules know the hierarchy. */
+    private boolean lacksInstancesOfSubclasses(Node type) {
+        return !Vocabulary.isReserved(type.getURI())
+                && graph.stream(Node.ANY, RDFS.Nodes.subClassOf, type)
+                        .flatMap(axiom ->
+                                graph.find(Node.ANY, RDF.Nodes.type, axiom.getSubject()).nextOptional().stream())
+                        .anyMatch(instance -> !graph.contains(instance.getSubject(), RDF.Nodes.type, type));
+    }
+}

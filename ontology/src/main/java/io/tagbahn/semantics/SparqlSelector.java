@@ -1,0 +1,279 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import io.tagbahn.annotation.Internal;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.Literal;
+import io.tagbahn.model.Tag;
+import io.tagbahn.model.Term;
+import io.tagbahn.semantics.sparql.BoundValues;
+import io.tagbahn.semantics.sparql.CheckedQuery;
+import io.tagbahn.semantics.sparql.ProviderQuery;
+import io.tagbahn.text.BadTextFile;
+import io.tagbahn.text.TextFile;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A SPARQL query that selects hosts, with values for its variables. Immutable and thread-safe.
+ *
+ * <pre>{@code
+ * SparqlSelector cheapest = SparqlSelector.read(Path.of("cheapest.rq"));
+ * copy.select(cheapest.with("days", 2).withTurtle("currency", ":EUR"));
+ * }</pre>
+ *
+ * <p>Jena's ARQ runs the query in the client, over the ontologies, the facts and the conclusions of a reasoner that {@linkplain
+ * Reasoning#withTags reads the tags}. Each value of {@code ?provider} selects the hosts that a lookup of that term finds.
+ * {@code ORDER BY} orders the answer, and the outer {@code LIMIT} counts only providers that have a host that can take calls.
+ *
+ * <p>The query is a {@code SELECT} of SPARQL 1.1 without {@code SERVICE}, {@code FROM}, {@code GRAPH}, {@code NOW()}, an outer
+ * {@code OFFSET} or extension functions.
+ */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
+public final class SparqlSelector implements HostQuery {
+
+    /** The maximum size of a query. */
+    public static final int BYTES_MAX = 65_536;
+
+    /** Stands for a query without a file in error messages. */
+    private static final String UNNAMED = "query";
+
+    private static final int NAME_CHARS_MAX = 200;
+    private static final Pattern PROLOGUE = Pattern.compile("(?i)^(?:\\s++|#.*+|(?:PREFIX|BASE)[^>]*+>)*+");
+
+    private final String source;
+    private final String text;
+    private final ProviderQuery query;
+    private final SortedMap<String, Term> values;
+    private final int hash;
+
+    private SparqlSelector(String source, String text, ProviderQuery query, SortedMap<String, Term> values) {
+        this.source = source;
+        this.text = text;
+        this.query = query;
+        this.values = values;
+        this.hash = Objects.hash(text, List.copyOf(values.values()));
+    }
+
+    /**
+     * Reads a query from a file in UTF-8 or UTF-16.
+     *
+     * @throws InvalidArgument if the file is unreadable, or the query is invalid or does not select {@code ?provider}. The
+     *     field is the file's name, and the reason of a syntax error starts with its line.
+     * @throws IllegalStateException if Jena is not on the class path
+     */
+    public static SparqlSelector read(Path file) {
+        try {
+            return parse(file.toString(), TextFile.readBytes(file, BYTES_MAX));
+        } catch (BadTextFile e) {
+            throw new InvalidArgument(file.toString(), e.reason());
+        }
+    }
+
+    /** Like {@link #read}, for the text of a query. The field of an error is {@code query}. */
+    public static SparqlSelector parse(String text) {
+        return parse(UNNAMED, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Like {@link #read}, for a document in memory.
+     *
+     * @param name identifies the query in messages, and in the registry's record of callers
+     */
+    public static SparqlSelector parse(String name, byte[] document) {
+        Jena.start();
+        try {
+            String text = TextFile.read(name, new ByteArrayInputStream(document), BYTES_MAX)
+                    .textWithLineFeeds();
+            return new SparqlSelector(name, text, new ProviderQuery(text), new TreeMap<>());
+        } catch (BadTextFile e) {
+            throw new InvalidArgument(name, e.reason());
+        } catch (InvalidArgument e) {
+            throw e.at(name);
+        } catch (StackOverflowError e) {
+            throw CheckedQuery.tooDeep().at(name);
+        }
+    }
+
+    /**
+     * Returns a selector in which a variable has this value, instead of any earlier one. The value is bound as an RDF term, so
+     * it cannot change the query.
+     *
+     * @param variable its name, with or without the question mark
+     * @param value an {@link Iri}, a {@link Literal}, a Jena {@code RDFNode} or {@code Node}, a {@code URI}, a number, a {@code Boolean}, an
+     *     {@code Instant}, a {@code LocalDate}, or a {@code String}, which is always a literal
+     * @throws InvalidArgument if the query lacks the variable or sets it itself, or if the value is invalid
+     */
+    public SparqlSelector with(String variable, Object value) {
+        Objects.requireNonNull(value, "value");
+        return bind(variable, () -> BoundValues.toTerm(value));
+    }
+
+    /** Like {@link #with}, for a term in Turtle's syntax with the query's prefixes, such as {@code :EUR} or {@code 0.25}. */
+    public SparqlSelector withTurtle(String variable, String term) {
+        return bind(variable, () -> query.parseTerm(checkLength(term)));
+    }
+
+    /**
+     * Binds the values of a command line or a configuration, which must be {@linkplain #requireComplete complete}.
+     *
+     * @hidden
+     */
+    @Internal
+    public SparqlSelector withTurtle(Map<String, String> terms) {
+        SparqlSelector bound = this;
+        for (Map.Entry<String, String> term : terms.entrySet()) {
+            bound = bound.withTurtle(term.getKey(), term.getValue());
+        }
+        return bound.requireComplete();
+    }
+
+    private SparqlSelector bind(String variable, Supplier<Term> value) {
+        String name = variable.startsWith("?") || variable.startsWith("$") ? variable.substring(1) : variable;
+        try {
+            query.checkBindable(name);
+            Term term = value.get();
+            checkLength(term.ntriples());
+            if (term instanceof Literal && !FactInput.isComparable(FactInput.nodeOf(term))) {
+                throw new InvalidArgument("value", term.ntriples() + " is ill-typed, NaN or infinite");
+            }
+            SortedMap<String, Term> more = new TreeMap<>(values);
+            more.put(name, term);
+            return new SparqlSelector(source, text, query, more);
+        } catch (InvalidArgument e) {
+            throw new InvalidArgument(source, "cannot bind ?" + name + ": " + e.reason());
+        }
+    }
+
+    private static String checkLength(String value) {
+        if (value.length() > Tag.BYTES_MAX) {
+            throw new InvalidArgument("value", "the value is longer than " + Tag.BYTES_MAX + " characters");
+        }
+        return value;
+    }
+
+    /** Returns the text of the query, without the values. */
+    public String text() {
+        return text;
+    }
+
+    /**
+     * Returns this selector, or throws {@link InvalidArgument} if a variable that no pattern binds has no value.
+     *
+     * @hidden
+     */
+    @Internal
+    public SparqlSelector requireComplete() {
+        query.unboundVariable(values.keySet()).ifPresent(variable -> {
+            throw new InvalidArgument(
+                    source,
+                    "?" + variable
+                            + " has no value, and only a filter or another expression uses it; bind a value to it, or correct its name");
+        });
+        return this;
+    }
+
+    /**
+     * Returns the name of the file without its directory, or else the start of the query on one line.
+     *
+     * @hidden
+     */
+    @Internal
+    public String name() {
+        if (!source.equals(UNNAMED)) {
+            return source.substring(Math.max(source.lastIndexOf('/'), source.lastIndexOf('\\')) + 1);
+        }
+        String line = PROLOGUE.matcher(text).replaceFirst("").strip().replaceAll("\\s+", " ");
+        return line.codePointCount(0, line.length()) <= NAME_CHARS_MAX
+                ? line
+                : line.substring(0, line.offsetByCodePoints(0, NAME_CHARS_MAX)) + "...";
+    }
+
+    /**
+     * Returns the values in Turtle's syntax, by variable.
+     *
+     * @hidden
+     */
+    @Internal
+    public SortedMap<String, String> values() {
+        SortedMap<String, String> turtle = new TreeMap<>();
+        values.forEach((variable, term) -> turtle.put(variable, query.format(FactInput.nodeOf(term))));
+        return turtle;
+    }
+
+    /**
+     * Returns the IRIs in the query and among its values.
+     *
+     * @hidden
+     */
+    @Internal
+    public Set<String> terms() {
+        Set<String> iris = new TreeSet<>(query.iris());
+        values.values().stream().filter(Iri.class::isInstance).forEach(term -> iris.add(((Iri) term).value()));
+        return iris;
+    }
+
+    /**
+     * Returns the outer {@code LIMIT}, or {@link Integer#MAX_VALUE}.
+     *
+     * @hidden
+     */
+    @Internal
+    public int limit() {
+        return query.limit();
+    }
+
+    /**
+     * Returns a digest of the text and the values, which is the same in every process.
+     *
+     * @hidden
+     */
+    @Internal
+    public String fingerprint() {
+        StringBuilder all = new StringBuilder(text);
+        values.forEach((variable, term) -> all.append('\0').append(variable).append(term.ntriples()));
+        return OntologyParser.sha256(all.toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    ProviderQuery query() {
+        return query;
+    }
+
+    Map<String, Term> boundTerms() {
+        return values;
+    }
+
+    /** Two selectors are equal if their texts and their values are. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof SparqlSelector selector && values.equals(selector.values) && text.equals(selector.text);
+    }
+
+    @Override
+    public int hashCode() {
+        return hash;
+    }
+
+    /** Returns a short form for messages, such as {@code cheapest.rq with currency=:EUR, days=2}. */
+    @Override
+    public String toString() {
+        return values.isEmpty()
+                ? name()
+                : values().entrySet().stream()
+                        .map(Object::toString)
+                        .collect(Collectors.joining(", ", name() + " with ", ""));
+    }
+}

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics.sparql;
+
+import io.tagbahn.annotation.Internal;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.Literal;
+import io.tagbahn.model.Term;
+import io.tagbahn.semantics.description.Facts;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.net.URI;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.jena.graph.Node;
+import org.apache.jena.rdf.model.RDFNode;
+import org.apache.jena.riot.system.ErrorHandlerFactory;
+import org.apache.jena.riot.system.PrefixMapFactory;
+import org.apache.jena.riot.tokens.Tokenizer;
+import org.apache.jena.riot.tokens.TokenizerText;
+import org.apache.jena.shared.PrefixMapping;
+
+/**
+ * Converts the values of a selector's variables to RDF terms.
+ *
+ * @hidden
+ */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
+public final class BoundValues {
+
+    private static final Map<Class<?>, String> XSD_TYPES = Map.of(
+            String.class,
+            "string",
+            Boolean.class,
+            "boolean",
+            Integer.class,
+            "integer",
+            Long.class,
+            "integer",
+            Short.class,
+            "integer",
+            BigInteger.class,
+            "integer",
+            Double.class,
+            "double",
+            Float.class,
+            "float",
+            Instant.class,
+            "dateTime",
+            LocalDate.class,
+            "date");
+
+    private BoundValues() {}
+
+    /** @throws InvalidArgument if no IRI or literal stands for the value */
+    public static Term toTerm(Object value) {
+        if (value instanceof Term term) {
+            return term;
+        } else if (value instanceof RDFNode node) {
+            return toTerm(node.asNode());
+        } else if (value instanceof URI || (value instanceof Node node && node.isURI())) {
+            return new Iri(value.toString());
+        } else if (value instanceof Node node && node.isLiteral()) {
+            return new Literal(
+                    node.getLiteralLexicalForm(),
+                    new Iri(node.getLiteralDatatypeURI()),
+                    Optional.of(node.getLiteralLanguage()).filter(language -> !language.isEmpty()));
+        } else if (value instanceof BigDecimal decimal) {
+            return Literal.of(decimal.toPlainString(), new Iri(Facts.XSD + "decimal"));
+        }
+        String type = XSD_TYPES.get(value.getClass());
+        if (type == null) {
+            throw new InvalidArgument(
+                    "value",
+                    "a " + value.getClass().getSimpleName() + " is not an IRI or a literal; pass an Iri or a Literal");
+        }
+        return Literal.of(value.toString(), new Iri(Facts.XSD + type));
+    }
+
+    static Term parse(String turtle, PrefixMapping prefixes) {
+        Node node;
+        try {
+            Tokenizer tokens = TokenizerText.create()
+                    .fromString(turtle)
+                    .errorHandler(ErrorHandlerFactory.errorHandlerExceptions())
+                    .build();
+            node = tokens.hasNext() ? tokens.next().asNode(PrefixMapFactory.create(prefixes)) : null;
+            node = tokens.hasNext() ? null : node;
+        } catch (RuntimeException e) {
+            node = null; // the advice below helps more than the tokenizer's message
+        }
+        if (node == null || !(node.isURI() || node.isLiteral())) {
+            throw new InvalidArgument(
+                    "value",
+                    "'" + turtle + "' is not one Turtle term; write a number, true, false, \"text\" in quotes,"
+                            + " an <IRI>, or a name with a prefix that the query declares");
+        }
+        return toTerm(node);
+    }
+}

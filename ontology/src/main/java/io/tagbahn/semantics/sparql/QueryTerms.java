@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics.sparql;
+
+import io.tagbahn.model.InvalidArgument;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.jena.graph.Node;
+import org.apache.jena.graph.Triple;
+import org.apache.jena.sparql.algebra.Op;
+import org.apache.jena.sparql.algebra.OpVisitorBase;
+import org.apache.jena.sparql.algebra.op.OpBGP;
+import org.apache.jena.sparql.algebra.op.OpExtend;
+import org.apache.jena.sparql.algebra.op.OpGraph;
+import org.apache.jena.sparql.algebra.op.OpGroup;
+import org.apache.jena.sparql.algebra.op.OpOrder;
+import org.apache.jena.sparql.algebra.op.OpPath;
+import org.apache.jena.sparql.algebra.op.OpTable;
+import org.apache.jena.sparql.algebra.walker.Walker;
+import org.apache.jena.sparql.core.Var;
+import org.apache.jena.sparql.expr.E_Now;
+import org.apache.jena.sparql.expr.ExprAggregator;
+import org.apache.jena.sparql.expr.ExprFunction0;
+import org.apache.jena.sparql.expr.ExprList;
+import org.apache.jena.sparql.expr.ExprVar;
+import org.apache.jena.sparql.expr.ExprVisitor;
+import org.apache.jena.sparql.expr.ExprVisitorBase;
+import org.apache.jena.sparql.expr.NodeValue;
+import org.apache.jena.sparql.path.P_NegPropSet;
+import org.apache.jena.sparql.path.P_Path0;
+import org.apache.jena.sparql.path.P_Path1;
+import org.apache.jena.sparql.path.P_Path2;
+import org.apache.jena.sparql.path.Path;
+import org.apache.jena.vocabulary.RDF;
+
+/** The variables and IRIs of a selector's query, including those in subqueries and in {@code EXISTS}. Immutable once constructed. */
+final class QueryTerms extends OpVisitorBase {
+
+    /** The variables of triple patterns. */
+    final Set<String> matched = new TreeSet<>();
+
+    /** The variables that {@code AS} or {@code VALUES} sets. */
+    final Set<String> assigned = new TreeSet<>();
+
+    /** The variables of expressions. */
+    final Set<String> read = new TreeSet<>();
+
+    final Set<String> iris = new TreeSet<>();
+
+    /** The objects of the patterns with {@code rdf:type}. */
+    final Set<Node> classes = new LinkedHashSet<>();
+
+    private final ExprVisitor expressions = new ExprVisitorBase() {
+        @Override
+        public void visit(ExprVar variable) {
+            note(variable.asVar(), read);
+        }
+
+        @Override
+        public void visit(NodeValue constant) {
+            note(constant.asNode(), read);
+        }
+
+        @Override
+        public void visit(ExprFunction0 function) {
+            if (function instanceof E_Now) {
+                throw new InvalidArgument(
+                        "query",
+                        "NOW() is not supported, because a query runs again only when the facts change;"
+                                + " bind the time to a variable instead");
+            }
+        }
+    };
+
+    QueryTerms(Op algebra) {
+        Walker.walk(algebra, this, expressions);
+    }
+
+    private void note(Node term, Set<String> variables) {
+        if (term.isURI()) {
+            iris.add(term.getURI());
+        } else if (Var.isNamedVar(term)) {
+            variables.add(term.getName());
+        }
+    }
+
+    @Override
+    public void visit(OpBGP patterns) {
+        for (Triple pattern : patterns.getPattern()) {
+            note(pattern.getSubject(), matched);
+            note(pattern.getPredicate(), matched);
+            note(pattern.getObject(), matched);
+            if (pattern.getPredicate().equals(RDF.Nodes.type)) {
+                classes.add(pattern.getObject());
+            }
+        }
+    }
+
+    @Override
+    public void visit(OpPath path) {
+        note(path.getTriplePath().getSubject(), matched);
+        notePath(path.getTriplePath().getPath());
+        note(path.getTriplePath().getObject(), matched);
+    }
+
+    private void notePath(Path path) {
+        if (path instanceof P_Path0 link) {
+            note(link.getNode(), matched);
+        } else if (path instanceof P_Path1 unary) {
+            notePath(unary.getSubPath());
+        } else if (path instanceof P_Path2 binary) {
+            notePath(binary.getLeft());
+            notePath(binary.getRight());
+        } else if (path instanceof P_NegPropSet negated) {
+            negated.getNodes().forEach(this::notePath);
+        }
+    }
+
+    @Override
+    public void visit(OpTable values) {
+        values.getTable().getVars().forEach(variable -> note(variable, assigned));
+        values.getTable().rows().forEachRemaining(row -> row.forEach((variable, value) -> note(value, assigned)));
+    }
+
+    @Override
+    public void visit(OpExtend bind) {
+        bind.getVarExprList().getVars().forEach(variable -> note(variable, assigned));
+    }
+
+    // Jena's walker skips ORDER BY and GROUP BY expressions.
+    @Override
+    public void visit(OpOrder order) {
+        order.getConditions().forEach(condition -> Walker.walk(condition.getExpression(), this, expressions));
+    }
+
+    @Override
+    public void visit(OpGroup group) {
+        group.getGroupVars().forEachExpr((variable, expression) -> {
+            note(variable, assigned);
+            Walker.walk(expression, this, expressions);
+        });
+        for (ExprAggregator aggregate : group.getAggregators()) {
+            ExprList arguments = aggregate.getAggregator().getExprList();
+            if (arguments != null) {
+                arguments.forEach(argument -> Walker.walk(argument, this, expressions));
+            }
+        }
+    }
+
+    @Override
+    public void visit(OpGraph graph) {
+        throw new InvalidArgument("query", "GRAPH is not supported, because a selector reads one graph; remove it");
+    }
+}
