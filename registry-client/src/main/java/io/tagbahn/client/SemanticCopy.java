@@ -18,12 +18,16 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.Jena;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.Reasoning;
+import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +73,12 @@ public final class SemanticCopy implements AutoCloseable {
     /** The most queries whose hosts are watched. Beyond it, the least recently used query is evicted. */
     static final int LIVE_QUERIES_MAX = 1_000;
 
+    /** The most selectors among them that nobody follows. There are fewer, because each runs again when a fact changes. */
+    static final int LIVE_SELECTORS_MAX = 100;
+
+    /** The most tags in the results of those selectors, apart from the newest. */
+    private static final int SELECTED_TAGS_MAX = 20_000;
+
     /** Queue capacity of the thread: a few tasks per query and per namespace. */
     private static final int WAITING_MAX = 10 * LIVE_QUERIES_MAX;
 
@@ -90,7 +100,7 @@ public final class SemanticCopy implements AutoCloseable {
     /** Runs the queries that have no result in memory because the copy is failing. The registry may be back already. */
     private final RegistryIndex direct;
 
-    private final Map<MatchQuery, LiveQuery> liveQueries = new ConcurrentHashMap<>();
+    private final Map<HostQuery, LiveQuery> liveQueries = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> ready;
     private final Runnable closing = this::close;
     private volatile boolean closed;
@@ -182,6 +192,23 @@ public final class SemanticCopy implements AutoCloseable {
     }
 
     /**
+     * Finds the live instances of the providers that a SPARQL query selects, in the query's order. The query runs again only
+     * after the facts or the conclusions have changed. The first selector makes the reasoner keep its graph in memory.
+     *
+     * @throws InvalidArgument if the reasoner does not {@linkplain Reasoning#withTags read the tags}, a variable lacks a value, or
+     *     the query exceeds the reasoner's limits and has no earlier result
+     * @throws RegistryException as {@link #discover(MatchQuery)} does
+     */
+    public SemanticAnswer select(SparqlSelector selector) {
+        return runtime.awaitQuery(resolve(ontologies.requireRunnable(selector)));
+    }
+
+    /** The asynchronous form of {@link #select}. It throws at once if the selector cannot run. */
+    public CompletionStage<SemanticAnswer> selectAsync(SparqlSelector selector) {
+        return runtime.callbacks().on(resolve(ontologies.requireRunnable(selector)));
+    }
+
+    /**
      * The reason why the reasoner failed on the registry's current ontologies or facts, if it did.
      *
      * <p>Until a later run succeeds, results come from the last version that worked, are {@linkplain
@@ -191,7 +218,7 @@ public final class SemanticCopy implements AutoCloseable {
         return tags.reasoningFailure();
     }
 
-    private CompletableFuture<SemanticAnswer> resolve(MatchQuery query) {
+    private CompletableFuture<SemanticAnswer> resolve(HostQuery query) {
         if (closed) {
             return CompletableFuture.failedFuture(closedFailure());
         }
@@ -219,15 +246,20 @@ public final class SemanticCopy implements AutoCloseable {
             return CompletableFuture.completedFuture(answer.get());
         }
         try {
-            ontologies
-                    .latest()
-                    .closure()
-                    .ifPresent(
-                            closure -> closure.concepts().resolve(live.query().pattern()));
+            if (live.query() instanceof MatchQuery query) {
+                ontologies
+                        .latest()
+                        .closure()
+                        .ifPresent(closure -> closure.concepts().resolve(query.pattern()));
+            }
         } catch (InvalidArgument e) {
             return CompletableFuture.failedFuture(e); // an unknown name needs no call
         }
         return runtime.whileOpen(() -> direct.answer(live.query()));
+    }
+
+    void requireRunnable(HostQuery query) {
+        ontologies.requireRunnable(query);
     }
 
     ClientRuntime runtime() {
@@ -235,7 +267,7 @@ public final class SemanticCopy implements AutoCloseable {
     }
 
     /** Delivers a query's result and its changes until the watch is closed. The query is not evicted meanwhile. */
-    Watch follow(MatchQuery query, LiveQuery.Follower follower) {
+    Watch follow(HostQuery query, LiveQuery.Follower follower) {
         if (closed) {
             throw closedFailure();
         }
@@ -249,19 +281,28 @@ public final class SemanticCopy implements AutoCloseable {
         use.start();
         return new Watch(() -> {
             use.close();
-            live.removeFollower(follower);
+            synchronized (liveQueries) {
+                live.removeFollower(follower);
+                if (query instanceof SparqlSelector && !live.hasFollowers()) {
+                    evict(live); // so that the graph can be freed
+                }
+            }
             follower.delivery().closed();
         });
     }
 
-    private LiveQuery liveQuery(MatchQuery query) {
+    private LiveQuery liveQuery(HostQuery query) {
         LiveQuery known = liveQueries.get(query);
         if (known != null) {
             return known;
         }
+        if (query instanceof SparqlSelector) {
+            makeRoomForSelector();
+        }
         makeRoom();
         LiveQuery live = liveQueries.computeIfAbsent(
-                query, first -> new LiveQuery(runtime, ontologies.cacheKey(query), data, cache, reports, thread));
+                query,
+                first -> new LiveQuery(runtime, query, ontologies.cacheKey(query), data, cache, reports, thread));
         live.refreshSoon();
         return live;
     }
@@ -277,6 +318,19 @@ public final class SemanticCopy implements AutoCloseable {
         }
     }
 
+    private void makeRoomForSelector() {
+        synchronized (liveQueries) {
+            List<LiveQuery> selectors = new ArrayList<>(liveQueries.values());
+            selectors.removeIf(live -> !(live.query() instanceof SparqlSelector) || live.hasFollowers());
+            while (selectors.size() >= LIVE_SELECTORS_MAX
+                    || selectors.stream().mapToLong(LiveQuery::size).sum() > SELECTED_TAGS_MAX) {
+                LiveQuery oldest = Collections.min(selectors, Comparator.comparingLong(LiveQuery::usedNanos));
+                selectors.remove(oldest);
+                evict(oldest);
+            }
+        }
+    }
+
     private void evict(LiveQuery oldest) {
         if (liveQueries.remove(oldest.query(), oldest)) {
             oldest.close();
@@ -287,7 +341,7 @@ public final class SemanticCopy implements AutoCloseable {
         }
     }
 
-    private void refresh(MatchQuery query) {
+    private void refresh(HostQuery query) {
         LiveQuery live = liveQueries.get(query);
         if (live != null) {
             live.refreshSoon();

@@ -11,10 +11,12 @@ import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.Jena;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.Reasoning;
+import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -156,12 +158,29 @@ public final class SemanticIndex {
         return client.callbacks().on(answer(query));
     }
 
+    /**
+     * Finds the live instances of the providers that a SPARQL query selects, in the query's order. The query runs again only
+     * after the facts or the conclusions have changed. The first selector makes the reasoner keep its graph in memory.
+     *
+     * @throws InvalidArgument if the reasoner does not {@linkplain Reasoning#withTags read the tags}, a variable lacks a value, or
+     *     the query exceeds the reasoner's limits and has no earlier result
+     * @throws RegistryException as {@link #discover(MatchQuery)} does
+     */
+    public SemanticAnswer select(SparqlSelector selector) {
+        return client.awaitQuery(answer(ontologies.requireRunnable(selector)));
+    }
+
+    /** The asynchronous form of {@link #select}. It throws at once if the selector cannot run. */
+    public CompletionStage<SemanticAnswer> selectAsync(SparqlSelector selector) {
+        return client.callbacks().on(answer(ontologies.requireRunnable(selector)));
+    }
+
     /** Identifies the set of ontologies that the last query used. */
     public String ontologyVersion() {
         return ontologies.latest().requireVersion();
     }
 
-    private CompletableFuture<SemanticAnswer> answer(MatchQuery query) {
+    private CompletableFuture<SemanticAnswer> answer(HostQuery query) {
         return reports.reportIfDue(query, client.whileOpen(() -> lookups.answer(query)))
                 .thenApply(answer -> {
                     reports.selected(query, answer);

@@ -11,7 +11,8 @@ import java.util.List;
  *
  * @param tag the tag in canonical spelling
  * @param degree how the tag relates to the query
- * @param distance fewest axiom steps from the query to the tag; equivalences count as 0
+ * @param distance fewest axiom steps from the query to the tag; equivalences count as 0. For a SPARQL selector, the
+ *     position of the tag's provider in the answer, starting at 0
  * @param explanation the axioms on the path from the query to the tag, one per element, in N-Triples terms; empty if
  *     the terms are identical or no explanation was requested. If the reasoner reads the tags, those about the subject of
  *     a derived step follow, each with the comment {@code # tag}

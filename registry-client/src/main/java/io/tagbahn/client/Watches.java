@@ -17,6 +17,7 @@ import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPeers;
+import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import java.time.Duration;
 import java.util.List;
@@ -85,6 +86,11 @@ public final class Watches {
         return new RegistryClient(copy.runtime());
     }
 
+    /** Throws if a copy cannot run a query, so that the application hears of it before any thread has started. */
+    public static void requireRunnable(SemanticCopy copy, HostQuery query) {
+        copy.requireRunnable(query);
+    }
+
     /**
      * Watches a query that a copy answers.
      *
@@ -93,7 +99,7 @@ public final class Watches {
      */
     public Watch watch(
             SemanticCopy copy,
-            MatchQuery query,
+            HostQuery query,
             Duration gracePeriod,
             WatchListener<SemanticAnswer> listener,
             Consumer<Set<InstanceId>> onRejected) {

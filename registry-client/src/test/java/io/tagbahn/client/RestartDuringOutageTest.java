@@ -37,7 +37,10 @@ class RestartDuringOutageTest {
             client -> Caller.of(
                     client,
                     new CallTarget.Queried(InstanceQuery.builder().all("acme").build())),
-            client -> Caller.of(SemanticCopy.of(client, rules("").withTags()), FAST_PAYMENT));
+            client -> Caller.of(SemanticCopy.of(client, rules("").withTags()), FAST_PAYMENT),
+            client -> Caller.of(
+                    SemanticCopy.of(client, rules("").withTags()),
+                    TestShop.selector("{ ?provider :settlementDays ?days } ORDER BY ?days LIMIT 1")));
 
     private static TcpProxy link;
     private static RegistryClientConfig config;

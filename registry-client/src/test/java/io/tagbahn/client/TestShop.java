@@ -3,9 +3,11 @@ package io.tagbahn.client;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Iri;
+import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.Reasoning;
+import io.tagbahn.semantics.SparqlSelector;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -52,6 +54,25 @@ public final class TestShop {
 
     public static String[] provider(String name, int settlementDays) {
         return new String[] {fact(":" + name + " a :payment"), fact(":" + name + " :settlementDays " + settlementDays)};
+    }
+
+    /** Returns the tags of a description. */
+    public static String[] offer(String name, int fee) {
+        String turtle = ":" + name + " a :payment, :card ; :offers [ :fee " + fee + " ] .";
+        return Description.read("offer.ttl", utf8(turtle)).tags().stream()
+                .map(tag -> tag.spelling())
+                .toArray(String[]::new);
+    }
+
+    public static SparqlSelector selector(String where) {
+        return SparqlSelector.parse("PREFIX : <" + NS + "> SELECT ?provider " + where);
+    }
+
+    /** Selects the cheapest offers up to the fee {@code ?max}, which is 100 until it is bound again. */
+    public static SparqlSelector cheapest(int limit) {
+        return selector("{ ?provider a :payment ; :offers [ :fee ?fee ] FILTER (?fee <= ?max) } ORDER BY ?fee LIMIT "
+                        + limit)
+                .with("max", 100);
     }
 
     public static List<Integer> ports(SemanticAnswer answer) {

@@ -8,6 +8,7 @@ import io.tagbahn.semantics.OntologyReader;
 import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.SourceFormat;
+import io.tagbahn.semantics.SparqlSelector;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -38,6 +39,7 @@ final class WithoutJena {
                 () -> SemanticCopy.of(registry),
                 () -> SemanticIndex.over(registry),
                 () -> Reasoning.owl(),
+                () -> SparqlSelector.parse("SELECT ?provider {}"),
                 () -> Reasoning.rules(Path.of("shop.rules")),
                 () -> new OntologyReader(),
                 () -> new OntologyParser().parse(new Iri(tag), RdfFormat.TURTLE, new byte[0]));

@@ -5,6 +5,7 @@ import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.SparqlSelector;
 import java.util.List;
 
 /** Selects the instances to call: by service name, by tags or by semantic query. */
@@ -39,6 +40,14 @@ public sealed interface CallTarget {
         @Override
         public String toString() {
             return query.pattern().spelling();
+        }
+    }
+
+    /** The instances that a SPARQL query selects. Only a caller or a watch over a {@code SemanticCopy} has such a target. */
+    record Selected(SparqlSelector selector) implements CallTarget {
+        @Override
+        public String toString() {
+            return selector.toString();
         }
     }
 

@@ -8,12 +8,15 @@ import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unreachable;
+import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -122,10 +125,35 @@ public final class Caller implements AutoCloseable {
             CallerConfig config,
             Function<Throwable, FailureKind> kinds,
             CallListener listener) {
-        CallTarget.Meant target = new CallTarget.Meant(Objects.requireNonNull(query, "query"));
+        return of(copy, (HostQuery) query, config, kinds, listener);
+    }
+
+    /**
+     * Like {@link #of(SemanticCopy, MatchQuery)}, but also takes a {@link SparqlSelector}. Calls are spread over all selected hosts,
+     * so {@code ORDER BY} steers them only together with {@code LIMIT}.
+     *
+     * @throws InvalidArgument if a selector lacks a value, or the copy's reasoner does not read the tags
+     */
+    public static Caller of(SemanticCopy copy, HostQuery query) {
+        return of(copy, query, CallerConfig.defaults());
+    }
+
+    /** Like {@link #of(SemanticCopy, HostQuery)}, with the given configuration. */
+    public static Caller of(SemanticCopy copy, HostQuery query, CallerConfig config) {
+        return of(copy, query, config, FailureKind::of, CallListener.NONE);
+    }
+
+    /** Like {@link #of(SemanticCopy, HostQuery, CallerConfig)}, with a failure classifier and a listener. */
+    public static Caller of(
+            SemanticCopy copy,
+            HostQuery query,
+            CallerConfig config,
+            Function<Throwable, FailureKind> kinds,
+            CallListener listener) {
+        CallTarget target = RegistryFeed.targetOf(query);
         Duration gracePeriod = Objects.requireNonNull(config, "config").spread().keepWhenEmpty();
         return of(
-                new RegistryFeed(Objects.requireNonNull(copy, "copy"), target, gracePeriod),
+                new RegistryFeed(Objects.requireNonNull(copy, "copy"), query, gracePeriod),
                 target,
                 config,
                 kinds,

@@ -2,6 +2,7 @@
 package io.tagbahn.client.calls;
 
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.Watches;
 import io.tagbahn.client.calls.InstanceListGuard.EmptyList;
 import io.tagbahn.concurrent.SerialExecutor;
@@ -10,6 +11,9 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unreachable;
+import io.tagbahn.semantics.HostQuery;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -220,20 +224,43 @@ public final class InstanceWatch implements AutoCloseable {
      * @throws io.tagbahn.model.InvalidArgument if a tag of the target is invalid
      */
     public static InstanceWatch of(RegistryClient registry, CallTarget target, Listener listener) {
-        return start(registry, target, listener, EmptyList.SUSPECT);
+        return start(registry, new RegistryFeed(registry, target), target, listener, EmptyList.SUSPECT);
     }
 
     /**
-     * Like {@link #of}, but removes the last instance as soon as it is drained or deregistered. An empty list is still
+     * Like {@link #of(RegistryClient, CallTarget, Listener)}, but removes the last instance as soon as it is drained or deregistered.
+     * An empty list is still
      * distrusted if it is incomplete, or arrives within that time after a failed request.
      */
     public static InstanceWatch trustingEmptyLists(RegistryClient registry, CallTarget target, Listener listener) {
-        return start(registry, target, listener, EmptyList.TRUSTED);
+        return start(registry, new RegistryFeed(registry, target), target, listener, EmptyList.TRUSTED);
+    }
+
+    /**
+     * Starts watching the hosts that inference in the client selects, and returns immediately. A host that is registered and no
+     * longer matches is never retained. The listener also hears of a query or a reasoner that fails without an earlier result.
+     *
+     * @param copy must stay open while the watch is in use
+     * @param query a {@link MatchQuery} or a {@link SparqlSelector}
+     * @throws io.tagbahn.model.InvalidArgument if a selector lacks a value, or the copy's reasoner does not read the tags
+     */
+    public static InstanceWatch of(SemanticCopy copy, HostQuery query, Listener listener) {
+        return start(copy, query, listener, EmptyList.SUSPECT);
+    }
+
+    /** Like {@link #trustingEmptyLists(RegistryClient, CallTarget, Listener)}, for the hosts that a copy selects. */
+    public static InstanceWatch trustingEmptyLists(SemanticCopy copy, HostQuery query, Listener listener) {
+        return start(copy, query, listener, EmptyList.TRUSTED);
+    }
+
+    private static InstanceWatch start(SemanticCopy copy, HostQuery query, Listener listener, EmptyList emptyList) {
+        RegistryClient registry = Watches.clientOf(copy);
+        RegistryFeed feed = new RegistryFeed(copy, query, Watches.raw(registry).refillTime());
+        return start(registry, feed, RegistryFeed.targetOf(query), listener, emptyList);
     }
 
     private static InstanceWatch start(
-            RegistryClient registry, CallTarget target, Listener listener, EmptyList emptyList) {
-        RegistryFeed feed = new RegistryFeed(registry, target);
+            RegistryClient registry, RegistryFeed feed, CallTarget target, Listener listener, EmptyList emptyList) {
         return new InstanceWatch(
                 target,
                 feed,

@@ -18,11 +18,14 @@ import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.model.Unauthorized;
+import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.text.TermWarnings;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +47,7 @@ final class RegistryFeed implements HostFeed {
     private static final int WARNINGS_REMEMBERED_MAX = 100;
 
     /** @param gracePeriod how long the sink retains hosts after an empty list or an outage */
-    private record CopySource(SemanticCopy copy, Duration gracePeriod) {}
+    private record CopySource(SemanticCopy copy, HostQuery query, Duration gracePeriod) {}
 
     private final RegistryClient registry;
     private final CallTarget target;
@@ -61,10 +64,15 @@ final class RegistryFeed implements HostFeed {
 
     RegistryFeed(RegistryClient registry, CallTarget target) {
         this(registry, target, Optional.empty());
+        if (this.target instanceof CallTarget.Selected) {
+            throw new InvalidArgument(
+                    "target", "the registry cannot run a SPARQL selector; pass a SemanticCopy and the selector");
+        }
     }
 
-    RegistryFeed(SemanticCopy copy, CallTarget.Meant target, Duration gracePeriod) {
-        this(Watches.clientOf(copy), target, Optional.of(new CopySource(copy, gracePeriod)));
+    RegistryFeed(SemanticCopy copy, HostQuery query, Duration gracePeriod) {
+        this(Watches.clientOf(copy), targetOf(query), Optional.of(new CopySource(copy, query, gracePeriod)));
+        Watches.requireRunnable(copy, query);
     }
 
     private RegistryFeed(RegistryClient registry, CallTarget target, Optional<CopySource> source) {
@@ -79,6 +87,12 @@ final class RegistryFeed implements HostFeed {
         }
     }
 
+    static CallTarget targetOf(HostQuery query) {
+        return Objects.requireNonNull(query, "query") instanceof SparqlSelector selector
+                ? new CallTarget.Selected(selector)
+                : new CallTarget.Meant((MatchQuery) query);
+    }
+
     /** Runs a task after a delay, but not concurrently with an event of the sink. */
     void after(Duration delay, Runnable task) {
         registry.after(delay, task);
@@ -88,7 +102,9 @@ final class RegistryFeed implements HostFeed {
     public synchronized void start(Sink receiver) {
         missing = new MissingInstances(registry, receiver::withdrawn);
         Sink sink = new Tracking(receiver, missing);
-        if (target instanceof CallTarget.Named named) {
+        if (source.isPresent()) {
+            watch = inferred(source.get(), sink);
+        } else if (target instanceof CallTarget.Named named) {
             filter = new ServiceFilter(registry, named.name(), sink);
             watch = tags(List.of(named.name().toString()), sink, filter::listed);
         } else if (target instanceof CallTarget.Tagged tagged) {
@@ -163,21 +179,23 @@ final class RegistryFeed implements HostFeed {
     }
 
     private Watch semantic(MatchQuery query, Sink sink) {
+        return Watches.raw(registry)
+                .watch(query, Optional.empty(), semanticListener(sink, () -> registry.semanticDiscoverAsync(query)));
+    }
+
+    private Watch inferred(CopySource from, Sink sink) {
+        // A copy falls back on the cache by itself.
+        WatchListener<SemanticAnswer> listener = semanticListener(sink, CompletableFuture::new);
+        return Watches.raw(registry).watch(from.copy(), from.query(), from.gracePeriod(), listener, sink::withdrawn);
+    }
+
+    private WatchListener<SemanticAnswer> semanticListener(
+            Sink sink, Supplier<CompletionStage<SemanticAnswer>> fallback) {
         BiConsumer<SemanticAnswer, Boolean> deliver = (answer, complete) -> {
             report(answer.diagnostics(), sink);
             sink.listed(instancesOf(answer), complete);
         };
-        Watches watches = Watches.raw(registry);
-        return source.isPresent()
-                // A copy falls back on the cache by itself.
-                ? watches.watch(
-                        source.get().copy(),
-                        query,
-                        source.get().gracePeriod(),
-                        listener(sink, deliver, CompletableFuture::new),
-                        sink::withdrawn)
-                : watches.watch(
-                        query, Optional.empty(), listener(sink, deliver, () -> registry.semanticDiscoverAsync(query)));
+        return listener(sink, deliver, fallback);
     }
 
     private Watch query(InstanceQuery query, Sink sink) {

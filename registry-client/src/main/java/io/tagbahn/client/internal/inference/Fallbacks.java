@@ -16,7 +16,9 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.Providers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,11 +94,19 @@ public final class Fallbacks {
      *
      * @throws io.tagbahn.model.InvalidArgument if nothing matched an ambiguous prefix, not even a tag of that spelling
      */
-    public static SemanticAnswer checkUnambiguous(SemanticAnswer answer, MatchQuery query, Closure closure) {
-        if (answer.matches().isEmpty()) {
-            closure.concepts().find(query.pattern().spelling());
+    public static SemanticAnswer checkUnambiguous(SemanticAnswer answer, HostQuery query, Closure closure) {
+        if (answer.matches().isEmpty() && query instanceof MatchQuery match) {
+            closure.concepts().find(match.pattern().spelling());
         }
         return answer;
+    }
+
+    /** Notes that a selector, which the registry cannot run, has not searched the fallbacks that the token may not list. */
+    static SemanticAnswer unsearched(SemanticAnswer answer) {
+        return SemanticAnswers.withDiagnostic(
+                answer,
+                "a selector searches only the fallback namespaces whose tags it can list;"
+                        + " name the client's namespace and let its token read the fallbacks");
     }
 
     /** Returns the query with its names resolved, because the registry's ontologies may not define them. */
@@ -112,7 +122,7 @@ public final class Fallbacks {
             SemanticAnswer empty, SemanticAnswer found, MatchQuery query, Closure closure) {
         Map<String, List<Instance>> hosts = new HashMap<>();
         found.matches().forEach(match -> hosts.put(match.tag(), match.instances()));
-        SemanticAnswer own = Matches.among(hosts, query, closure, found.degradedReason());
+        SemanticAnswer own = Matches.among(hosts, query, Providers.NONE, closure, found.degradedReason());
         return SemanticAnswers.withDiagnostic(
                 combine(empty, own),
                 "in fallback namespaces, only the tags that the registry's own inference finds were"

@@ -12,7 +12,8 @@ import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.HostQuery;
+import io.tagbahn.semantics.Providers;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -70,14 +71,14 @@ record HostRecords(List<ListedInstance> available, Set<InstanceId> unknown) {
     }
 
     /** Answers a query from the records alone. */
-    SemanticAnswer answer(MatchQuery query, Closure closure) {
+    SemanticAnswer answer(HostQuery query, Providers providers, Closure closure) {
         Map<String, List<Instance>> byEntry = new HashMap<>();
         for (ListedInstance host : available) {
             entriesOf(host)
                     .forEach(entry -> byEntry.computeIfAbsent(entry, first -> new ArrayList<>())
                             .add(host.instance()));
         }
-        return Matches.among(byEntry, query, closure, DegradedReason.NONE);
+        return Matches.among(byEntry, query, providers, closure, DegradedReason.NONE);
     }
 
     /** Returns a host's service name and its tags. */
@@ -92,6 +93,13 @@ record HostRecords(List<ListedInstance> available, Set<InstanceId> unknown) {
         available.stream()
                 .filter(tags::hasUnreadFacts)
                 .forEach(host -> ids.add(host.instance().id()));
+        return ids;
+    }
+
+    /** Returns all hosts that may still be available. They are all undecided while a selector's providers are outdated. */
+    Set<InstanceId> ids() {
+        Set<InstanceId> ids = new HashSet<>(unknown);
+        available.forEach(host -> ids.add(host.instance().id()));
         return ids;
     }
 

@@ -12,7 +12,7 @@ import io.tagbahn.client.internal.watches.FollowedResult;
 import io.tagbahn.client.internal.watches.WatchDelivery;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.HostQuery;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
@@ -50,7 +50,7 @@ public final class LiveQuery {
     }
 
     private final ClientContext runtime;
-    private final LookupQuery.Semantic lookup;
+    private final HostQuery query;
     private final RegistryCopy data;
     private final QueryReports reports;
     private final FollowedResult<SemanticAnswer> followed;
@@ -76,24 +76,30 @@ public final class LiveQuery {
     /** @param outages tracks the outages and grace periods of the whole copy */
     public LiveQuery(
             ClientContext runtime,
+            HostQuery query,
             LookupQuery.Semantic lookup,
             RegistryCopy data,
             DiscoveryCache outages,
             QueryReports reports,
             OwnerThread thread) {
         this.runtime = runtime;
-        this.lookup = lookup;
+        this.query = query;
         this.data = data;
         this.reports = reports;
         this.refreshTask = new CoalescingTask(thread, runtime.timer(), this::refresh);
         this.followed = new FollowedResult<>(runtime, lookup, outages, refreshTask::request);
         this.outages = outages;
-        this.retained = new RetainedHosts(runtime, lookup.query(), data, thread, refreshTask::request);
+        this.retained = new RetainedHosts(runtime, query, data, thread, refreshTask::request);
         this.usedNanos = runtime.nanos().getAsLong();
     }
 
-    public MatchQuery query() {
-        return lookup.query();
+    public HostQuery query() {
+        return query;
+    }
+
+    /** Returns the number of tags in the result. */
+    public int size() {
+        return followed.result().map(answer -> answer.matches().size()).orElse(0);
     }
 
     /** Returns when the result was last read. */
@@ -165,9 +171,10 @@ public final class LiveQuery {
         }
     }
 
-    private void publish(SemanticAnswer answer) {
+    private void publish(SemanticAnswer candidates) {
+        SemanticAnswer answer = ProviderLimit.apply(query, candidates);
         Set<InstanceId> rejectedBefore = rejected;
-        rejected = findRejected(answer);
+        rejected = findRejected(answer, candidates);
         boolean hasChanged = followed.answered(answer, rejected) || !rejectedBefore.containsAll(rejected);
         state = State.SERVING;
         followers.replaceAll((follower, isCurrent) -> {
@@ -186,7 +193,7 @@ public final class LiveQuery {
     }
 
     /** Returns the rejected hosts. Their records are read only while the result or a follower may be retaining them. */
-    private Set<InstanceId> findRejected(SemanticAnswer fresh) {
+    private Set<InstanceId> findRejected(SemanticAnswer fresh, SemanticAnswer candidates) {
         boolean isRecovering = outages.isInGracePeriod() || fresh.mayBeIncomplete();
         Duration gracePeriod = followers.keySet().stream()
                 .map(Follower::gracePeriod)
@@ -199,7 +206,7 @@ public final class LiveQuery {
         } else {
             retained.clear();
         }
-        return retained.update(fresh, isRecovering);
+        return retained.update(fresh, candidates, isRecovering);
     }
 
     public void close() {

@@ -12,8 +12,11 @@ import io.tagbahn.model.Match;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.MatchResult;
+import io.tagbahn.semantics.Providers;
+import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.TagIndex;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,16 +30,37 @@ import org.slf4j.LoggerFactory;
  * The best tags of one namespace that match a query. As in the registry, a tag without available instances does not count
  * toward the query's limit, so more tags than the limit may have to be examined.
  *
+ * @param providers the result of a selector's query, or none for any other query
  * @param tagsMax how many tags were requested from the index
  */
-record Matches(MatchQuery query, MatchResult result, String ontologyVersion, int tagsMax) {
+record Matches(HostQuery query, Providers providers, MatchResult result, String ontologyVersion, int tagsMax) {
 
     private static final Logger log = LoggerFactory.getLogger(Matches.class);
 
     /** @throws InvalidArgument if the pattern is a short name that is unknown or ambiguous */
-    static Matches of(TagIndex index, MatchQuery query, int tagsMax) {
-        MatchResult result = index.tryMatch(query, tagsMax, Integer.MAX_VALUE).orElseThrow();
-        return new Matches(query, result, index.closure().version(), tagsMax);
+    static Matches of(TagIndex index, HostQuery query, Providers providers, int tagsMax) {
+        MatchResult result = query instanceof MatchQuery match
+                ? index.tryMatch(match, tagsMax, Integer.MAX_VALUE).orElseThrow()
+                : index.select(providers, tagsMax);
+        return new Matches(query, providers, result, index.closure().version(), tagsMax);
+    }
+
+    /** Returns how many tags to request first. */
+    static int firstTagsMax(HostQuery query) {
+        return query instanceof SparqlSelector selector ? ProviderLimit.firstTagsMax(selector) : tagLimit(query);
+    }
+
+    /** Returns the most tags in an answer. A selector has a {@link ProviderLimit} instead. */
+    static int tagLimit(HostQuery query) {
+        return query instanceof MatchQuery match ? match.limit() : Integer.MAX_VALUE;
+    }
+
+    /** Returns the providers whose tags were examined. */
+    Providers examined() {
+        List<Match> matches = result.matches();
+        return query instanceof SparqlSelector && matches.size() >= tagsMax
+                ? providers.first(matches.get(matches.size() - 1).distance())
+                : providers;
     }
 
     /** Parses entries of the registry for a {@link TagIndex}. */
@@ -58,8 +82,16 @@ record Matches(MatchQuery query, MatchResult result, String ontologyVersion, int
 
     /** Answers a query from a few entries and their instances. */
     static SemanticAnswer among(
-            Map<String, List<Instance>> hosts, MatchQuery query, Closure closure, DegradedReason reason) {
-        return of(TagIndex.of(closure, parse(hosts.keySet())), query, Math.max(query.limit(), hosts.size()))
+            Map<String, List<Instance>> hosts,
+            HostQuery query,
+            Providers providers,
+            Closure closure,
+            DegradedReason reason) {
+        return of(
+                        TagIndex.of(closure, parse(hosts.keySet())),
+                        query,
+                        providers,
+                        Math.max(tagLimit(query), hosts.size()))
                 .answer(new TagPeers(hosts, false), reason);
     }
 
@@ -79,16 +111,16 @@ record Matches(MatchQuery query, MatchResult result, String ontologyVersion, int
                         match.tag(), match.degree(), match.distance(), match.explanation(), instances));
             }
         }
-        return answer(SemanticAnswers.limit(matches, query.limit()), catalogReason.worst(hosts.degradedReason()));
+        return answer(SemanticAnswers.limit(matches, tagLimit(query)), catalogReason.worst(hosts.degradedReason()));
     }
 
     /** Returns an answer with the given matches, and with the diagnostics of this result. */
     SemanticAnswer answer(List<SemanticMatch> matches, DegradedReason reason) {
         SemanticAnswer answer =
                 new SemanticAnswer(matches, ontologyVersion, reason, result.diagnostics(), Freshness.NOW);
-        return query.limitDiagnostic(matches.size())
-                .map(text -> SemanticAnswers.withDiagnostic(answer, text))
-                .orElse(answer);
+        Optional<String> cutOff =
+                query instanceof MatchQuery match ? match.limitDiagnostic(matches.size()) : Optional.empty();
+        return cutOff.map(text -> SemanticAnswers.withDiagnostic(answer, text)).orElse(answer);
     }
 
     /** Returns how many tags to request next, if these are too few. */
@@ -98,8 +130,11 @@ record Matches(MatchQuery query, MatchResult result, String ontologyVersion, int
 
     /** Returns whether an answer needs tags that were not examined, because it has room or no confirmed host that can take calls. */
     boolean isTooNarrowFor(SemanticAnswer answer) {
+        if (query instanceof SparqlSelector selector) {
+            return result.matches().size() >= tagsMax && !ProviderLimit.isFilled(selector, answer.matches());
+        }
         return result.matches().size() == tagsMax
-                && (answer.matches().size() < query.limit()
+                && (answer.matches().size() < tagLimit(query)
                         || answer.matches().stream().noneMatch(SemanticAnswers::isConfirmed));
     }
 }

@@ -8,7 +8,8 @@ import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.HostQuery;
+import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.TagIndex;
 import java.time.Duration;
 import java.util.HashMap;
@@ -31,12 +32,16 @@ final class NamespaceCopy implements NamespaceTags.Listener {
 
     static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
+    /** How long the graph outlives the last selector, so that replacing a selector needs no run of the reasoner. */
+    static final Duration GRAPH_LINGER = Duration.ofMinutes(1);
+
     private final NamespaceTags tags;
-    private final Consumer<MatchQuery> listener;
+    private final Consumer<HostQuery> listener;
     private final Runnable statusListener;
     private final HostWatches watches;
     private final CoalescingTask departureCheck;
-    private final Map<MatchQuery, Selection> selections = new HashMap<>();
+    private final CoalescingTask graphRelease;
+    private final Map<HostQuery, Selection> selections = new HashMap<>();
 
     /** Whether records are being read, or the pause after that is running. */
     private volatile boolean isChecking;
@@ -45,12 +50,13 @@ final class NamespaceCopy implements NamespaceTags.Listener {
      * @param listener called with each query whose result may have changed
      * @param statusListener called if the failure of the catalog may have changed
      */
-    NamespaceCopy(NamespaceTags tags, Consumer<MatchQuery> listener, Runnable statusListener) {
+    NamespaceCopy(NamespaceTags tags, Consumer<HostQuery> listener, Runnable statusListener) {
         this.tags = tags;
         this.listener = listener;
         this.statusListener = statusListener;
         this.watches = new HostWatches(tags.client(), tags.thread());
         this.departureCheck = new CoalescingTask(tags.thread(), tags.client().timer(), this::checkDepartures);
+        this.graphRelease = new CoalescingTask(tags.thread(), tags.client().timer(), this::releaseGraph);
     }
 
     /** Thread-safe. */
@@ -75,7 +81,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
      *
      * @throws RegistryException if the data cannot be kept current
      */
-    Optional<SemanticAnswer> answer(MatchQuery query, Lag lag) {
+    Optional<SemanticAnswer> answer(HostQuery query, Lag lag) {
         tags.thread().assertCurrent();
         Selection selection = selections.computeIfAbsent(
                 query, first -> new Selection(query, tags, watches, () -> listener.accept(query)));
@@ -95,9 +101,30 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     }
 
     /** Stops following a query. */
-    void release(MatchQuery query) {
+    void release(HostQuery query) {
         tags.thread().assertCurrent();
-        Optional.ofNullable(selections.remove(query)).ifPresent(Selection::close);
+        Selection selection = selections.remove(query);
+        if (selection != null) {
+            selection.close();
+            if (query instanceof SparqlSelector && !hasSelectors()) {
+                tags.client().polling().after(GRAPH_LINGER, graphRelease::request);
+            }
+        }
+    }
+
+    private boolean hasSelectors() {
+        return selections.keySet().stream().anyMatch(SparqlSelector.class::isInstance);
+    }
+
+    private void releaseGraph() {
+        if (!hasSelectors() && !tags.selectors().release()) {
+            tags.client().polling().after(GRAPH_LINGER, graphRelease::request);
+        }
+    }
+
+    @Override
+    public void providersChanged(SparqlSelector selector) {
+        listener.accept(selector);
     }
 
     @Override
@@ -155,6 +182,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     void close() {
         tags.thread().assertCurrent();
         departureCheck.end();
+        graphRelease.end();
         tags.close();
         watches.close();
     }

@@ -5,7 +5,6 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticIndex;
 import io.tagbahn.client.SemanticMatch;
-import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.QueryDeadline;
 import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.model.DegradedReason;
@@ -13,9 +12,11 @@ import io.tagbahn.model.Freshness;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.model.Unreachable;
-import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.HostQuery;
+import io.tagbahn.semantics.Providers;
 import io.tagbahn.semantics.TagIndex;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,13 +31,19 @@ final class NamespaceIndex {
     /** The most queries whose last hosts are remembered. Beyond it, the least recently used query is forgotten. */
     private static final int QUERIES_MAX = 1_000;
 
+    /** The most hosts that are remembered in all, apart from those of the last query. */
+    private static final int HOSTS_MAX = 100_000;
+
     /** How often one lookup checks for tags that have appeared while it was fetching hosts. */
     private static final int RECHECKS_MAX = 3;
 
     private final NamespaceTags tags;
 
     @GuardedBy("this")
-    private final Map<MatchQuery, Set<InstanceId>> lastHosts = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<HostQuery, Set<InstanceId>> lastHosts = new LinkedHashMap<>(16, 0.75f, true);
+
+    @GuardedBy("this")
+    private int hostCount;
 
     NamespaceIndex(NamespaceTags tags) {
         this.tags = tags;
@@ -58,41 +65,58 @@ final class NamespaceIndex {
 
     /** @param tagsRead a {@linkplain CatalogMirror#refresh refresh} that began after the lookup did */
     CompletableFuture<SemanticAnswer> answer(
-            MatchQuery query, CompletableFuture<Void> tagsRead, QueryDeadline deadline, Lag lag) {
+            HostQuery query, CompletableFuture<Void> tagsRead, QueryDeadline deadline, Lag lag) {
         Search search = new Search(query, deadline, lag);
         return awaitIndex(tagsRead, lag)
-                .thenComposeAsync(done -> search.match(), tags.thread())
+                .thenComposeAsync(done -> search.start(), tags.thread())
                 .thenCompose(search::checkDepartures);
     }
 
-    private synchronized Set<InstanceId> lastHosts(MatchQuery query) {
+    private synchronized Set<InstanceId> lastHosts(HostQuery query) {
         return lastHosts.getOrDefault(query, Set.of());
     }
 
-    private synchronized void remember(MatchQuery query, Set<InstanceId> hosts) {
+    private synchronized void remember(HostQuery query, Set<InstanceId> hosts) {
+        hostCount += hosts.size() - lastHosts(query).size();
         lastHosts.put(query, hosts);
-        if (lastHosts.size() > QUERIES_MAX) {
-            lastHosts.remove(lastHosts.keySet().iterator().next());
+        Iterator<Set<InstanceId>> oldest = lastHosts.values().iterator();
+        while (lastHosts.size() > QUERIES_MAX || hostCount - hosts.size() > HOSTS_MAX) {
+            hostCount -= oldest.next().size();
+            oldest.remove();
         }
     }
 
     /** The steps of one lookup. Each starts when the one before has completed, so they need no lock. */
     private final class Search {
-        private final MatchQuery query;
+        private final HostQuery query;
         private final QueryDeadline deadline;
         private final Lag lag;
         private final Set<InstanceId> expected;
         private final Set<String> fetched = new HashSet<>();
         private TagPeers hosts = new TagPeers(Map.of(), false);
+        private Providers providers = Providers.NONE;
+        private Providers examined = Providers.NONE;
         private int tagsMax;
         private int rechecks;
 
-        Search(MatchQuery query, QueryDeadline deadline, Lag lag) {
+        Search(HostQuery query, QueryDeadline deadline, Lag lag) {
             this.query = query;
             this.deadline = deadline;
             this.lag = lag;
             this.expected = lastHosts(query);
-            this.tagsMax = query.limit();
+            this.tagsMax = Matches.firstTagsMax(query);
+        }
+
+        /** Runs the query of a selector first. The whole lookup uses that one result, so that its ranks are comparable. */
+        CompletableFuture<SemanticAnswer> start() {
+            return tags.selectors()
+                    .of(query)
+                    .map(result -> result.await(lag).thenCompose(done -> {
+                        providers =
+                                result.latest(lag).orElseThrow(() -> new Unreachable("the copy of the tags is closed"));
+                        return match();
+                    }))
+                    .orElseGet(this::match);
         }
 
         /** Selects the matching tags, and fetches the hosts of those that are new to this lookup. Runs on the tags' thread. */
@@ -100,7 +124,8 @@ final class NamespaceIndex {
             TagIndex index = index();
             DegradedReason catalogReason = tags.entries().degradedReason();
             tags.runs().failure().ifPresent(lag::reasoningFailed);
-            Matches matches = Matches.of(index, query, tagsMax);
+            Matches matches = Matches.of(index, query, providers, tagsMax);
+            examined = matches.examined();
             List<String> unknown = Stream.concat(matches.tags().stream(), explainedFacts(matches))
                     .filter(fetched::add)
                     .toList();
@@ -130,12 +155,7 @@ final class NamespaceIndex {
                     answer.matches(),
                     tags.entries(),
                     fact -> Optional.of(hosts.instances().getOrDefault(fact, List.of())));
-            return new SemanticAnswer(
-                    marked,
-                    answer.ontologyVersion(),
-                    answer.degradedReason(),
-                    answer.diagnostics(),
-                    answer.freshness());
+            return SemanticAnswers.withMatches(answer, marked);
         }
 
         private TagIndex index() {
@@ -167,7 +187,7 @@ final class NamespaceIndex {
             Set<InstanceId> found = HostRecords.idsOf(answer);
             List<InstanceId> departed =
                     expected.stream().filter(id -> !found.contains(id)).toList();
-            if (departed.isEmpty() || answer.matches().size() >= query.limit()) {
+            if (departed.isEmpty() || answer.matches().size() >= Matches.tagLimit(query)) {
                 remember(query, found);
                 return CompletableFuture.completedFuture(answer);
             }
@@ -180,16 +200,20 @@ final class NamespaceIndex {
         }
 
         private SemanticAnswer correct(SemanticAnswer answer, HostRecords records) {
-            SemanticAnswer corrected = merge(answer, records.answer(query, index().closure()));
+            SemanticAnswer corrected = merge(answer, records.answer(query, examined, index().closure()));
             Set<InstanceId> ids = HostRecords.idsOf(corrected);
-            boolean isUndecided = ids.addAll(records.undecided(tags));
+            boolean isCurrent = tags.selectors()
+                    .of(query)
+                    .map(result -> result.current().equals(Optional.of(providers)))
+                    .orElse(true);
+            boolean isUndecided = ids.addAll(isCurrent ? records.undecided(tags) : records.ids());
             remember(query, ids);
             return isUndecided ? markIncomplete(corrected) : corrected;
         }
 
         private SemanticAnswer merge(SemanticAnswer answer, SemanticAnswer other) {
             return SemanticAnswers.marked(
-                    new LookupQuery.Semantic(query, Optional.empty()).merge(answer, other),
+                    tags.merge(query, answer, other),
                     answer.degradedReason().worst(other.degradedReason()),
                     Freshness.NOW);
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.model.InvalidArgument;
@@ -8,7 +9,9 @@ import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.TagIndex;
 import io.tagbahn.semantics.TagReasoner;
 import java.util.ArrayList;
@@ -36,6 +39,9 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
 
         /** Called if the closure, a failure or a mark may have changed. */
         void statusChanged();
+
+        /** Called if the result of a selector's query may have changed. */
+        void providersChanged(SparqlSelector selector);
     }
 
     private final ClientContext client;
@@ -44,6 +50,7 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
     private final ReasonerPace pace;
     private final CatalogMirror entries;
     private final ReasonerRuns runs;
+    private final SelectorRuns selectors;
     private final CoalescingTask notifyTask;
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
 
@@ -63,15 +70,17 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
                 ontologies,
                 thread,
                 ReasonerRuns.newWorker(),
+                SelectorRuns.newWorkers(),
                 new ReasonerPace(client.nanos().getAsLong()));
     }
 
-    /** @param worker runs the reasoner, and is shut down by {@link #close} */
+    /** The worker runs the reasoner, and the query workers run selectors. {@link #close} shuts both down. */
     NamespaceTags(
             ClientContext client,
             OntologySource ontologies,
             OwnerThread thread,
             ExecutorService worker,
+            ExecutorService queryWorkers,
             ReasonerPace pace) {
         this.client = client.withoutFallback();
         this.ontologies = ontologies;
@@ -81,13 +90,25 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
         this.entries = new CatalogMirror(
                 this.client.unrecorded().polling(), client.config().inference(), this);
         this.runs = new ReasonerRuns(client, thread, worker, pace, this);
+        this.selectors = new SelectorRuns(
+                client,
+                thread,
+                queryWorkers,
+                runs,
+                selector -> listener.ifPresent(follower -> follower.providersChanged(selector)));
         this.notifyTask = new CoalescingTask(thread, client.timer(), () -> listener.ifPresent(Listener::statusChanged));
         this.index = TagIndex.empty(Closure.empty()).withNames(entries::contains);
     }
 
     /** Returns the tags of another namespace, which has its own facts and conclusions. Thread-safe. */
     NamespaceTags inNamespace(Namespace namespace) {
-        return new NamespaceTags(client.inNamespace(namespace), ontologies, thread, ReasonerRuns.newWorker(), pace);
+        return new NamespaceTags(
+                client.inNamespace(namespace),
+                ontologies,
+                thread,
+                ReasonerRuns.newWorker(),
+                SelectorRuns.newWorkers(),
+                pace);
     }
 
     /** Returns the view of the client that reads only this namespace. Thread-safe. */
@@ -107,6 +128,10 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
 
     ReasonerRuns runs() {
         return runs;
+    }
+
+    SelectorRuns selectors() {
+        return selectors;
     }
 
     /** Starts to follow the registry. Thread-safe. */
@@ -180,8 +205,13 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
     }
 
     /** Returns whether the explanations of a query can have facts from the tags. Thread-safe. */
-    boolean explainsFacts(MatchQuery query) {
-        return query.explain() && ontologies.readsTags();
+    boolean explainsFacts(HostQuery query) {
+        return query instanceof MatchQuery match && match.explain() && ontologies.readsTags();
+    }
+
+    /** Returns the union of two answers to a query. Thread-safe. */
+    SemanticAnswer merge(HostQuery query, SemanticAnswer fresh, SemanticAnswer other) {
+        return ontologies.cacheKey(query).merge(fresh, other);
     }
 
     /** Returns whether a host has a fact that the reasoner has yet to read. */
@@ -266,6 +296,7 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
     public void close() {
         entries.close();
         runs.close();
+        selectors.close();
         notifyTask.end();
     }
 }

@@ -3,12 +3,16 @@ package io.tagbahn.client.internal.inference;
 
 import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.TagPattern;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.MemoryBudget;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.OntologyScope;
 import io.tagbahn.semantics.Reasoning;
+import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.TagReasoner;
 import java.util.Collection;
 import java.util.Optional;
@@ -73,13 +77,14 @@ public interface OntologySource {
         }
 
         /** Returns whether there is a closure that knows the names in a query. */
-        boolean resolves(MatchQuery query) {
+        boolean resolves(HostQuery query) {
             try {
                 return closure.isPresent()
-                        && !closure.get()
-                                .concepts()
-                                .resolveBriefly(query.pattern())
-                                .isEmpty();
+                        && !(query instanceof MatchQuery match
+                                && closure.get()
+                                        .concepts()
+                                        .resolveBriefly(match.pattern())
+                                        .isEmpty());
             } catch (InvalidArgument e) {
                 return false;
             }
@@ -133,8 +138,24 @@ public interface OntologySource {
     String identity();
 
     /** Returns the key under which the result of a query is cached. */
-    default LookupQuery.Semantic cacheKey(MatchQuery query) {
-        return new LookupQuery.Semantic(query, Optional.empty(), Optional.of(identity()));
+    default LookupQuery.Semantic cacheKey(HostQuery query) {
+        // The cache and its file know only patterns, so an IRI stands for a selector.
+        MatchQuery pattern = query instanceof SparqlSelector selector
+                ? MatchQuery.of(new TagPattern.Concept(new Iri("urn:tagbahn:selector:" + selector.fingerprint())))
+                        .limitedTo(MatchQuery.LIMIT_MAX)
+                : (MatchQuery) query;
+        return new LookupQuery.Semantic(pattern, Optional.empty(), Optional.of(identity()));
+    }
+
+    /** @throws InvalidArgument if the query is a selector that lacks a value, or has no facts to read */
+    default HostQuery requireRunnable(HostQuery query) {
+        if (query instanceof SparqlSelector && !readsTags()) {
+            throw new InvalidArgument(
+                    "reasoning",
+                    "a SPARQL selector needs a reasoner that reads the tags;"
+                            + " create the index or the copy with one, such as Reasoning.rdfs().withTags()");
+        }
+        return query instanceof SparqlSelector selector ? selector.requireComplete() : query;
     }
 
     /** Returns whether a reasoner reads the tags as facts. */

@@ -10,6 +10,7 @@ import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.MatchMode;
+import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import java.time.Duration;
 import java.util.HashSet;
@@ -83,8 +84,8 @@ public final class QueryReports {
     }
 
     /** Reports a query if that is due, and returns its answer unchanged. */
-    public CompletableFuture<SemanticAnswer> reportIfDue(MatchQuery query, CompletableFuture<SemanticAnswer> answer) {
-        if (!reportsQueries()) {
+    public CompletableFuture<SemanticAnswer> reportIfDue(HostQuery asked, CompletableFuture<SemanticAnswer> answer) {
+        if (!reportsQueries() || !(asked instanceof MatchQuery query)) {
             return answer; // the query's names are not the registry's
         }
         long nowNanos = runtime.nanos().getAsLong();
@@ -105,8 +106,8 @@ public final class QueryReports {
     }
 
     /** Notes a new answer to a query that is in use. The registry cannot run the client's rules, so it needs the tags that they select. */
-    public void selected(MatchQuery query, SemanticAnswer answer) {
-        if (ontologies.readsTags() && changes.put(query, answer) == null) {
+    public void selected(HostQuery asked, SemanticAnswer answer) {
+        if (ontologies.readsTags() && asked instanceof MatchQuery query && changes.put(query, answer) == null) {
             runtime.polling().after(CHANGE_DELAY, () -> reportChange(query));
         }
     }

@@ -7,6 +7,7 @@ import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.semantics.FactGraph;
 import io.tagbahn.semantics.ReasoningLimits;
 import io.tagbahn.semantics.TagIndex;
 import io.tagbahn.semantics.TagReasoner;
@@ -52,6 +53,12 @@ final class ReasonerRuns {
     /** @param done completes when the run has ended, even if it has failed */
     private record Run(Backlog backlog, CompletableFuture<Void> done) {}
 
+    /**
+     * @param run the number of the run that built the graph
+     * @param changedNanos when the client learned of the oldest change that this run was the first to read
+     */
+    record Graph(FactGraph facts, long run, long changedNanos) {}
+
     private record Result(TagIndex index, TagReasoner.Conclusions conclusions) {}
 
     private final ClientContext client;
@@ -71,6 +78,8 @@ final class ReasonerRuns {
     private @Nullable Run running;
     private @Nullable Run queued;
     private long ended;
+    private boolean keepsGraph;
+    private Optional<Graph> graph = Optional.empty();
     private volatile Optional<InvalidArgument> failure = Optional.empty();
 
     /**
@@ -122,7 +131,28 @@ final class ReasonerRuns {
 
     /** Returns whether a fact can affect the conclusions. The others are kept too, because new ontologies may make them matter. */
     private boolean matters(String fact) {
-        return reasoner == null || reasoner.reads(fact);
+        return reasoner == null || keepsGraph || reasoner.reads(fact);
+    }
+
+    /** Makes each run keep its graph for selectors, and starts one if they did not so far. */
+    void keepGraph() {
+        thread.assertCurrent();
+        if (!keepsGraph && reasoner != null) {
+            enqueue();
+        }
+        keepsGraph = true;
+    }
+
+    void dropGraph() {
+        thread.assertCurrent();
+        keepsGraph = false;
+        graph = Optional.empty();
+    }
+
+    /** Returns the graph of the last successful run, if it was kept. */
+    Optional<Graph> graph() {
+        thread.assertCurrent();
+        return graph;
     }
 
     /** Returns why the last run failed, if it did. Thread-safe. */
@@ -167,6 +197,13 @@ final class ReasonerRuns {
                 : first.backlog().await(last.done(), lag);
     }
 
+    /** Like {@link #await}, but never gives up, and completes on the owner thread. */
+    CompletableFuture<Void> awaitAll() {
+        thread.assertCurrent();
+        Run last = queued == null ? running : queued;
+        return last == null ? CompletableFuture.completedFuture(null) : last.done();
+    }
+
     private void enqueue() {
         if (queued == null) {
             queued = new Run(new Backlog(client.polling()), new CompletableFuture<>());
@@ -192,26 +229,30 @@ final class ReasonerRuns {
         queued = null;
         Set<String> input = new HashSet<>(facts);
         TagIndex tags = target.runStarted();
-        CompletionStage<Result> work = CompletableFuture.supplyAsync(() -> conclude(current, input, tags), worker);
+        boolean withGraph = keepsGraph;
+        CompletionStage<Result> work =
+                CompletableFuture.supplyAsync(() -> conclude(current, input, tags, withGraph), worker);
         client.addCloseAction(closeAction); // only during the run, because nobody closes an index
         work.whenComplete((result, error) -> {
             client.removeCloseAction(closeAction);
             new CoalescingTask(thread, client.timer(), () -> {
                         factsRead = input;
                         lastUsed = current;
-                        finish(beganNanos, result, error);
+                        finish(run, beganNanos, result, error);
                         run.done().complete(null);
                     })
                     .request();
         });
     }
 
-    private static Result conclude(TagReasoner reasoner, Set<String> facts, TagIndex tags) {
-        TagReasoner.Conclusions conclusions = reasoner.conclude(facts, OntologyBudget.forReasoner());
+    private static Result conclude(TagReasoner reasoner, Set<String> facts, TagIndex tags, boolean withGraph) {
+        OntologyBudget memory = OntologyBudget.forReasoner();
+        TagReasoner.Conclusions conclusions =
+                withGraph ? reasoner.concludeWithGraph(facts, memory) : reasoner.conclude(facts, memory);
         return new Result(tags.on(conclusions.closure()), conclusions);
     }
 
-    private void finish(long beganNanos, @Nullable Result result, @Nullable Throwable error) {
+    private void finish(Run run, long beganNanos, @Nullable Result result, @Nullable Throwable error) {
         thread.assertCurrent();
         if (worker.isShutdown()) {
             return;
@@ -224,6 +265,10 @@ final class ReasonerRuns {
             failure = Optional.empty();
             client.calls().counters().failingReasoners.remove(this);
             warnings.update(result.conclusions());
+            graph = result.conclusions()
+                    .graph()
+                    .filter(built -> keepsGraph)
+                    .map(built -> new Graph(built, ended, run.backlog().sinceNanos()));
         } else if (error != null) {
             fail(Futures.cause(error));
         }

@@ -12,7 +12,9 @@ import io.tagbahn.client.internal.watches.Poll;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -40,13 +42,13 @@ public final class RegistryCopy {
     private final ClientContext runtime;
     private final OntologySource source;
     private final OwnerThread thread;
-    private final Consumer<MatchQuery> listener;
+    private final Consumer<HostQuery> listener;
     private final NamespaceTags tags;
     private final NamespaceCopy own;
     private final Poll<OntologySource.Compiled> ontologies;
     private final Poll<Optional<List<Namespace>>> fallbackList;
     private final Map<Namespace, NamespaceCopy> fallbacks = new HashMap<>();
-    private final Map<MatchQuery, Delegation> delegations = new HashMap<>();
+    private final Map<HostQuery, Delegation> delegations = new HashMap<>();
     private final CopyFailures failures;
 
     /**
@@ -58,7 +60,7 @@ public final class RegistryCopy {
             ClientContext runtime,
             OntologySource source,
             NamespaceTags tags,
-            Consumer<MatchQuery> listener,
+            Consumer<HostQuery> listener,
             Runnable allChanged,
             Consumer<RegistryException> failureLog) {
         this.failures = new CopyFailures(failureLog);
@@ -115,7 +117,7 @@ public final class RegistryCopy {
      *
      * @throws RegistryException if the query is invalid, or if the data cannot be kept current
      */
-    Optional<SemanticAnswer> answer(MatchQuery query, Lag lag) {
+    Optional<SemanticAnswer> answer(HostQuery query, Lag lag) {
         thread.assertCurrent();
         try {
             Optional<SemanticAnswer> answer = search(query, lag);
@@ -128,20 +130,25 @@ public final class RegistryCopy {
         }
     }
 
-    private Optional<SemanticAnswer> search(MatchQuery query, Lag lag) {
+    private Optional<SemanticAnswer> search(HostQuery query, Lag lag) {
+        if (query instanceof SparqlSelector) {
+            tags.runs().keepGraph(); // before the first run, so that it needs no second one
+        }
         return ontologies.value().flatMap(compiled -> {
-            if (compiled.isDelegated()) {
+            if (compiled.isDelegated() && query instanceof MatchQuery match) {
                 own.release(query);
-                return watchInRegistry(query, query);
+                return watchInRegistry(query, match);
             }
             Closure closure = compiled.require();
-            closure.concepts().resolve(query.pattern());
+            if (query instanceof MatchQuery match) {
+                closure.concepts().resolve(match.pattern());
+            }
             return searchNamespaces(query, closure, lag)
                     .map(answer -> Fallbacks.checkUnambiguous(answer, query, closure));
         });
     }
 
-    private Optional<SemanticAnswer> searchNamespaces(MatchQuery query, Closure closure, Lag lag) {
+    private Optional<SemanticAnswer> searchNamespaces(HostQuery query, Closure closure, Lag lag) {
         Optional<SemanticAnswer> answer = own.answer(query, lag);
         if (answer.isEmpty()) {
             return answer;
@@ -159,7 +166,7 @@ public final class RegistryCopy {
     }
 
     private Optional<SemanticAnswer> searchFallbacks(
-            MatchQuery query, Closure closure, SemanticAnswer empty, List<Namespace> list, Lag lag) {
+            HostQuery query, Closure closure, SemanticAnswer empty, List<Namespace> list, Lag lag) {
         SemanticAnswer answer = empty;
         int tried = 0;
         while (tried < list.size() && Fallbacks.continues(answer)) {
@@ -180,14 +187,17 @@ public final class RegistryCopy {
         return Optional.of(answer);
     }
 
-    private Optional<SemanticAnswer> delegate(MatchQuery query, Closure closure, SemanticAnswer empty) {
+    private Optional<SemanticAnswer> delegate(HostQuery query, Closure closure, SemanticAnswer empty) {
+        if (!(query instanceof MatchQuery match)) {
+            return Optional.of(Fallbacks.unsearched(empty));
+        }
         return source.infersLikeTheRegistry()
-                ? watchInRegistry(query, query)
-                : watchInRegistry(query, Fallbacks.forRegistry(query, closure))
-                        .map(found -> Fallbacks.rematch(empty, found, query, closure));
+                ? watchInRegistry(query, match)
+                : watchInRegistry(query, Fallbacks.forRegistry(match, closure))
+                        .map(found -> Fallbacks.rematch(empty, found, match, closure));
     }
 
-    private Optional<SemanticAnswer> watchInRegistry(MatchQuery query, MatchQuery sent) {
+    private Optional<SemanticAnswer> watchInRegistry(HostQuery query, MatchQuery sent) {
         Delegation delegation = delegations.get(query);
         if (delegation == null || !delegation.sent().equals(sent)) {
             endDelegation(query);
@@ -204,14 +214,14 @@ public final class RegistryCopy {
         return delegation.response().result();
     }
 
-    private void endDelegation(MatchQuery query) {
+    private void endDelegation(HostQuery query) {
         Delegation delegation = delegations.remove(query);
         if (delegation != null) {
             delegation.response().close();
         }
     }
 
-    private void releaseFallbacks(MatchQuery query, List<Namespace> needed) {
+    private void releaseFallbacks(HostQuery query, List<Namespace> needed) {
         endDelegation(query);
         fallbacks.forEach((name, copy) -> {
             if (!needed.contains(name)) {
@@ -239,7 +249,7 @@ public final class RegistryCopy {
     }
 
     /** Stops following a query. */
-    public void release(MatchQuery query) {
+    public void release(HostQuery query) {
         thread.assertCurrent();
         failures.update(query, Optional.empty());
         own.release(query);

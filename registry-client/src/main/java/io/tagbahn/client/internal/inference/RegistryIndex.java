@@ -12,6 +12,7 @@ import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +47,7 @@ public final class RegistryIndex {
                 : version;
     }
 
-    public CompletableFuture<SemanticAnswer> answer(MatchQuery query) {
+    public CompletableFuture<SemanticAnswer> answer(HostQuery query) {
         Lag lag = new Lag();
         LookupQuery.Semantic key = ontologies.cacheKey(query);
         runtime.cached(key)
@@ -58,7 +59,7 @@ public final class RegistryIndex {
         });
     }
 
-    private CompletableFuture<SemanticAnswer> infer(MatchQuery query, Lag lag) {
+    private CompletableFuture<SemanticAnswer> infer(HostQuery query, Lag lag) {
         QueryDeadline deadline =
                 new QueryDeadline(runtime.nanos(), runtime.config().inference());
         OntologySource.Compiled last = ontologies.latest();
@@ -69,14 +70,15 @@ public final class RegistryIndex {
         Optional<CompletableFuture<Void>> tagsRead =
                 last.isDelegated() ? Optional.empty() : Optional.of(entries.refresh());
         CompletableFuture<SemanticAnswer> answer = compiled.thenCompose(known -> {
-            if (known.isDelegated()) {
-                return askRegistry(query, deadline);
+            if (known.isDelegated() && query instanceof MatchQuery match) {
+                return askRegistry(match, deadline);
             }
             Closure closure = known.require();
             known.failure().ifPresent(lag::reasoningFailed);
             return own.answer(query, tagsRead.orElseGet(entries::refresh), deadline, lag)
                     .thenCompose(found -> orFallback(found, query, closure, deadline, lag))
-                    .thenApply(found -> Fallbacks.checkUnambiguous(found, query, closure));
+                    .thenApply(found -> Fallbacks.checkUnambiguous(found, query, closure))
+                    .thenApply(found -> ProviderLimit.apply(query, found));
         });
         return deadline.limit(
                 answer.thenCompose(found -> runtime.calls().restarts().checked().thenApply(done -> found)),
@@ -84,16 +86,17 @@ public final class RegistryIndex {
     }
 
     private CompletableFuture<SemanticAnswer> orFallback(
-            SemanticAnswer found, MatchQuery query, Closure closure, QueryDeadline deadline, Lag lag) {
+            SemanticAnswer found, HostQuery query, Closure closure, QueryDeadline deadline, Lag lag) {
         if (!Fallbacks.continues(found) || !runtime.config().fallback()) {
             return CompletableFuture.completedFuture(found);
         }
-        if (ontologies.infersLikeTheRegistry()) {
-            return askRegistry(query, deadline); // one call, and it needs no permission in the fallbacks
+        if (ontologies.infersLikeTheRegistry() && query instanceof MatchQuery match) {
+            return askRegistry(match, deadline); // one call, and it needs no permission in the fallbacks
         }
-        Supplier<CompletableFuture<SemanticAnswer>> delegated =
-                () -> askRegistry(Fallbacks.forRegistry(query, closure), deadline)
-                        .thenApplyAsync(other -> Fallbacks.rematch(found, other, query, closure), runtime.inference());
+        Supplier<CompletableFuture<SemanticAnswer>> delegated = () -> query instanceof MatchQuery match
+                ? askRegistry(Fallbacks.forRegistry(match, closure), deadline)
+                        .thenApplyAsync(other -> Fallbacks.rematch(found, other, match, closure), runtime.inference())
+                : CompletableFuture.completedFuture(Fallbacks.unsearched(found));
         return Fallbacks.fetch(runtime)
                 .thenCompose(list -> list.isEmpty()
                         ? delegated.get()
@@ -104,7 +107,7 @@ public final class RegistryIndex {
     }
 
     private CompletableFuture<SemanticAnswer> searchFallbacks(
-            SemanticAnswer empty, List<Namespace> list, MatchQuery query, QueryDeadline deadline, Lag lag) {
+            SemanticAnswer empty, List<Namespace> list, HostQuery query, QueryDeadline deadline, Lag lag) {
         fallbacks.keySet().retainAll(list);
         CompletableFuture<SemanticAnswer> answer = CompletableFuture.completedFuture(empty);
         for (Namespace namespace : list) {
@@ -116,7 +119,7 @@ public final class RegistryIndex {
     }
 
     private CompletableFuture<SemanticAnswer> searchFallback(
-            Namespace namespace, MatchQuery query, QueryDeadline deadline, Lag lag) {
+            Namespace namespace, HostQuery query, QueryDeadline deadline, Lag lag) {
         NamespaceIndex index = fallbacks.computeIfAbsent(
                 namespace, name -> new NamespaceIndex(own.tags().inNamespace(name)));
         return index.answer(query, index.tags().entries().refresh(), deadline, lag);

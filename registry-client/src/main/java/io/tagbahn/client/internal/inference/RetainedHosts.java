@@ -9,12 +9,14 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.Namespace;
-import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.HostQuery;
+import io.tagbahn.semantics.Providers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,7 +35,7 @@ final class RetainedHosts {
     private record Loss(Instance instance, String tag, long untilNanos) {}
 
     private final ClientContext client;
-    private final MatchQuery query;
+    private final HostQuery query;
     private final RegistryCopy data;
     private final OwnerThread thread;
     private final Runnable listener;
@@ -47,7 +49,7 @@ final class RetainedHosts {
     private boolean mayLackFacts;
 
     /** @param listener called after a host has been rejected */
-    RetainedHosts(ClientContext client, MatchQuery query, RegistryCopy data, OwnerThread thread, Runnable listener) {
+    RetainedHosts(ClientContext client, HostQuery query, RegistryCopy data, OwnerThread thread, Runnable listener) {
         this.client = client;
         this.query = query;
         this.data = data;
@@ -68,13 +70,15 @@ final class RetainedHosts {
     /**
      * Applies a new result, and returns the hosts that must not be retained.
      *
+     * @param candidates the result before a selector's limit; a host that only the limit excludes is not lost
      * @param isRecovering whether the registry may lack registrations
      */
-    Set<InstanceId> update(SemanticAnswer fresh, boolean isRecovering) {
+    Set<InstanceId> update(SemanticAnswer fresh, SemanticAnswer candidates, boolean isRecovering) {
         thread.assertCurrent();
         mayLackFacts = isRecovering;
         if (!losses.isEmpty()) {
             losses.keySet().removeAll(HostRecords.idsOf(fresh));
+            rejected.addAll(HostRecords.idsOf(candidates));
             checkTask.request();
         }
         rejected.retainAll(losses.keySet());
@@ -137,9 +141,14 @@ final class RetainedHosts {
             return false; // the tag may match again once other hosts have registered their facts about it
         }
         HostRecords record = new HostRecords(List.of(host), Set.of());
-        return tags.index()
-                .filter(index -> record.answer(query, index.closure()).matches().isEmpty())
-                .isPresent();
+        Optional<Providers> providers =
+                tags.selectors().of(query).map(SelectorRuns.Result::current).orElse(Optional.of(Providers.NONE));
+        return providers.isPresent()
+                && tags.index()
+                        .filter(index -> record.answer(query, providers.get(), index.closure())
+                                .matches()
+                                .isEmpty())
+                        .isPresent();
     }
 
     /** Thread-safe. */

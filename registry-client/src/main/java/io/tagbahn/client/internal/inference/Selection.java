@@ -11,8 +11,11 @@ import io.tagbahn.model.Match;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.MatchResult;
+import io.tagbahn.semantics.Providers;
+import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.TagIndex;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The tags of one namespace that match one query of a copy, and their hosts. Only new tags are matched and explained, unless the closure has
- * changed or more tags match than the query's limit. Confined to the copy's thread.
+ * changed or more tags match than the query's limit. A selector's providers are matched again after each change. Confined to the copy's thread.
  */
 final class Selection implements HostWatches.Subscriber {
 
@@ -42,7 +45,8 @@ final class Selection implements HostWatches.Subscriber {
     /** The last search of the whole index. */
     private record Search(Matches matches, Closure closure) {}
 
-    private final MatchQuery query;
+    private final HostQuery query;
+    private final Optional<SelectorRuns.Result> selectorResult;
     private final OwnerThread thread;
     private final LongSupplier nanos;
     private final HostWatches watches;
@@ -61,13 +65,15 @@ final class Selection implements HostWatches.Subscriber {
     private final Map<String, HostWatches.Hosts> degraded = new HashMap<>();
 
     private @Nullable Search search;
+    private Providers providers = Providers.NONE;
     private boolean needsSearch;
     private @Nullable SemanticAnswer lastAnswer;
     private boolean hasChanged;
 
     /** @param listener called if the answer may have changed */
-    Selection(MatchQuery query, NamespaceTags tags, HostWatches watches, Runnable listener) {
+    Selection(HostQuery query, NamespaceTags tags, HostWatches watches, Runnable listener) {
         this.query = query;
+        this.selectorResult = tags.selectors().follow(query);
         this.thread = tags.thread();
         this.nanos = tags.client().nanos();
         this.watches = watches;
@@ -85,6 +91,12 @@ final class Selection implements HostWatches.Subscriber {
      */
     Optional<SemanticAnswer> answer(TagIndex index, DegradedReason catalogReason, Lag lag) {
         thread.assertCurrent();
+        Optional<Providers> latest =
+                selectorResult.isPresent() ? selectorResult.get().latest(lag) : Optional.of(providers);
+        if (latest.isEmpty()) {
+            return Optional.empty();
+        }
+        providers = latest.get();
         Matches matches = currentMatches(index);
         DegradedReason reason = catalogReason.worst(reasonOfWatches());
         pendingSinceNanos.values().stream().findFirst().ifPresent(lag::lacksChange);
@@ -92,7 +104,15 @@ final class Selection implements HostWatches.Subscriber {
             return Optional.empty();
         }
         if (lastAnswer == null || hasChanged || lastAnswer.degradedReason() != reason) {
-            List<SemanticMatch> best = hosts.best(query.limit(), this::currentRank);
+            if (ProviderLimit.appliesTo(query) && !hosts.departed().isEmpty()) {
+                // A host beyond the limit got no calls, and must not begin to get them after it has left.
+                hosts.departed()
+                        .retainAll(
+                                lastAnswer == null
+                                        ? Set.of()
+                                        : HostRecords.idsOf(ProviderLimit.apply(query, lastAnswer)));
+            }
+            List<SemanticMatch> best = hosts.best(Matches.tagLimit(query), this::currentRank);
             if (foreignFacts.isPresent()) {
                 best = foreignFacts.get().watchAndMark(best);
                 if (foreignFacts.get().isLoading()) {
@@ -108,6 +128,10 @@ final class Selection implements HostWatches.Subscriber {
 
     private Match currentRank(Match former) {
         Row row = rows.get(former.tag());
+        if (row == null && ProviderLimit.appliesTo(query)) {
+            // Another provider may have its former position, so it keeps its calls by preceding them all.
+            return new Match(former.tag(), former.degree(), 0, List.of());
+        }
         return row == null ? former : row.match();
     }
 
@@ -129,10 +153,13 @@ final class Selection implements HostWatches.Subscriber {
 
     private Matches currentMatches(TagIndex index) {
         Search last = search;
-        Matches matches = last == null ? searchAndAwait(index, query.limit()) : last.matches();
-        if (last != null && (needsSearch || !last.closure().equals(index.closure()))) {
-            // A new closure may replace all matches at once. New tags alone never delay an answer.
-            boolean mayWait = !last.closure().equals(index.closure()) && lastAnswer != null && !hosts.isEmpty();
+        Matches matches = last == null ? searchAndAwait(index, Matches.firstTagsMax(query)) : last.matches();
+        boolean isOutdated = last != null
+                && !(last.closure().equals(index.closure())
+                        && matches.providers().equals(providers));
+        if (needsSearch || isOutdated) {
+            // New conclusions may replace all matches at once. New tags alone never delay an answer.
+            boolean mayWait = isOutdated && lastAnswer != null && !hosts.isEmpty();
             matches = mayWait ? searchAndAwait(index, matches.tagsMax()) : search(index, matches.tagsMax());
         }
         while (rows.size() >= matches.tagsMax() && needsMoreTags()) {
@@ -142,7 +169,10 @@ final class Selection implements HostWatches.Subscriber {
     }
 
     private boolean needsMoreTags() {
-        return hosts.tags() + pendingSinceNanos.size() < query.limit()
+        if (query instanceof SparqlSelector selector) {
+            return pendingSinceNanos.isEmpty() && !ProviderLimit.isFilled(selector, hosts.matches());
+        }
+        return hosts.tags() + pendingSinceNanos.size() < Matches.tagLimit(query)
                 || (pendingSinceNanos.isEmpty() && !hosts.hasConfirmedHost());
     }
 
@@ -153,7 +183,7 @@ final class Selection implements HostWatches.Subscriber {
     }
 
     private Matches search(TagIndex index, int tagsMax) {
-        Matches matches = Matches.of(index, query, tagsMax);
+        Matches matches = Matches.of(index, query, providers, tagsMax);
         add(matches.result());
         Set<String> matching = new HashSet<>(matches.tags());
         rows.keySet().stream().filter(tag -> !matching.contains(tag)).toList().forEach(this::remove);
@@ -168,17 +198,20 @@ final class Selection implements HostWatches.Subscriber {
         thread.assertCurrent();
         Search last = search;
         // The diagnostics of a query without matches name the tags that other modes would match.
-        if (last == null || rows.isEmpty() || !last.closure().equals(added.closure())) {
+        if (!(query instanceof MatchQuery match)
+                || last == null
+                || rows.isEmpty()
+                || !last.closure().equals(added.closure())) {
             searchAgain();
             return;
         }
         List<String> gone = removed.stream().filter(rows::containsKey).toList();
-        if (gone.isEmpty() && !added.hasMatch(query)) {
+        if (gone.isEmpty() && !added.hasMatch(match)) {
             return;
         }
         int room = last.matches().tagsMax() - rows.size();
         MatchResult fresh =
-                added.tryMatch(query, Math.max(1, room), Integer.MAX_VALUE).orElseThrow();
+                added.tryMatch(match, Math.max(1, room), Integer.MAX_VALUE).orElseThrow();
         if (fresh.matches().size() >= room || gone.size() == rows.size()) {
             searchAgain();
         } else {
@@ -246,13 +279,16 @@ final class Selection implements HostWatches.Subscriber {
     /** Judges the departed hosts by their records. See {@link SelectedHosts#settle}. */
     void settle(long askedNanos, HostRecords records, Set<InstanceId> undecided, Closure closure) {
         thread.assertCurrent();
+        Providers examined = Objects.requireNonNull(search).matches().examined();
         Set<InstanceId> matching;
         try {
-            matching = HostRecords.idsOf(records.answer(query, closure));
+            matching = HostRecords.idsOf(records.answer(query, examined, closure));
         } catch (InvalidArgument e) {
             matching = Set.of(); // the query's name no longer resolves
         }
-        if (hosts.settle(askedNanos, matching, undecided)) {
+        boolean isCurrent =
+                selectorResult.isEmpty() || selectorResult.get().current().equals(Optional.of(providers));
+        if (hosts.settle(askedNanos, matching, isCurrent ? undecided : records.ids())) {
             answerChanged();
         }
     }

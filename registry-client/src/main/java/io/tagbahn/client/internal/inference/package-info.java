@@ -9,6 +9,7 @@
  *       {@link OntologySource} supplies the ontologies; {@link OntologyMirror} is the one that follows the registry's.
  *   <li><b>Conclusions.</b> {@link NamespaceTags} indexes the entries under the ontologies. If a reasoner reads the tags,
  *       {@code ReasonerRuns} runs it in the background, and the index moves to its conclusions when the run ends.
+ *       For a selector, the run also keeps its graph, in which {@code SelectorRuns} finds the providers that name the tags.
  *   <li><b>Hosts, for an index.</b> For each lookup, {@link RegistryIndex} tries one namespace after another. In each,
  *       {@code NamespaceIndex} refreshes the mirror, finds the {@code Matches}, and lets {@code TagHosts} fetch their hosts.
  *   <li><b>Hosts, for a copy.</b> {@link RegistryCopy} has a {@code NamespaceCopy} for each namespace, with one
@@ -34,6 +35,7 @@
  *   <li>{@code tagbahn-client-ontologies} parses and compiles the registry's ontologies.
  *   <li>{@code tagbahn-client-facts} waits for a run over a snapshot of the facts, and indexes the tags under its conclusions.
  *   <li>{@code tagbahn-reasoner} runs Jena for either of the last two, which cancel it at its time limit.
+ *   <li>The threads {@code tagbahn-client-sparql} run the queries of selectors.
  * </ul>
  *
  * <p>To test an order of events, use {@code SimulatedInference}, which runs the package in virtual time.

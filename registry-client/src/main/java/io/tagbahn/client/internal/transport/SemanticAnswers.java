@@ -20,6 +20,11 @@ public final class SemanticAnswers {
         return new SemanticAnswer(answer.matches(), answer.ontologyVersion(), reason, answer.diagnostics(), freshness);
     }
 
+    public static SemanticAnswer withMatches(SemanticAnswer answer, List<SemanticMatch> matches) {
+        return new SemanticAnswer(
+                matches, answer.ontologyVersion(), answer.degradedReason(), answer.diagnostics(), answer.freshness());
+    }
+
     public static SemanticAnswer withDiagnostic(SemanticAnswer answer, String diagnostic) {
         List<String> all = new ArrayList<>(answer.diagnostics());
         all.add(diagnostic);

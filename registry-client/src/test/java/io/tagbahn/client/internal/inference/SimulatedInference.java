@@ -17,7 +17,7 @@ import io.tagbahn.client.internal.transport.RestartDetector;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Namespace;
-import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.Reasoning;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +44,11 @@ final class SimulatedInference implements ClientContext {
     /** How long each run of the reasoner takes. */
     Duration runTime = Duration.ofMillis(100);
 
+    /** How long each query takes that starts from now on. */
+    Duration queryTime = Duration.ofMillis(10);
+
     int runsStarted;
+    int queriesStarted;
     TokenSource token = TokenSource.NONE;
 
     private final RegistryClientConfig config = RegistryClientConfig.defaults().withFallback(false);
@@ -73,17 +77,31 @@ final class SimulatedInference implements ClientContext {
                 timer.after(runTime, run);
             }
         };
-        tags = new NamespaceTags(this, ontologies, new OwnerThread(timer), worker, new ReasonerPace(timer.getAsLong()));
+        ExecutorService queryWorkers = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new SynchronousQueue<>()) {
+            @Override
+            public void execute(Runnable query) {
+                queriesStarted++;
+                timer.after(queryTime, query);
+            }
+        };
+        tags = new NamespaceTags(
+                this, ontologies, new OwnerThread(timer), worker, queryWorkers, new ReasonerPace(timer.getAsLong()));
     }
 
     /** Follows a query as a copy does, and returns once it has a result or has failed. */
-    LiveQuery follow(MatchQuery query) {
+    LiveQuery follow(HostQuery query) {
         List<LiveQuery> queries = new ArrayList<>();
         Runnable refresh = () -> queries.forEach(LiveQuery::refreshSoon);
         RegistryCopy data = new RegistryCopy(
                 this, ontologies, tags, changed -> refresh.run(), refresh, cause -> warnings.add(cause.getMessage()));
         LiveQuery live = new LiveQuery(
-                this, ontologies.cacheKey(query), data, newCache(), new QueryReports(this, ontologies), tags.thread());
+                this,
+                query,
+                ontologies.cacheKey(query),
+                data,
+                newCache(),
+                new QueryReports(this, ontologies),
+                tags.thread());
         queries.add(live);
         await(CompletableFuture.allOf(data.start(), live.loaded()));
         return live;
