@@ -22,6 +22,7 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Reasoning;
+import io.tagbahn.semantics.SparqlSelector;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,16 +36,19 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.apache.jena.rdf.model.Model;
 import org.apache.jena.rdf.model.ModelFactory;
 import org.apache.jena.reasoner.Reasoner;
 import org.apache.jena.reasoner.ReasonerRegistry;
 import org.apache.jena.reasoner.rulesys.GenericRuleReasoner;
 import org.apache.jena.reasoner.rulesys.Rule;
+import org.apache.jena.sparql.exec.QueryExec;
 import org.apache.jena.vocabulary.RDF;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
@@ -57,7 +61,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Providers are deployed, redescribed, drained and removed on five nodes with two replicas, while nodes crash. The reference
- * is bare Jena on the ontology and one host's description. Run other seeds with {@code -Ddescriptions.seed=N}.
+ * is bare Jena on the ontology and one host's description, and bare ARQ on all running descriptions for a query with a limit.
+ * Run other seeds with {@code -Ddescriptions.seed=N}.
  */
 class DescriptionAgreementTest {
 
@@ -75,12 +80,34 @@ class DescriptionAgreementTest {
             :euro-offer owl:equivalentClass [ a owl:Restriction ; owl:onProperty :currency ; owl:hasValue :EUR ] .
             :euro-payment owl:equivalentClass [ owl:intersectionOf
                 (:payment [ a owl:Restriction ; owl:onProperty :offers ; owl:someValuesFrom :euro-offer ]) ] .
+            :currency rdfs:subPropertyOf :unit .
             """);
 
     private static final String RULE = TestShop.fact("""
             [(?p :settlementDays ?days) le(?days, 2) (?p :offers ?offer) (?offer rdf:type :offer)
                 noValue(?offer :surcharge) noValue(?p :suspended) -> (?p rdf:type :fast-payment)]
+            [(?p :takes ?currency) <- (?p :offers ?offer) (?offer :currency ?currency)]
             """);
+
+    private static final String SELECT = "PREFIX : <" + NS + "> SELECT ?provider ";
+
+    /** The value of {@code ?days} in every query. */
+    private static final int DAYS = 2;
+
+    private static final String UNDER_RDFS = """
+            { ?provider a :payment ; :settlementDays ?d ; :offers ?offer . ?offer :unit [] OPTIONAL { ?offer :surcharge ?extra }
+              FILTER (?d <= ?days || !BOUND(?extra)) }""";
+    private static final String UNDER_OWL =
+            "{ ?provider :offers/a :euro-offer ; :needs?/a :card ; :settlementDays ?d FILTER (?d <= ?days) }";
+    private static final String UNDER_RULES = """
+            { ?provider :settlementDays ?d FILTER (?d <= ?days)
+              FILTER NOT EXISTS { ?provider :suspended true } FILTER NOT EXISTS { ?provider :takes :USD } }""";
+    private static final String CHEAPEST = """
+            { ?provider a :payment ; :settlementDays ?d ; :offers/:fee ?fee FILTER (?d <= ?days) }
+            ORDER BY ?fee LIMIT 2""";
+
+    /** The descriptions of the hosts that can take calls, by port. */
+    private final Map<Integer, String> descriptions = new TreeMap<>();
 
     private final List<Selection> selections = new ArrayList<>();
     private final Set<Integer> running = new TreeSet<>();
@@ -121,14 +148,15 @@ class DescriptionAgreementTest {
         try (RegistryClient reader = RegistryClient.connect(
                 cluster.direct().withKept(KeptConfig.defaults().withRefillTime(Duration.ZERO)))) {
             retry(() -> writer.ontologies().put(SHOP));
-            select(reader, seed, "payment", Reasoning.rdfs(), ReasonerRegistry.getRDFSReasoner());
-            select(reader, seed, "euro-payment", Reasoning.owl(), ReasonerRegistry.getOWLMicroReasoner());
+            select(reader, seed, "payment", Reasoning.rdfs(), ReasonerRegistry.getRDFSReasoner(), UNDER_RDFS, CHEAPEST);
+            select(reader, seed, "euro-payment", Reasoning.owl(), ReasonerRegistry.getOWLMicroReasoner(), UNDER_OWL);
             select(
                     reader,
                     seed,
                     "fast-payment",
                     Reasoning.rules("fast.rules", utf8(RULE)),
-                    new GenericRuleReasoner(Rule.parseRules(RULE)));
+                    new GenericRuleReasoner(Rule.parseRules(RULE)),
+                    UNDER_RULES);
             for (int round = 0; round < rounds; round++) {
                 List<Runnable> steps = planRound();
                 boolean isWhole = round % 2 == 1;
@@ -150,18 +178,58 @@ class DescriptionAgreementTest {
         }
     }
 
-    private void select(RegistryClient reader, long seed, String concept, Reasoning reasoning, Reasoner bare) {
+    private void select(
+            RegistryClient reader, long seed, String concept, Reasoning reasoning, Reasoner bare, String... patterns) {
         MatchQuery query = MatchQuery.parse(NS + concept);
         SemanticIndex index = await().ignoreExceptionsInstanceOf(RegistryException.class)
                 .until(() -> SemanticIndex.over(reader, reasoning.withTags()), Objects::nonNull);
         CallerConfig config =
                 CallerConfig.defaults().withSpread(SpreadConfig.defaults().withKeepWhenEmpty(Duration.ZERO));
+        SemanticCopy copy = SemanticCopy.of(reader, reasoning.withTags());
         selections.add(new Selection(
                 "seed " + seed + ", " + concept,
                 data -> ModelFactory.createInfModel(bare, data)
                         .contains(data.createResource(NS + "acme"), RDF.type, data.createResource(NS + concept)),
-                Caller.of(SemanticCopy.of(reader, reasoning.withTags()), query, config),
+                Optional.empty(),
+                Caller.of(copy, query, config),
                 () -> index.discover(query)));
+        for (String where : patterns) {
+            SparqlSelector selector = SparqlSelector.parse(SELECT + where).with("days", DAYS);
+            selections.add(new Selection(
+                    "seed " + seed + ", " + selector,
+                    data -> selectWithArq(where, bare, data).contains(NS + "acme"),
+                    where.contains("LIMIT") ? Optional.of(() -> selectAmongAll(where, bare)) : Optional.empty(),
+                    Caller.of(copy, selector, config),
+                    () -> index.select(selector)));
+        }
+    }
+
+    private static List<String> selectWithArq(String where, Reasoner bare, Model data) {
+        try (QueryExec execution = QueryExec.graph(bare.bind(data.getGraph()))
+                .query(SELECT + where.replace("?days", Integer.toString(DAYS)))
+                .build()) {
+            return execution.select().stream()
+                    .map(row -> row.get("provider").toString())
+                    .toList();
+        }
+    }
+
+    /** Gives each version of the provider a name of its own, and returns the ports of the selected ones . */
+    private List<Integer> selectAmongAll(String where, Reasoner bare) {
+        List<String> versions = descriptions.values().stream().distinct().toList();
+        Model data = withShop(versions.stream()
+                .map(turtle -> turtle.replace(":acme", ":" + versions.indexOf(turtle)))
+                .collect(Collectors.joining("\n")));
+        return selectWithArq(where, bare, data).stream()
+                .map(provider -> versions.get(Integer.parseInt(provider.substring(NS.length()))))
+                .flatMap(turtle -> descriptions.keySet().stream().filter(port -> turtle.equals(descriptions.get(port))))
+                .toList();
+    }
+
+    private static Model withShop(String turtle) {
+        return ModelFactory.createDefaultModel()
+                .read(new ByteArrayInputStream(SHOP.document()), NS, "TTL")
+                .read(new ByteArrayInputStream(utf8(turtle)), NS, "TTL");
     }
 
     private void whileCalling(Runnable changes) {
@@ -200,15 +268,16 @@ class DescriptionAgreementTest {
         assertThat(selections).allMatch(selection -> selection.qualifying().contains(CHANGING_PORT));
     }
 
-    /** All hosts are versions of one provider, and some are replicas of each other. */
+    /** All hosts are versions of one provider, and some are replicas of each other. Only replicas have the same fee. */
     private String randomDescription() {
-        return ":acme a %s ; :settlementDays %s ; :offers [ a :offer ; :currency %s %s ] %s ."
+        String turtle = ":acme a %s ; :settlementDays %s ; :offers [ a :offer ; :currency %s %s ; :fee FEE ] %s ."
                 .formatted(
                         oneOf(":card", ":payment", ":checkout ; :needs [ a :card ]"),
                         oneOf("1", "1", "5"),
                         oneOf(":EUR", ":USD"),
                         oneOf("", "", "; :surcharge 1"),
                         oneOf("", "", "; :suspended true"));
+        return turtle.replace("FEE", Integer.toString(turtle.hashCode()));
     }
 
     private String oneOf(String... choices) {
@@ -220,9 +289,8 @@ class DescriptionAgreementTest {
     }
 
     private void describe(int port, String turtle, Predicate<String> isSent) {
-        Model data = ModelFactory.createDefaultModel()
-                .read(new ByteArrayInputStream(SHOP.document()), NS, "TTL")
-                .read(new ByteArrayInputStream(utf8(turtle)), NS, "TTL");
+        descriptions.put(port, turtle);
+        Model data = withShop(turtle);
         selections.forEach(selection -> selection.expect(port, selection.reference.test(data)));
         RegisterRequest request = new RegisterRequest(
                 instance(port),
@@ -249,6 +317,7 @@ class DescriptionAgreementTest {
 
     private void retire(int port) {
         running.remove(port);
+        descriptions.remove(port);
         selections.forEach(selection -> selection.expect(port, false));
     }
 
@@ -266,6 +335,7 @@ class DescriptionAgreementTest {
     private static final class Selection {
         private final String name;
         private final Predicate<Model> reference;
+        private final Optional<Supplier<List<Integer>>> withinLimit;
         private final Caller caller;
         private final Supplier<SemanticAnswer> lookup;
         private final Set<Integer> qualifying = new TreeSet<>();
@@ -274,10 +344,19 @@ class DescriptionAgreementTest {
         /** The hosts that were selected at the end of the last round, and have qualified ever since. */
         private final Set<Integer> steady = new TreeSet<>();
 
-        /** @param reference decides from the ontology and one description, without any of Tagbahn's code */
-        Selection(String name, Predicate<Model> reference, Caller caller, Supplier<SemanticAnswer> lookup) {
+        /**
+         * @param reference decides from the ontology and one description, without any of Tagbahn's code
+         * @param withinLimit for a query with a limit, returns those of the qualifying hosts that get the calls
+         */
+        Selection(
+                String name,
+                Predicate<Model> reference,
+                Optional<Supplier<List<Integer>>> withinLimit,
+                Caller caller,
+                Supplier<SemanticAnswer> lookup) {
             this.name = name;
             this.reference = reference;
+            this.withinLimit = withinLimit;
             this.caller = caller;
             this.lookup = lookup;
         }
@@ -309,9 +388,11 @@ class DescriptionAgreementTest {
             assertThat(callable)
                     .as("%s: only hosts that have qualified get calls", name)
                     .isSubsetOf(everQualified);
-            assertThat(steady)
-                    .as("%s: hosts that keep qualifying keep their calls", name)
-                    .isSubsetOf(callable);
+            if (withinLimit.isEmpty()) {
+                assertThat(steady)
+                        .as("%s: hosts that keep qualifying keep their calls", name)
+                        .isSubsetOf(callable);
+            }
             if (!steady.isEmpty()) {
                 int called = caller.call(
                         PATIENCE,
@@ -322,8 +403,11 @@ class DescriptionAgreementTest {
         }
 
         void awaitAgreement() {
-            retry(() -> assertThat(callable()).as("%s, caller", name).isEqualTo(qualifying()));
-            retry(() -> assertThat(ports(lookup.get())).as("%s, index", name).isEqualTo(qualifying()));
+            List<Integer> expected = withinLimit.orElse(this::qualifying).get();
+            retry(() -> assertThat(callable()).as("%s, caller", name).containsExactlyInAnyOrderElementsOf(expected));
+            retry(() -> assertThat(ports(lookup.get()))
+                    .as("%s, index", name)
+                    .containsExactlyInAnyOrderElementsOf(expected));
             synchronized (this) {
                 steady.addAll(qualifying);
             }
