@@ -113,6 +113,20 @@ final class WriteRacesTest {
     }
 
     @Test
+    void additionThatALaterOneOvertakesDoesNotCountASilentHome() {
+        cards.register("n0", 1);
+        cards.cut("n0", "n2");
+        cluster.lateAt.put("n1", Duration.ofMillis(100));
+        var overtaken = cards.begin("n0", cards.command(RegisterMode.ADD, HOUR, tag));
+        cluster.run(Duration.ofMillis(20));
+        cluster.lateAt.clear();
+
+        cards.await(cards.begin("n0", cards.command(RegisterMode.ADD, HOUR, cards.tagOf("n4"))));
+
+        assertThat(cards.await(overtaken).copiesMade()).isEqualTo(2);
+    }
+
+    @Test
     void onlyHomesCountAsCopiesAndTowardsTheQuorumOfADeregistration() {
         assertThat(cards.register("n0", 1, tag)).isEqualTo(new WriteResult(1, HOUR, 3, 3));
         cards.cut("n0", "n1", "n2");

@@ -129,7 +129,7 @@ final class RegistrationWrite {
                     return CompletableFuture.completedFuture(new WriteResult(
                             record.generation(),
                             Duration.ofMillis(record.leaseMillis()),
-                            view.homesWanted(),
+                            Math.min(acks.homes(), view.homesWanted()),
                             view.homesWanted()));
                 }
             }

@@ -48,7 +48,7 @@ final class WriteFanOut {
     /**
      * The combined acknowledgements.
      *
-     * @param homes number of homes that have the record
+     * @param homes number of homes that have the record, or a newer version of it
      * @param newer a node that has a newer version, if any
      * @param newest the highest generation on any node
      */
@@ -180,19 +180,18 @@ final class WriteFanOut {
         Optional<String> newer = Optional.empty();
         for (Map.Entry<String, ApplyResponse> response : responses.entrySet()) {
             ApplyOutcome outcome = response.getValue().outcomes().get(0);
-            switch (outcome.kind()) {
-                case TAKEN ->
-                    copies += homes.contains(response.getKey())
-                                    && !response.getKey().equals(primary)
-                            ? 1
-                            : 0;
-                case STALE, GONE -> {
-                    if (newer.isEmpty() || outcome.generation() > newest) {
-                        newer = Optional.of(response.getKey());
-                    }
-                    newest = Math.max(newest, outcome.generation());
+            String node = response.getKey();
+            boolean isStale = outcome.kind() == ApplyOutcome.Kind.STALE;
+            if ((isStale || outcome.kind() == ApplyOutcome.Kind.TAKEN)
+                    && homes.contains(node)
+                    && !node.equals(primary)) {
+                copies++;
+            }
+            if (isStale || outcome.kind() == ApplyOutcome.Kind.GONE) {
+                if (newer.isEmpty() || outcome.generation() > newest) {
+                    newer = Optional.of(node);
                 }
-                case REFUSED -> {}
+                newest = Math.max(newest, outcome.generation());
             }
         }
         return new Acks(copies, newer, newest);
