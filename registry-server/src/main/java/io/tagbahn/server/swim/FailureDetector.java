@@ -9,15 +9,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The SWIM failure detector. Probes one member per interval in shuffled round-robin order, plus any members queued for
  * an immediate probe.
  *
  * <p>A probe starts with a direct ping. If that times out, indirect pings through other members and a ping over a
- * stream follow in parallel.
+ * stream follow in parallel. Gossip does not reach a member that answers only on the stream, so each probe of such a member ends
+ * with a push-pull.
  */
 final class FailureDetector {
+
+    /** Fewer probes in a row may lose their datagrams by chance. */
+    private static final int STREAM_ONLY_ACKS_TO_WARN = 5;
+
+    private static final Logger log = LoggerFactory.getLogger(FailureDetector.class);
 
     private static final class Probe {
         final MemberEntry target;
@@ -157,10 +165,12 @@ final class FailureDetector {
 
     private void start(MemberEntry target, long nowNanos) {
         counters.increment(SwimCounter.PROBES);
+        long directNanos =
+                target.isStreamOnly() ? 0 : health.scaled(config.timeout().toNanos());
         Probe probe = new Probe(
                 target,
                 random.nextLong() >>> 16,
-                nowNanos + Math.min(health.scaled(config.timeout().toNanos()), scaledInterval()),
+                nowNanos + Math.min(directNanos, scaledInterval()),
                 nowNanos + scaledInterval());
         probe.nacksMissing = 1;
         probes.put(probe.seq, probe);
@@ -196,6 +206,10 @@ final class FailureDetector {
     void acked(long seq, String target) {
         Probe probe = probes.get(seq);
         if (probe != null && probe.target.id().equals(target)) {
+            if (probe.target.streamOnlyAcks >= STREAM_ONLY_ACKS_TO_WARN) {
+                log.info("node {} answers over UDP again", target);
+            }
+            probe.target.streamOnlyAcks = 0;
             succeed(probe);
         }
     }
@@ -215,8 +229,24 @@ final class FailureDetector {
         }
         if (reply instanceof StreamMessage.StreamAck ack && ack.target().equals(probe.target.id())) {
             succeed(probe);
+            gossipOnStream(probe.target);
         }
         return true;
+    }
+
+    private void gossipOnStream(MemberEntry member) {
+        if (++member.streamOnlyAcks == STREAM_ONLY_ACKS_TO_WARN) {
+            log.warn(
+                    "node {} at {} answers over TCP but not over UDP, so gossip uses TCP, which costs more. Allow UDP in both"
+                            + " directions between that address and {}, and check that the gossip keys match",
+                    member.id(),
+                    member.address(),
+                    self.node().gossip());
+        }
+        pending.exchange(member.address());
+        if (member.suspicion != null) {
+            pending.pushIfStreamOnly(member);
+        }
     }
 
     /** Handles a failed stream and returns whether it belonged to a probe. */

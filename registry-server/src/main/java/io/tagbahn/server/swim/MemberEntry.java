@@ -30,6 +30,9 @@ final class MemberEntry {
     /** Index in the table's list of live members; -1 if it is not live. */
     int liveIndex = -1;
 
+    /** How many probes in a row the member has acknowledged only on a stream. */
+    long streamOnlyAcks;
+
     MemberEntry(NodeRecord node, long incarnation, MemberState state, long sinceNanos) {
         this.node = node;
         this.incarnation = incarnation;
@@ -47,6 +50,10 @@ final class MemberEntry {
 
     boolean live() {
         return state == MemberState.ALIVE || state == MemberState.SUSPECT;
+    }
+
+    boolean isStreamOnly() {
+        return streamOnlyAcks > 0;
     }
 
     MemberView view() {

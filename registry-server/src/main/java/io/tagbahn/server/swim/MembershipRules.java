@@ -212,6 +212,7 @@ final class MembershipRules {
             counters.increment(SwimCounter.SUSPICIONS);
             suspect(entry, claim, nowNanos);
             outbox.send(entry.address(), claim);
+            pending.pushIfStreamOnly(entry);
         } else {
             confirm(entry, entry.suspicion, claim);
         }
@@ -420,6 +421,7 @@ final class MembershipRules {
         if (plausible && self.raiseAbove(claimed)) {
             outbox.add(new Effect.PersistIncarnation(self.incarnation()));
             gossip.put(self.claim());
+            table.live().forEach(pending::pushIfStreamOnly);
         } else {
             counters.increment(SwimCounter.CLAIMS_REFUSED);
         }

@@ -121,6 +121,7 @@ final class PartitionHealer {
             // The ping carries the death claim, so a member that is alive refutes it and rejoins.
             outbox.send(
                     entry.address(), new Message.Ping(random.nextLong() >>> 16, entry.id()), entry.claim(self.id()));
+            pending.pushIfStreamOnly(entry);
         }
     }
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Bounded queues of members to probe immediately and of addresses to run a push-pull with. */
+/** Bounded queues of members to probe immediately or to push to, and of addresses to run a push-pull with. */
 final class PendingWork {
 
     private static final int PROBES_MAX = 64;
@@ -17,6 +17,7 @@ final class PendingWork {
     private final int exchangesMax;
     private final Set<String> probes = new LinkedHashSet<>();
     private final Set<HostPort> exchanges = new LinkedHashSet<>();
+    private final Set<MemberEntry> pushes = new LinkedHashSet<>();
     private List<MemberEntry> newcomers = new ArrayList<>();
 
     PendingWork(int exchangesMax) {
@@ -47,6 +48,17 @@ final class PendingWork {
         if (exchanges.size() < exchangesMax) {
             exchanges.add(address);
         }
+    }
+
+    /** Queues a push of the member list, if datagrams do not reach the member. */
+    void pushIfStreamOnly(MemberEntry member) {
+        if (member.isStreamOnly() && pushes.size() < PushPull.NOTIFIED_DIRECTLY_MAX) {
+            pushes.add(member);
+        }
+    }
+
+    Optional<MemberEntry> nextPush() {
+        return first(pushes);
     }
 
     boolean hasProbe() {

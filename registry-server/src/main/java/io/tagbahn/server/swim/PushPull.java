@@ -105,6 +105,19 @@ final class PushPull {
                 new Exchange(address, nowNanos + config.exchange().timeout().toNanos()));
     }
 
+    /** Sends the queued pushes. They get no reply, so a silent member cannot hold up the others. */
+    void sendPushes() {
+        for (Optional<MemberEntry> to = pending.nextPush(); to.isPresent(); to = pending.nextPush()) {
+            List<StateEntry> entries = list();
+            if (!self.isActive()) {
+                entries.add(new StateEntry(self.node(), self.incarnation(), MemberState.LEFT));
+            }
+            outbox.open(
+                    to.get().address(),
+                    new StreamMessage.Push(config.cluster(), self.claim(), self.joining(), entries));
+        }
+    }
+
     boolean failed(long stream, StreamFailure why) {
         Exchange exchange = inFlight.remove(stream);
         if (exchange == null) {
@@ -127,6 +140,9 @@ final class PushPull {
                 rules.alive(push.self(), Optional.empty(), nowNanos);
                 rules.merge(push.entries(), sender, from, nowNanos);
                 joiner.onContact(push.self().node().gossip(), push.joining());
+                table.get(sender)
+                        .filter(entry -> entry.state == MemberState.DEAD)
+                        .ifPresent(entry -> pending.exchange(entry.address()));
             }
         } else if (message instanceof StreamMessage.StreamPing ping
                 && ping.target().equals(self.id())) {
@@ -157,7 +173,9 @@ final class PushPull {
             return;
         }
         rules.alive(requester, Optional.empty(), nowNanos);
-        if (request.digest() == table.digest(self.claim())) {
+        // The digest does not cover suspicions, and datagrams may not reach the suspect.
+        boolean mustRefute = known != null && known.state == MemberState.SUSPECT;
+        if (!mustRefute && request.digest() == table.digest(self.claim())) {
             outbox.reply(new StreamMessage.Same(config.cluster(), self.claim(), self.joining()));
         } else {
             outbox.reply(new StreamMessage.FullState(config.cluster(), self.claim(), self.joining(), list()));

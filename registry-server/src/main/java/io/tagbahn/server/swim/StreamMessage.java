@@ -32,7 +32,7 @@ sealed interface StreamMessage {
         }
     }
 
-    /** The entries that were missing or outdated in the replier's list. */
+    /** The entries that were missing or outdated in the replier's list, or all entries if no request came first. */
     record Push(String cluster, Claim.Alive self, boolean joining, List<StateEntry> entries) implements StreamMessage {
         public Push {
             entries = List.copyOf(entries);

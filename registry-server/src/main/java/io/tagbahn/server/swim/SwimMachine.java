@@ -338,6 +338,7 @@ public final class SwimMachine {
             self.enter(LocalMember.Phase.LEAVING);
             Claim.Left left = new Claim.Left(self.id(), self.incarnation());
             gossip.put(left);
+            table.live().forEach(pending::pushIfStreamOnly);
             for (MemberEntry entry : table.sample(PushPull.NOTIFIED_DIRECTLY_MAX, entry -> true)) {
                 outbox.send(entry.address(), left);
             }
@@ -404,6 +405,7 @@ public final class SwimMachine {
     private List<Effect> flushEffects() {
         contacts.update();
         identity.update(nowNanos);
+        pushPull.sendPushes();
         wakeNanos = self.phase() == LocalMember.Phase.STOPPED ? Long.MAX_VALUE : Math.max(nowNanos, nextNanos());
         return outbox.flush();
     }

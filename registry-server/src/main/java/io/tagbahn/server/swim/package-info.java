@@ -20,6 +20,7 @@
  *       copy.
  *   <li>Dead members are remembered, sent to newcomers and still probed, which heals partitions even if all seeds are
  *       dead.
+ *   <li>Streams replace gossip between members that datagrams do not connect.
  *   <li>Messages carry a cluster id, so that clusters with data do not merge ({@code ClusterIdentity}).
  *   <li>An id that belongs to a live member is rejected. If both sides of a healed partition have the same id, the two
  *       processes decide in a direct exchange which one leaves.

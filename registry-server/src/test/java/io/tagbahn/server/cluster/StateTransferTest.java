@@ -54,16 +54,13 @@ class StateTransferTest {
 
     /** The periodic exchange of member lists would take up to 15 s, and the transfer would wait for it. */
     @Test
-    void transferTellsASourceOfTheJoinThatGossipDidNotDeliver() {
+    void sourceSoonLearnsOfAJoinThatNoDatagramDelivered() {
         cluster.startAll(3);
         Cluster source = cluster.node("n1").cluster;
         cluster.members.network().cutDatagramsTo(SwimCluster.address(1));
 
         cluster.start(3, new int[] {0});
-        cluster.run(Duration.ofMillis(500));
-        assertThat(source.view().knows("n3")).isFalse();
-
-        cluster.run(Duration.ofMillis(700));
+        cluster.run(Duration.ofMillis(1_200));
         assertThat(source.view().knows("n3")).isTrue();
     }
 }
