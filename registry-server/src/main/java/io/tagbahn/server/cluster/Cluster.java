@@ -10,6 +10,7 @@ import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.ownership.CatchUpTracker;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.ownership.Decommission;
+import io.tagbahn.server.cluster.ownership.LinkMonitor;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.ownership.StateTransfer;
 import io.tagbahn.server.cluster.ownership.VoterStore;
@@ -97,6 +98,7 @@ public final class Cluster implements AutoCloseable {
     private final PersistentRepair persistent;
     private final InstantSource hybridClock;
     private final Decommission decommission;
+    private final LinkMonitor links;
     private final HedgeDelay hedgeDelay = new HedgeDelay();
     private final HotKeys hotKeys;
 
@@ -144,6 +146,7 @@ public final class Cluster implements AutoCloseable {
                 new AntiEntropySchedule(new AntiEntropy(context, transfer), config.repairInterval(), timer, random);
         this.handoff = new HintedHandoff(hints, context);
         this.decommission = new Decommission(context, membership);
+        this.links = new LinkMonitor(context, membership, connections);
         ownership.caughtUpWhen(() -> overrides.sync().freshness().hasMetMajority()
                 && persistent.sync().freshness().hasMetMajority());
         ownership.onViewChanged(handoff::viewChanged);
@@ -162,7 +165,8 @@ public final class Cluster implements AutoCloseable {
         LeaseExpiry expiry = new LeaseExpiry(context, hints);
         local.onExpiry(expiry::accept, id -> view().isHome(id));
         List<BooleanSupplier> conditions = new ArrayList<>(readiness);
-        conditions.addAll(List.of(overrides.sync()::isReady, persistent.sync()::isReady, ownership.voters()::isSaved));
+        conditions.addAll(List.of(
+                overrides.sync()::isReady, persistent.sync()::isReady, ownership.voters()::isSaved, links::allowsJoin));
         ownership.start(
                 context,
                 new StateTransfer(ownership::view, membership, local, peers, persistent::pull, timer, ticker, random),
@@ -171,6 +175,7 @@ public final class Cluster implements AutoCloseable {
         overrides.start();
         persistent.start();
         handoff.start();
+        links.start();
         antiEntropy.start();
         ImportSampler.start(local.imported(), context);
     }

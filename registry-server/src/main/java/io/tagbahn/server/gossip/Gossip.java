@@ -13,6 +13,7 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.cluster.view.ClusterMember;
+import io.tagbahn.server.cluster.view.LinkReport;
 import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
 import io.tagbahn.server.cluster.view.ReplicaPlan;
@@ -315,6 +316,12 @@ public final class Gossip implements Membership {
     @Override
     public void announce(ReplicaPlan plan) {
         roster.announce(plan);
+        spreadOwnMetadata();
+    }
+
+    @Override
+    public void announce(LinkReport report) {
+        roster.announce(report);
         spreadOwnMetadata();
     }
 

@@ -2,6 +2,7 @@
 package io.tagbahn.server.gossip;
 
 import io.tagbahn.server.cluster.view.ClusterMember;
+import io.tagbahn.server.cluster.view.LinkReport;
 import io.tagbahn.server.cluster.view.MemberSettings;
 import io.tagbahn.server.cluster.view.NodeStage;
 import io.tagbahn.server.cluster.view.ReplicaPlan;
@@ -24,6 +25,7 @@ public final class Roster {
     private static final String REPLICAS = "replicas";
     private static final String SETTINGS = "settings";
     private static final String PLAN = "plan";
+    private static final String LINKS = "links";
     private static final Map<String, NodeStage> STAGES = Arrays.stream(NodeStage.values())
             .collect(Collectors.toUnmodifiableMap(Roster::encode, Function.identity()));
 
@@ -31,6 +33,7 @@ public final class Roster {
     private List<ClusterMember> members;
     private NodeStage stage;
     private MemberSettings settings;
+    private LinkReport links = LinkReport.HEALTHY;
 
     public Roster(ClusterMember self) {
         this.self = self;
@@ -43,9 +46,10 @@ public final class Roster {
         return stage.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Returns this node's gossip metadata: its stage, its commit and its settings. */
+    /** Returns this node's gossip metadata: its stage, its commit, its settings and the state of its connections. */
     public synchronized Map<String, String> ownMetadata() {
-        Map<String, String> metadata = new HashMap<>(Map.of(STAGE, encode(stage), SETTINGS, settings.digests()));
+        Map<String, String> metadata =
+                new HashMap<>(Map.of(STAGE, encode(stage), SETTINGS, settings.digests(), LINKS, links.format()));
         self.commit().ifPresent(commit -> metadata.put(COMMIT, commit));
         settings.replicas().ifPresent(replicas -> metadata.put(REPLICAS, ReplicaPlan.formatNumber(replicas)));
         settings.plan().ifPresent(plan -> metadata.put(PLAN, plan.format()));
@@ -70,6 +74,10 @@ public final class Roster {
                 .toList();
     }
 
+    public synchronized void announce(LinkReport report) {
+        links = report;
+    }
+
     public synchronized void update(List<MemberView> views) {
         List<ClusterMember> seen = new ArrayList<>(views.size());
         for (MemberView view : views) {
@@ -84,7 +92,8 @@ public final class Roster {
                     view.state(),
                     view.incarnation(),
                     Optional.ofNullable(view.record().metadata().get(COMMIT)),
-                    me ? settings : settings(view.record().metadata())));
+                    me ? settings : settings(view.record().metadata()),
+                    Optional.ofNullable(view.record().metadata().get(LINKS)).map(LinkReport::parse)));
         }
         members = List.copyOf(seen);
     }

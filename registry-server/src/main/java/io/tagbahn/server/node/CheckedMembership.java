@@ -6,6 +6,7 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.MemberState;
 import io.tagbahn.server.cluster.view.ClusterMember;
+import io.tagbahn.server.cluster.view.LinkReport;
 import io.tagbahn.server.cluster.view.MemberSettings;
 import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
@@ -237,6 +238,11 @@ final class CheckedMembership implements Membership {
             plan = newPlan;
         }
         gossip.announce(newPlan);
+    }
+
+    @Override
+    public void announce(LinkReport report) {
+        gossip.announce(report);
     }
 
     @Override

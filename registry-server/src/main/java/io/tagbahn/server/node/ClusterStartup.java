@@ -355,7 +355,8 @@ record ClusterStartup(
                 MemberState.ALIVE,
                 1,
                 Build.commit(),
-                agreedSettings().announced());
+                agreedSettings().announced(),
+                Optional.empty());
     }
 
     private AgreedSettings agreedSettings() {

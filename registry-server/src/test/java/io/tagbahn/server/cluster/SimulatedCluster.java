@@ -24,6 +24,7 @@ import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.table.ReplicatedTable;
 import io.tagbahn.server.cluster.table.Tables;
 import io.tagbahn.server.cluster.view.ClusterMember;
+import io.tagbahn.server.cluster.view.LinkReport;
 import io.tagbahn.server.cluster.view.MemberSettings;
 import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
@@ -485,8 +486,14 @@ public final class SimulatedCluster {
                 spreadOwnMetadata();
             }
 
+            @Override
+            public void announce(LinkReport report) {
+                roster.announce(report);
+                spreadOwnMetadata();
+            }
+
             private void spreadOwnMetadata() {
-                process.announce(roster.ownMetadata());
+                process.announce(metadata(id, roster));
                 later(Duration.ZERO, SimulatedNode.this::tell);
             }
 
@@ -509,6 +516,12 @@ public final class SimulatedCluster {
                         MemberState.ALIVE,
                         1)
                 .withSettings(MemberSettings.starting(replicas, "")));
+    }
+
+    private Map<String, String> metadata(String id, Roster roster) {
+        Map<String, String> metadata = new HashMap<>(roster.ownMetadata());
+        metadata.keySet().removeIf(key -> key.equals("links") && newMethodFaults.containsKey(id));
+        return metadata;
     }
 
     public SimulatedNode node(String id) {
@@ -567,7 +580,7 @@ public final class SimulatedCluster {
 
     void start(int number, int[] seeds) {
         int setting = replicas;
-        members.metadata(roster(number, setting).ownMetadata());
+        members.metadata(metadata(SwimCluster.id(number), roster(number, setting)));
         SimProcess process = members.start(number, seeds);
         process.watch(effect -> {
             if (effect instanceof Effect.Joined) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster;
 
+import io.tagbahn.model.HostPort;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.LeaseRef;
@@ -39,6 +40,7 @@ import io.tagbahn.server.protocol.VoterOffer;
 import io.tagbahn.server.protocol.VoterSet;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.protocol.WriteResponse;
+import io.tagbahn.server.sim.SimNetwork;
 import io.tagbahn.server.store.InstanceView;
 import java.time.Duration;
 import java.util.List;
@@ -60,6 +62,7 @@ final class SimulatedLink implements RemoteReplica {
     private final SimulatedNode from;
     private final String to;
     private final StallDetector silence = new StallDetector();
+    private boolean failing;
 
     SimulatedLink(SimulatedCluster cluster, SimulatedNode from, String to) {
         this.cluster = cluster;
@@ -91,6 +94,7 @@ final class SimulatedLink implements RemoteReplica {
         boolean counts = deadlineNanos - cluster.nowNanos() >= SimulatedCluster.CALL_TIMEOUT.toNanos() / 4;
         from.later(Duration.ofNanos(Math.max(0, deadlineNanos - cluster.nowNanos())), () -> {
             if (!answer.isDone()) {
+                failing = true;
                 if (counts && silence.timedOut(then, 0)) {
                     hello(cluster.nowNanos() + SimulatedCluster.CALL_TIMEOUT.toNanos());
                 }
@@ -122,6 +126,7 @@ final class SimulatedLink implements RemoteReplica {
                 return;
             }
             silence.responded();
+            failing = false;
             if (error == null) {
                 answer.complete(value);
             } else {
@@ -142,13 +147,14 @@ final class SimulatedLink implements RemoteReplica {
     private void reach(Consumer<SimulatedNode> work) {
         SimulatedNode node = cluster.nodes.get(to);
         if (node != null
-                && cluster.members
-                        .network()
-                        .passes(
-                                from.process.node().gossip(),
-                                node.process.node().gossip())) {
+                && connects(from.process.node().gossip(), node.process.node().gossip())) {
             node.process.run(() -> work.accept(node));
         }
+    }
+
+    private boolean connects(HostPort caller, HostPort callee) {
+        SimNetwork network = cluster.members.network();
+        return network.passes(caller, callee) && !network.isBlocked(SimNetwork.Protocol.TCP, caller, callee);
     }
 
     private void send(Runnable message) {
@@ -160,6 +166,11 @@ final class SimulatedLink implements RemoteReplica {
     @Override
     public String id() {
         return to;
+    }
+
+    @Override
+    public boolean isFailing() {
+        return failing;
     }
 
     @Override

@@ -17,12 +17,20 @@ public final class SimNetwork {
 
     private static final int RESENDS_MAX = 6;
 
+    public enum Protocol {
+        TCP,
+        UDP
+    }
+
     private record Link(HostPort from, HostPort to) {}
+
+    private record Rule(Protocol protocol, HostPort from, HostPort to) {}
 
     private final VirtualTime time;
     private final RandomGenerator random;
     private final Map<HostPort, SimProcess> listeners = new HashMap<>();
     private final Set<Link> cuts = new HashSet<>();
+    private final Set<Rule> firewall = new HashSet<>();
     private final Map<HostPort, Integer> sides = new HashMap<>();
     private final Set<HostPort> silent = new HashSet<>();
     private final Set<HostPort> withoutDatagrams = new HashSet<>();
@@ -55,6 +63,15 @@ public final class SimNetwork {
         withoutDatagrams.add(address);
     }
 
+    /** Drops one protocol in one direction, as a firewall does. TCP connections that the other side opens still work. */
+    public void block(Protocol protocol, HostPort from, HostPort to) {
+        firewall.add(new Rule(protocol, from, to));
+    }
+
+    public boolean isBlocked(Protocol protocol, HostPort from, HostPort to) {
+        return firewall.contains(new Rule(protocol, from, to));
+    }
+
     /** Moves an address to one side of a partition. All addresses start on side 0. */
     public void side(HostPort address, int side) {
         sides.put(address, side);
@@ -63,6 +80,7 @@ public final class SimNetwork {
     /** Removes all cuts and partitions. */
     public void heal() {
         cuts.clear();
+        firewall.clear();
         withoutDatagrams.clear();
         sides.clear();
     }
@@ -95,7 +113,10 @@ public final class SimNetwork {
         datagrams++;
         bytes += datagram.length;
         sentTo.merge(to, 1L, Long::sum);
-        if (!passes(from, to) || withoutDatagrams.contains(to) || random.nextDouble() < quality.loss()) {
+        if (!passes(from, to)
+                || withoutDatagrams.contains(to)
+                || isBlocked(Protocol.UDP, from, to)
+                || random.nextDouble() < quality.loss()) {
             return;
         }
         int copies = random.nextDouble() < quality.duplicates() ? 2 : 1;

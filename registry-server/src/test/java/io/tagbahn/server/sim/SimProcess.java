@@ -249,6 +249,9 @@ public final class SimProcess {
 
     private void open(Effect.OpenStream open) {
         HostPort me = node.gossip();
+        if (network.isBlocked(SimNetwork.Protocol.TCP, me, open.to())) {
+            return;
+        }
         cluster.streamOpened(me, open.stream(), open.to());
         network.stream(
                 me,

@@ -25,7 +25,7 @@ import java.util.function.LongSupplier;
  * read, and asks {@link #isCurrent}.
  *
  * <p>This is the node's only pause detector, and it also tells the {@link OwnershipMachine}. A thread that stalls while the
- * others run is reported through {@link Ownership#stalled}. Nothing is current during a stall, and its end is a pause.
+ * others run is reported through {@link Ownership#stalled}. Nothing is current during a stall, and its end is a pause. A node that the {@link LinkMonitor} has withdrawn counts as stalled.
  *
  * <p>A node that sees no other member has nobody to catch up with, so its pauses do not count. A partition does not end
  * an epoch either, because both sides keep serving.
@@ -63,6 +63,9 @@ public final class CatchUpTracker {
     /** The lock also guards the changes of the following fields. */
     @GuardedBy("this")
     private final Queue<CompletableFuture<Void>> held = new ArrayDeque<>();
+
+    /** Why this node has withdrawn from its cluster, if it has. */
+    private volatile Optional<String> withdrawal = Optional.empty();
 
     private volatile long epoch;
     private volatile boolean holding;
@@ -137,14 +140,34 @@ public final class CatchUpTracker {
         stalledThreads.remove(thread);
     }
 
-    /** Returns true while a thread that the data depends on makes no progress. */
-    public boolean isStalled() {
+    void withdraw(String reason) {
+        withdrawal = Optional.of(reason);
+    }
+
+    void rejoin() {
+        beginEpoch(ticker.getAsLong());
+        withdrawal = Optional.empty();
+    }
+
+    boolean isWithdrawn() {
+        return withdrawal.isPresent();
+    }
+
+    boolean hasStalledThread() {
         return !stalledThreads.isEmpty();
     }
 
-    /** @throws NotReady while a thread that the data depends on makes no progress */
+    /** Returns true while a thread that the data depends on makes no progress, or this node has withdrawn. */
+    public boolean isStalled() {
+        return hasStalledThread() || isWithdrawn();
+    }
+
+    /** @throws NotReady while this node {@linkplain #isStalled is stalled} */
     public void checkNotStalled() {
-        if (isStalled()) {
+        withdrawal.ifPresent(reason -> {
+            throw new NotReady(reason + "; retry on another node", Optional.empty());
+        });
+        if (hasStalledThread()) {
             throw new NotReady(
                     "this node's data may be outdated, because these threads have stalled: "
                             + String.join(", ", stalledThreads) + "; retry on another node",

@@ -39,7 +39,7 @@ public final class Decommission {
      * @param stopServing runs before the others hear of the departure, after which they send this node no changes to ontologies or tokens
      */
     public void leave(Runnable stopServing) {
-        if (!context.view().isAlone()) {
+        if (!context.view().isAlone() && !context.freshness().isWithdrawn()) {
             long endNanos = context.deadlineAfter(context.config().handover());
             beginLeaving();
             if (!awaitHandover(endNanos)) {

@@ -8,7 +8,9 @@ import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.replica.Replicas;
+import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.cluster.view.LinkReport;
 import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
 import io.tagbahn.server.cluster.view.Quorum;
@@ -22,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -96,8 +99,12 @@ public final class Ownership {
         local.onRejection(droppedCopies::rejected);
     }
 
+    private List<ClusterMember> members() {
+        return LinkReport.applyWithdrawals(self, membership.members());
+    }
+
     private OwnershipMachine newMachine() {
-        return new OwnershipMachine(self, membership.members(), config, local.leaseDefault(), ticker.getAsLong());
+        return new OwnershipMachine(self, members(), config, local.leaseDefault(), ticker.getAsLong());
     }
 
     /**
@@ -132,7 +139,7 @@ public final class Ownership {
         voters.start(peers);
         membership.onChange(driver::membersChanged);
         membership.onDeclaredDead(() -> driver.post(new OwnershipEvent.DeclaredDead()));
-        driver.step(new OwnershipEvent.MembersChanged(membership.members()));
+        driver.step(new OwnershipEvent.MembersChanged(members()));
     }
 
     /** Completes once this node has its data or knows other nodes. Until then, no node can give it a complete result. */
@@ -165,6 +172,12 @@ public final class Ownership {
             }
             freshness.recovered(thread);
         });
+    }
+
+    /** Ends a withdrawal, after which this node catches up. Call on the scheduler. */
+    void rejoin() {
+        Objects.requireNonNull(running).step(new OwnershipEvent.Rejoined());
+        freshness.rejoin();
     }
 
     public ClusterView view() {
@@ -402,7 +415,7 @@ public final class Ownership {
                 timer.after(Duration.ofNanos(Math.max(0, nextUpdateNanos - ticker.getAsLong())), () -> {
                     updateScheduled.set(false);
                     nextUpdateNanos = ticker.getAsLong() + UPDATE_INTERVAL_MIN.toNanos();
-                    step(new OwnershipEvent.MembersChanged(membership.members()));
+                    step(new OwnershipEvent.MembersChanged(members()));
                 });
             }
         }

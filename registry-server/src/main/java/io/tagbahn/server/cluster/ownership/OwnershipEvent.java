@@ -22,6 +22,9 @@ sealed interface OwnershipEvent {
     /** This node learned that other members had declared it dead. */
     record DeclaredDead() implements OwnershipEvent {}
 
+    /** The {@link LinkMonitor} has ended a withdrawal of this node. */
+    record Rejoined() implements OwnershipEvent {}
+
     /** This node is about to tell the others that it has left, after which they send it no writes. */
     record Departing() implements OwnershipEvent {}
 

@@ -185,6 +185,11 @@ final class OwnershipMachine {
             missedWrites(paused.reason(), Trust.CUT_OFF, nowNanos);
         } else if (event instanceof OwnershipEvent.DeclaredDead) {
             missedWrites("other members declared this node dead", Trust.CUT_OFF, nowNanos);
+        } else if (event instanceof OwnershipEvent.Rejoined) {
+            missedWrites("this node could not exchange writes with the others", Trust.CUT_OFF, nowNanos);
+            if (view.reachable().size() == 1) {
+                loseData(nowNanos); // the nodes that had those writes are gone
+            }
         } else if (event instanceof OwnershipEvent.Departing) {
             becomeIncomplete(nowNanos);
             phase = new Phase.Departed();

@@ -88,6 +88,7 @@ public final class Voters {
     private CompletableFuture<Void> saved = CompletableFuture.completedFuture(null);
     private boolean lostNodesHandled;
     private boolean warned;
+    private boolean called;
     private volatile Quorum quorum;
     private volatile int mergers;
     private volatile boolean closed;
@@ -134,6 +135,11 @@ public final class Voters {
         return saved.isDone();
     }
 
+    /** Returns true if other nodes answer this one, but none has called it yet. Each does so as soon as it sees a new member. */
+    synchronized boolean awaitsFirstCall() {
+        return !called && contacts.values().stream().anyMatch(contact -> contact.release == Release.CURRENT);
+    }
+
     synchronized void viewChanged(ClusterView next) {
         for (ClusterMember member : next.all()) {
             Contact contact = contacts.get(member.id());
@@ -156,6 +162,7 @@ public final class Voters {
         if (!view.reachable().containsKey(sender) || sender.equals(self)) {
             throw new NotReady("node " + sender + " is not a member yet", Optional.empty());
         }
+        called = true;
         contact(sender).release = Release.CURRENT;
         adopt(offered.voters());
         // To have caught up with the voters of another cluster means nothing here.
@@ -195,8 +202,7 @@ public final class Voters {
         }
         quorum = newQuorum();
         noteMissing();
-        boolean serving = hasStage(self, NodeStage.FILLED) || hasStage(self, NodeStage.READY);
-        if (serving) {
+        if (serving().contains(self)) {
             dropLostNodes();
             adopt(next());
             warnOfMinority();
@@ -330,7 +336,7 @@ public final class Voters {
         // A member that was last seen joining may have become a voter on the other side of a partition.
         Set<String> members = listed(member -> member.isReachable()
                 ? member.stage() != NodeStage.LEAVING
-                : member.state() == MemberState.DEAD && member.stage() == NodeStage.JOINING);
+                : member.state() == MemberState.DEAD && member.stage() == NodeStage.JOINING && !member.isWithdrawn());
         members.addAll(voters.members());
         return new Quorum(voters.voters(), members, confirmed, caughtUp);
     }
@@ -342,10 +348,11 @@ public final class Voters {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Returns the reachable members that have their data and are not leaving. */
+    /** Returns the reachable members that have their data, and neither leave nor have withdrawn. */
     private Set<String> serving() {
-        return listed(member ->
-                member.isReachable() && (member.stage() == NodeStage.FILLED || member.stage() == NodeStage.READY));
+        return listed(member -> member.isReachable()
+                && !member.isWithdrawn()
+                && (member.stage() == NodeStage.FILLED || member.stage() == NodeStage.READY));
     }
 
     private boolean isCandidate(String node) {

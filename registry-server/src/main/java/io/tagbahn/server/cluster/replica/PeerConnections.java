@@ -42,8 +42,13 @@ public final class PeerConnections<C extends RemoteReplica> implements AutoClose
         if (member == null || id.equals(view.self())) {
             return Optional.empty();
         }
-        return Optional.of(byId.computeIfAbsent(id, unused -> new Connected<>(member, connect.apply(member)))
-                .connection());
+        return Optional.of(to(member));
+    }
+
+    /** Returns the connection to another member, even one that is not on the ring. */
+    public C to(ClusterMember member) {
+        return byId.computeIfAbsent(member.id(), unused -> new Connected<>(member, connect.apply(member)))
+                .connection();
     }
 
     /**

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param state as judged by the failure detector; alive and suspected members receive calls
  * @param commit the commit that it was built from, if it announces one
  * @param settings what it announces of the settings on which nodes must agree
+ * @param links its report on its connections; empty for an earlier release
  */
 public record ClusterMember(
         String id,
@@ -28,7 +29,8 @@ public record ClusterMember(
         MemberState state,
         long incarnation,
         Optional<String> commit,
-        MemberSettings settings) {
+        MemberSettings settings,
+        Optional<LinkReport> links) {
 
     /** Creates a member whose commit and settings are unknown. */
     public ClusterMember(
@@ -50,7 +52,8 @@ public record ClusterMember(
                 state,
                 incarnation,
                 Optional.empty(),
-                MemberSettings.UNKNOWN);
+                MemberSettings.UNKNOWN,
+                Optional.empty());
     }
 
     /** Returns true unless the member is dead or has left. */
@@ -60,22 +63,26 @@ public record ClusterMember(
 
     public ClusterMember withStage(NodeStage newStage) {
         return new ClusterMember(
-                id, address, peerAddress, locality, weight, newStage, state, incarnation, commit, settings);
+                id, address, peerAddress, locality, weight, newStage, state, incarnation, commit, settings, links);
     }
 
     public ClusterMember withState(MemberState newState) {
         return new ClusterMember(
-                id, address, peerAddress, locality, weight, stage, newState, incarnation, commit, settings);
+                id, address, peerAddress, locality, weight, stage, newState, incarnation, commit, settings, links);
     }
 
     public ClusterMember withSettings(MemberSettings newSettings) {
         return new ClusterMember(
-                id, address, peerAddress, locality, weight, stage, state, incarnation, commit, newSettings);
+                id, address, peerAddress, locality, weight, stage, state, incarnation, commit, newSettings, links);
     }
 
     /** Returns true if the member is reachable and has joined. */
     public boolean isServing() {
         return isReachable() && stage != NodeStage.JOINING;
+    }
+
+    public boolean isWithdrawn() {
+        return links.filter(LinkReport::withdrawn).isPresent();
     }
 
     RingMember onRing() {

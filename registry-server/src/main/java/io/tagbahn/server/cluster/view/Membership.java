@@ -31,6 +31,11 @@ public interface Membership extends AutoCloseable {
     /** Announces the number of replicas that this node uses. {@link #members()} reflects it from then on. */
     void announce(ReplicaPlan plan);
 
+    /** Announces the state of this node's connections. {@link #members()} reflects it a moment later. */
+    default void announce(LinkReport report) {
+        // A static member list carries no reports.
+    }
+
     /** Reports a failed or lost connection to a member, so that the failure detector can probe it at once. */
     default void lost(String id) {
         // A static member list has no failure detector.

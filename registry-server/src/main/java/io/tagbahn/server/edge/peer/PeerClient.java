@@ -86,6 +86,7 @@ public final class PeerClient implements RemoteReplica {
     private final Runnable lost;
     private final AtomicLong lostNanos = new AtomicLong();
     private final FeatureClient features;
+    private volatile boolean failing;
 
     /**
      * Creates a client that connects on the first call.
@@ -120,6 +121,11 @@ public final class PeerClient implements RemoteReplica {
     @Override
     public String id() {
         return id;
+    }
+
+    @Override
+    public boolean isFailing() {
+        return failing;
     }
 
     @Override
@@ -489,6 +495,7 @@ public final class PeerClient implements RemoteReplica {
     private void recordOutcome(
             @Nullable Throwable error, StallDetector.Sent then, long allowedNanos, long deadlineNanos) {
         Throwable cause = error == null ? null : Futures.cause(error);
+        failing = cause instanceof OutcomeUnknown || cause instanceof Unreachable;
         if (cause == null || cause instanceof RegistryFault) {
             stallDetector.responded();
         } else if (cause instanceof OutcomeUnknown || cause instanceof Unreachable) {
