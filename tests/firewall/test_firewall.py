@@ -38,9 +38,10 @@ class Host(Node):
         script = f"flush ruleset\ntable ip test {{ chain input {{ type filter hook input priority 0; {rules}}}; }}\n"
         subprocess.run([*self.inside, "nft", "-f", "-"], input=script, text=True, check=True)
 
-    def join(self, seed):
+    def join(self, *seeds):
         settings = [f"http.listen={self.ip}:8500", "cluster.plain=true", "access.mode=open", "admission.mode=observe"]
-        options = [f"--listen={self.ip}:21300", f"--seed={seed.ip}:21300", *(f"--set={each}" for each in settings)]
+        settings.append("cluster.seeds=" + ",".join(f"{seed.ip}:21300" for seed in seeds))
+        options = [f"--listen={self.ip}:21300", *(f"--set={each}" for each in settings)]
         command = [*self.inside, LAUNCHER, "serve", "--id", self.name, "--data-dir", self.data, *options]
         self.process = self._workspace.start(self.name, command)
 
@@ -96,6 +97,25 @@ class FirewallTest(unittest.TestCase):
             for host in (first, second):
                 host.expect_instance("wallet")
                 self.assertNotIn("refuses requests", host.log())
+
+    def test_new_nodes_start_no_cluster_beside_a_seed_whose_member_port_is_blocked(self):
+        with Workspace() as workspace:
+            seed, *new = (Host(workspace) for _ in range(3))
+            seed.drop("th dport 21301")
+            seed.join(seed)
+            seed.await_ready()
+            for host in new:
+                host.join(seed, *new)
+            for host in new:
+                eventually(lambda host=host: host.expect_log(f"over TCP at {seed.ip}:21301"), 2 * BOUND_SECONDS)
+
+            with self.assertRaisesRegex(AssertionError, ": 503 "):
+                eventually(lambda: new[0].request("GET", "/health/ready"), BOUND_SECONDS)
+
+            seed.register("cards")
+            seed.drop()
+            for host in new:
+                eventually(lambda host=host: host.expect_instance("cards"))
 
     def test_cluster_without_udp_outlasts_a_pause(self):
         with Workspace() as workspace:

@@ -809,6 +809,10 @@ service Gossip {
   string memberAddress(1: required string cluster, 2: bool encrypted = false, 3: i32 version = 1)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady)
 
+  /** Returns whether the node has never been in a cluster. Called on the public port of a seed that refuses the caller. */
+  bool isNewNode()
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady)
+
   /**
    * Delivers a membership message over a stream. Returns the reply, which is empty if there is none.
    *

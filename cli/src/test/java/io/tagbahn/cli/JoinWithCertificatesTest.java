@@ -14,6 +14,7 @@ import io.tagbahn.client.TlsConfig;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.net.Pem;
 import io.tagbahn.server.security.KeyFolder;
+import io.tagbahn.testsupport.FreePorts;
 import io.tagbahn.testsupport.IssuedCertificate;
 import io.tagbahn.testsupport.IssuedCertificate.Usage;
 import java.io.IOException;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -86,10 +88,17 @@ final class JoinWithCertificatesTest {
     private final class JoiningNode implements AutoCloseable {
         private final TestingRun run = new TestingRun();
         private final CompletableFuture<Outcome> outcome;
+        private final Path data;
+        private boolean hasFailed;
 
         JoiningNode(String seed, Map<String, String> settings) {
-            List<String> line = new ArrayList<>(List.of(
-                    "serve", "--listen=127.0.0.1:0", "--seed=" + seed, "--data-dir=" + folder.resolve("joining")));
+            this("joining", "127.0.0.1:0", seed, settings);
+        }
+
+        JoiningNode(String name, String listen, String seeds, Map<String, String> settings) {
+            data = folder.resolve(name);
+            List<String> line = new ArrayList<>(
+                    List.of("serve", "--listen=" + listen, "--set=cluster.seeds=" + seeds, "--data-dir=" + data));
             Map<String, String> all = new HashMap<>(settings);
             all.putAll(Map.of("cluster.listen", "127.0.0.1:0", "http.listen", "off", "node.drain", "0s"));
             all.forEach((key, value) -> line.add("--set=" + key + "=" + value));
@@ -98,11 +107,23 @@ final class JoinWithCertificatesTest {
         }
 
         void awaitMembership() {
-            await().until(() -> run.out().startsWith("ready") && Files.exists(folder.resolve("joining/peers")));
+            await().until(() -> run.out().startsWith("ready") && Files.exists(data.resolve("peers")));
+        }
+
+        String awaitError() {
+            assertThat(outcome.thenApply(Outcome::exitCode))
+                    .succeedsWithin(PATIENCE)
+                    .isNotEqualTo(0);
+            assertThat(run.out()).isEmpty();
+            hasFailed = true;
+            return run.err();
         }
 
         @Override
         public void close() {
+            if (hasFailed) {
+                return;
+            }
             run.stop().raise();
             assertThat(outcome.thenApply(Outcome::exitCode))
                     .succeedsWithin(PATIENCE)
@@ -170,14 +191,31 @@ final class JoinWithCertificatesTest {
 
     @Tag("slow")
     @Test
-    void nodeThatWaitsForAnHttpPortSaysSoAndStopsOnASignal() {
-        try (LoggedWarnings warnings = new LoggedWarnings("io.tagbahn.server");
-                TestingNode seed = TestingNode.start(folder.resolve("seed"), Map.of("http.listen", "127.0.0.1:0"));
+    void httpPortAsASeedIsAnError() {
+        try (TestingNode seed = TestingNode.start(folder.resolve("seed"), Map.of("http.listen", "127.0.0.1:0"));
                 JoiningNode node = new JoiningNode("127.0.0.1:" + seed.httpPort(), Map.of())) {
-            await().until(() -> !warnings.containing(REFUSED).isEmpty());
+            assertThat(node.awaitError()).contains("cluster.seeds", "HTTP port");
+        }
+    }
 
-            assertThat(warnings.containing(REFUSED)).singleElement().asString().contains("HTTP port");
-            assertThat(node.run.out()).isEmpty();
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void twoOfThreeNewSeedsStartWithoutOneThatLacksTheirKeys(boolean hasForeignKeys) throws IOException {
+        List<String> addresses =
+                Stream.generate(() -> "127.0.0.1:" + FreePorts.next()).limit(3).toList();
+        String seeds = String.join(",", addresses);
+        Map<String, String> mistake = hasForeignKeys ? withKeys(createKeys(folder)) : Map.of();
+        try (JoiningNode odd = new JoiningNode("odd", addresses.get(0), seeds, mistake);
+                JoiningNode first = new JoiningNode("first", addresses.get(1), seeds, withKeys(keys));
+                JoiningNode second = new JoiningNode("second", addresses.get(2), seeds, withKeys(keys))) {
+            first.awaitMembership();
+            second.awaitMembership();
+
+            assertThat(odd.run.out()).isEmpty();
+            if (!hasForeignKeys) {
+                assertThat(odd.awaitError()).contains("cluster.keys-dir");
+            }
         }
     }
 

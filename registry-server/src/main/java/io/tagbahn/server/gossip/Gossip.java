@@ -17,6 +17,7 @@ import io.tagbahn.server.cluster.view.LinkReport;
 import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
 import io.tagbahn.server.cluster.view.ReplicaPlan;
+import io.tagbahn.server.protocol.Refusal;
 import io.tagbahn.server.security.PacketCipher;
 import io.tagbahn.server.swim.ClusterId;
 import io.tagbahn.server.swim.NodeRecord;
@@ -207,10 +208,10 @@ public final class Gossip implements Membership {
     }
 
     /**
-     * Waits until this node has joined a cluster or started its own. A new node waits for as long as its seeds refuse it.
+     * Waits until this node has joined a cluster or started its own.
      *
      * @throws DuplicateNodeId if another live node has its id
-     * @throws Unauthorized if the cluster has {@linkplain #rejected rejected} it
+     * @throws Unauthorized if the cluster has {@linkplain #rejected rejected} it, or its seeds keep refusing it
      * @throws NotReady on cancellation or interruption
      */
     public void awaitJoined(BooleanSupplier cancelled) {
@@ -244,11 +245,11 @@ public final class Gossip implements Membership {
     }
 
     /** See {@link io.tagbahn.server.swim.SwimMachine#refusedBy}. */
-    public void refusedBy(String address) {
+    public void refusedBy(Refusal refusal) {
         try {
-            loop.execute(() -> driver.refusedBy(address));
+            loop.execute(() -> driver.refusedBy(refusal));
         } catch (RejectedExecutionException e) {
-            log.debug("gossip has stopped; ignoring a refusal from {}", address);
+            log.debug("gossip has stopped; ignoring a refusal from {}", refusal.address());
         }
     }
 
@@ -273,6 +274,11 @@ public final class Gossip implements Membership {
             reply.completeExceptionally(new NotReady("the node is stopping", Optional.empty()));
         }
         return reply.whenComplete((bytes, error) -> accepts.decrementAndGet());
+    }
+
+    /** Returns true if this node has never been in a cluster. */
+    public boolean isNew() {
+        return driver.isNew();
     }
 
     /** Returns the persistent cluster id; empty until the cluster has held data and agreed on one. */

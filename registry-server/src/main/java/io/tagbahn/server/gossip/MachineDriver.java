@@ -4,6 +4,8 @@ package io.tagbahn.server.gossip;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Unauthorized;
+import io.tagbahn.server.protocol.Refusal;
 import io.tagbahn.server.security.PacketCipher;
 import io.tagbahn.server.swim.ClusterId;
 import io.tagbahn.server.swim.Effect;
@@ -64,6 +66,7 @@ final class MachineDriver {
     private final DatagramPort port;
     private final PacketCipher cipher;
     private final HostAddresses addresses;
+    private final boolean startedNew;
     private final Map<Long, HostPort> open = new HashMap<>();
     private final CompletableFuture<Void> joined = new CompletableFuture<>();
     private final CompletableFuture<Void> left = new CompletableFuture<>();
@@ -105,13 +108,15 @@ final class MachineDriver {
         this.ticker = ticker;
         this.addresses = new HostAddresses(lookups, loop);
         this.clusterId = store.clusterId();
+        List<HostPort> remembered = store.peers();
+        this.startedNew = clusterId.isEmpty() && remembered.isEmpty();
         this.machine = new SwimMachine(
                 config.swim(),
                 record,
                 store.incarnation() + 1,
                 clusterId,
                 config.seeds(),
-                store.peers(),
+                remembered,
                 new SplittableRandom(random.nextLong()),
                 ticker.getAsLong());
         this.port = DatagramPort.open(loop, config.bind(), this::datagram);
@@ -134,6 +139,11 @@ final class MachineDriver {
     /** Returns the persistent cluster id, once there is one. May be called from any thread. */
     Optional<ClusterId> clusterId() {
         return clusterId;
+    }
+
+    /** May be called from any thread. */
+    boolean isNew() {
+        return startedNew && (!joined.isDone() || joined.isCompletedExceptionally());
     }
 
     void closePort() {
@@ -163,8 +173,8 @@ final class MachineDriver {
         execute(machine.synchronize(member, ticker.getAsLong()), null);
     }
 
-    void refusedBy(String node) {
-        execute(machine.refusedBy(node, ticker.getAsLong()), null);
+    void refusedBy(Refusal refusal) {
+        execute(machine.refusedBy(refusal, ticker.getAsLong()), null);
     }
 
     void leave() {
@@ -280,6 +290,8 @@ final class MachineDriver {
         } else if (effect instanceof Effect.Joined alone) {
             joined(alone.alone());
             return true;
+        } else if (effect instanceof Effect.JoinFailed failed) {
+            joined.completeExceptionally(new Unauthorized(failed.reason()));
         } else if (effect instanceof Effect.TakenForDead) {
             listener.takenForDead();
         } else if (effect instanceof Effect.LeaveSpread) {

@@ -235,6 +235,7 @@ final class MemberPort implements AutoCloseable {
     void awaitJoined(BooleanSupplier cancelled) {
         try {
             gossip.awaitJoined(cancelled);
+            others.joined();
         } catch (DuplicateNodeId e) {
             throw NodeSettings.ID.invalid(self.id(), String.valueOf(e.getMessage()));
         } catch (Unauthorized e) {

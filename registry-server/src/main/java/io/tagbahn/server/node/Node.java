@@ -371,6 +371,7 @@ public final class Node implements AutoCloseable {
                         config.cluster().name(),
                         config.joining().keys().isPresent(),
                         () -> joined.memberPort().address(),
+                        () -> joined.memberPort().gossip().isNew(),
                         sources.ticker()))
                 .build();
     }

@@ -43,7 +43,7 @@ public final class ReloadingTls implements TlsProvider {
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
     private static final String REMEDY = "check the settings tls.cert, tls.key and tls.client-ca";
 
-    private static final Set<String> JOIN_METHODS = Set.of("memberAddress");
+    private static final Set<String> JOIN_METHODS = Set.of("memberAddress", "isNewNode");
     private static final Logger log = LoggerFactory.getLogger(ReloadingTls.class);
 
     private final TlsFiles files;

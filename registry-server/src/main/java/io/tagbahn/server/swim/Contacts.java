@@ -67,6 +67,12 @@ final class Contacts {
                 .toList();
     }
 
+    /** Returns whether more than half of the seeds are live members. Several names of one node count once. */
+    boolean hasSeedMajority() {
+        return resolved.values().stream().filter(this::isLive).distinct().count()
+                > missingSeeds().size();
+    }
+
     /** Returns the gossip addresses of the seeds that were members during this run and no longer are. */
     List<HostPort> lostSeeds() {
         return found.values().stream().filter(address -> !isLive(address)).toList();

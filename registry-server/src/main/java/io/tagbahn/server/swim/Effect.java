@@ -61,6 +61,9 @@ public sealed interface Effect {
      */
     record Joined(boolean alone) implements Effect {}
 
+    /** This node cannot join because of a mistake in its own settings, and should exit. */
+    record JoinFailed(String reason) implements Effect {}
+
     /** Other members declared this node dead and excluded it for a time. This node refutes the claim. */
     record TakenForDead() implements Effect {}
 

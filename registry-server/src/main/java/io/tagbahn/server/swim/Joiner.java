@@ -3,15 +3,16 @@ package io.tagbahn.server.swim;
 
 import io.tagbahn.model.Backoff;
 import io.tagbahn.model.HostPort;
+import io.tagbahn.server.protocol.Refusal;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,14 +25,18 @@ import org.slf4j.LoggerFactory;
  * {@link JoinConfig#amongJoinersAfter} has passed, as when the whole cluster starts at once.
  *
  * <p>A seed that answers but refuses this node may have a cluster, so a new node forms none, alone or with other joining nodes, until
- * that seed accepts it or has been silent for {@link JoinConfig#aloneAfter}. A node that has been in a cluster is never held back.
+ * that seed accepts it or has been silent for {@link JoinConfig#aloneAfter}. If the refusing seeds are
+ * known to be new themselves, a majority of the seeds goes on without them. A node that has been in a cluster is never held back.
  */
 final class Joiner {
 
     private static final Logger log = LoggerFactory.getLogger(Joiner.class);
 
+    private record Received(Refusal refusal, long atNanos) {}
+
     private final JoinConfig config;
     private final LocalMember self;
+    private final Contacts contacts;
     private final List<String> seeds;
     private final List<HostPort> remembered;
     private final boolean isNew;
@@ -40,8 +45,10 @@ final class Joiner {
     private final RandomGenerator random;
     private final Set<HostPort> tried = new HashSet<>();
 
-    /** When each seed or gossip address last refused this node, if it is new. */
-    private final Map<String, Long> refusedAtNanos = new HashMap<>();
+    /** The latest refusal of each seed or gossip address, if this node is new. */
+    private final Map<String, Received> refusals = new TreeMap<>();
+
+    private long refusedSinceNanos;
 
     /** True until a new node has had the chance to learn that a seed refuses it. */
     private boolean awaitsSeeds;
@@ -64,6 +71,7 @@ final class Joiner {
             RandomGenerator random) {
         this.config = config;
         this.self = self;
+        this.contacts = contacts;
         this.seeds = contacts.seeds();
         this.remembered = contacts.remembered();
         this.isNew = isNew;
@@ -96,8 +104,12 @@ final class Joiner {
         if (!self.joining()) {
             return;
         }
+        if (awaitsSeeds) {
+            // The lookup may have been slow, and the seeds have yet to be tried.
+            amongJoinersAtNanos = nowNanos + config.amongJoinersAfter().toNanos();
+        }
         awaitsSeeds = false;
-        if (refusedAtNanos.keySet().removeAll(addresses.keySet())) {
+        if (refusals.keySet().removeAll(addresses.keySet())) {
             // The deadlines may have passed, and the seed's gossip address has yet to be tried.
             setDeadlines(nowNanos);
         }
@@ -128,14 +140,45 @@ final class Joiner {
             return;
         }
         metJoiner = true;
-        refusedAtNanos.remove(address.toString());
+        refusals.remove(address.toString());
         tryNext(address);
     }
 
-    void refusedBy(String address, long nowNanos) {
-        if (isNew && self.joining()) {
-            refusedAtNanos.put(address, nowNanos);
+    void refusedBy(Refusal refusal, long nowNanos) {
+        if (!isNew || !self.joining()) {
+            return;
         }
+        if (refusals.isEmpty()) {
+            refusedSinceNanos = nowNanos;
+        }
+        refusals.put(refusal.address(), new Received(refusal, nowNanos));
+    }
+
+    private boolean mayFormCluster() {
+        return refusals.isEmpty()
+                || (contacts.hasSeedMajority()
+                        && refusals.values().stream()
+                                .allMatch(received -> received.refusal().fromNewNode()));
+    }
+
+    /** Returns a lasting refusal that shows this node to be at fault, rather than the node that refuses. */
+    private Optional<Refusal> findOwnMistake(long nowNanos) {
+        List<Refusal> lasting = refusals.values().stream()
+                .map(Received::refusal)
+                .filter(refusal -> nowNanos - refusedSinceNanos >= patienceNanos(refusal.kind()))
+                .toList();
+        return lasting.stream()
+                .filter(refusal -> 2 * lasting.size() >= seeds.size()
+                        || (refusal.kind() == Refusal.Kind.SETTINGS && !refusal.fromNewNode()))
+                .findFirst();
+    }
+
+    private long patienceNanos(Refusal.Kind kind) {
+        return switch (kind) {
+            case UNAVAILABLE -> Long.MAX_VALUE;
+            case CREDENTIALS -> 2 * config.aloneAfter().toNanos(); // time to replace the files
+            case SETTINGS -> config.amongJoinersAfter().toNanos(); // time for another seed to accept this node
+        };
     }
 
     /** Records that an address refused the connection or has another cluster. One that times out is retried instead. */
@@ -151,7 +194,7 @@ final class Joiner {
                 candidates.stream().filter(each -> !tried.contains(each)).findFirst();
         if (next.isPresent()) {
             pending.exchange(next.get());
-        } else if (metJoiner && !awaitsSeeds && refusedAtNanos.isEmpty()) {
+        } else if (metJoiner && !awaitsSeeds && mayFormCluster()) {
             finishJoin();
         }
     }
@@ -165,10 +208,12 @@ final class Joiner {
         if (!self.joining() || nowNanos < nextNanos()) {
             return;
         }
-        refusedAtNanos
-                .values()
-                .removeIf(atNanos -> nowNanos - atNanos >= config.aloneAfter().toNanos());
-        boolean mayFormCluster = refusedAtNanos.isEmpty();
+        refusals.values()
+                .removeIf(received ->
+                        nowNanos - received.atNanos() >= config.aloneAfter().toNanos());
+        // A node that has reached this one from its side has no other cluster.
+        candidates.stream().filter(contacts::isLive).forEach(member -> refusals.remove(member.toString()));
+        boolean mayFormCluster = mayFormCluster();
         if (mayFormCluster && metJoiner && nowNanos >= amongJoinersAtNanos) {
             finishJoin();
             return;
@@ -181,6 +226,7 @@ final class Joiner {
             startAlone();
             return;
         }
+        findOwnMistake(nowNanos).ifPresent(refusal -> outbox.add(new Effect.JoinFailed(refusal.reason())));
         for (int i = 0; i < Math.min(2, candidates.size()); i++) {
             pending.exchange(candidates.get(at++ % candidates.size()));
         }
@@ -201,7 +247,7 @@ final class Joiner {
         if (!self.joining()) {
             return Long.MAX_VALUE;
         }
-        if (!refusedAtNanos.isEmpty()) {
+        if (!mayFormCluster()) {
             return nextNanos;
         }
         return Math.min(nextNanos, metJoiner ? amongJoinersAtNanos : aloneAtNanos);

@@ -3,6 +3,7 @@ package io.tagbahn.server.swim;
 
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.MemberState;
+import io.tagbahn.server.protocol.Refusal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -282,14 +283,10 @@ public final class SwimMachine {
         return flushEffects();
     }
 
-    /**
-     * Reports a node that answers but refuses this one. A new node starts no cluster of its own meanwhile.
-     *
-     * @param address a seed, or a gossip address
-     */
-    public List<Effect> refusedBy(String address, long now) {
+    /** Reports a node that runs but refuses this one. See {@link Joiner} for the consequences. */
+    public List<Effect> refusedBy(Refusal refusal, long now) {
         advanceClock(now);
-        joiner.refusedBy(address, nowNanos);
+        joiner.refusedBy(refusal, nowNanos);
         return flushEffects();
     }
 

@@ -3,6 +3,7 @@ package io.tagbahn.server.sim;
 
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.MemberState;
+import io.tagbahn.server.protocol.Refusal;
 import io.tagbahn.server.swim.Effect;
 import io.tagbahn.server.swim.NodeRecord;
 import io.tagbahn.server.swim.StreamFailure;
@@ -143,6 +144,10 @@ public final class SimProcess {
         run(() -> carryOut(machine.datagram(from, bytes, clock())));
     }
 
+    void refusedBy(Refusal refusal) {
+        run(() -> carryOut(machine.refusedBy(refusal, clock())));
+    }
+
     public void synchronize(String member) {
         run(() -> carryOut(machine.synchronize(member, clock())));
     }
@@ -239,7 +244,9 @@ public final class SimProcess {
                 crash();
             } else if (effect instanceof Effect.TakenForDead) {
                 watcher.accept(effect);
-            } else if (effect instanceof Effect.Joined || effect instanceof Effect.IdentityTaken) {
+            } else if (effect instanceof Effect.Joined
+                    || effect instanceof Effect.IdentityTaken
+                    || effect instanceof Effect.JoinFailed) {
                 notable.add(effect);
                 watcher.accept(effect);
             }

@@ -4,6 +4,7 @@ package io.tagbahn.server.swim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.HostPort;
+import io.tagbahn.server.protocol.Refusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ final class RefusedJoinTest {
 
     private final List<Effect> effects = new ArrayList<>();
     private long nowNanos;
+    private Refusal.Kind kind = Refusal.Kind.UNAVAILABLE;
 
     private static SwimMachine start(NodeRecord node, List<HostPort> remembered) {
         SwimMachine machine = new SwimMachine(
@@ -47,7 +49,9 @@ final class RefusedJoinTest {
             List<Effect> ticked = machine.tick(nowNanos);
             effects.addAll(ticked);
             if (ticked.stream().anyMatch(Effect.ResolveSeeds.class::isInstance)) {
-                List.of(refusing).forEach(address -> effects.addAll(machine.refusedBy(address, nowNanos)));
+                List.of(refusing)
+                        .forEach(address -> effects.addAll(
+                                machine.refusedBy(new Refusal(address, kind, false, "refused"), nowNanos)));
             }
         }
         nowNanos = endNanos;
@@ -59,7 +63,7 @@ final class RefusedJoinTest {
 
         run(machine, 600, SEED);
         run(machine, 25);
-        assertThat(effects).noneMatch(Effect.Joined.class::isInstance);
+        assertThat(effects).noneMatch(Effect.Joined.class::isInstance).noneMatch(Effect.JoinFailed.class::isInstance);
 
         run(machine, 10);
         assertThat(effects).contains(new Effect.Joined(true));
@@ -97,6 +101,18 @@ final class RefusedJoinTest {
 
         assertThat(effects)
                 .noneMatch(effect -> effect instanceof Effect.Joined || effect instanceof Effect.PersistPeers);
+    }
+
+    @Test
+    void nodeWhoseKeysAreRefusedGivesUpAfterAMinute() {
+        kind = Refusal.Kind.CREDENTIALS;
+        SwimMachine machine = start();
+
+        run(machine, 59, SEED);
+        assertThat(effects).noneMatch(Effect.JoinFailed.class::isInstance);
+
+        run(machine, 5, SEED);
+        assertThat(effects).contains(new Effect.JoinFailed("refused")).noneMatch(Effect.Joined.class::isInstance);
     }
 
     @Test

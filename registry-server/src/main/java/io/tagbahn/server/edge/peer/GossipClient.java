@@ -16,6 +16,7 @@ import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.gossip.SeedLookup;
 import io.tagbahn.server.gossip.Streams;
 import io.tagbahn.server.protocol.ProtocolVersion;
+import io.tagbahn.server.protocol.Refusal;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.peer.Gossip;
 import io.tagbahn.wire.WireErrors;
@@ -61,9 +62,16 @@ public final class GossipClient implements Streams, SeedLookup {
     private final Optional<TlsProvider> tls;
     private final List<Optional<TlsProvider>> seedTransports;
     private volatile Consumer<Unauthorized> rejectionListener = why -> {};
-    private volatile Consumer<String> refusalListener = address -> {};
+    private volatile Consumer<Refusal> refusalListener = refusal -> {};
+    private volatile boolean joining = true;
     private final Set<String> silent = ConcurrentHashMap.newKeySet();
-    private final Set<String> refusing = ConcurrentHashMap.newKeySet();
+    private final Map<String, Refusal.Kind> refusing = new ConcurrentHashMap<>();
+
+    /** The member address of each seed that has answered its latest lookup. */
+    private final Map<String, HostPort> runningSeeds = new ConcurrentHashMap<>();
+
+    /** The refusing seeds that have never been in a cluster, as of their latest lookup. */
+    private final Set<String> newSeeds = ConcurrentHashMap.newKeySet();
 
     /**
      * @param cluster the cluster name
@@ -90,9 +98,14 @@ public final class GossipClient implements Streams, SeedLookup {
         rejectionListener = listener;
     }
 
-    /** Sets the listener that gets the address of a seed or a member each time it answers with a refusal that may pass. */
-    public void onRefusal(Consumer<String> listener) {
+    /** Sets the listener for the refusals that do not end the start at once. */
+    public void onRefusal(Consumer<Refusal> listener) {
         refusalListener = listener;
+    }
+
+    /** Reports that this node has joined. From then on, an unreachable seed is left to the failure detector. */
+    public void joined() {
+        joining = false;
     }
 
     @Override
@@ -107,7 +120,7 @@ public final class GossipClient implements Streams, SeedLookup {
                         Gossip.exchange_result::new,
                         Gossip.exchange_result::getSuccess,
                         timeout)
-                .whenComplete((answer, error) -> noteMember(to.toString(), error));
+                .whenComplete((answer, error) -> noteMember(to, error));
     }
 
     @Override
@@ -115,12 +128,46 @@ public final class GossipClient implements Streams, SeedLookup {
         Map<String, HostPort> found = new ConcurrentHashMap<>();
         List<CompletableFuture<?>> asked = new ArrayList<>();
         for (String seed : seeds) {
-            asked.add(askPublicPort(seedTransports, transport -> askSeed(HostPort.parse(seed), transport))
-                    .thenAccept(address -> found.put(seed, address))
-                    .whenComplete((done, error) -> note(seed, error))
-                    .toCompletableFuture());
+            asked.add(
+                    lookUp(seed).thenAccept(address -> found.put(seed, address)).toCompletableFuture());
         }
         return CompletableFuture.allOf(asked.toArray(CompletableFuture[]::new)).handle((all, error) -> found);
+    }
+
+    private CompletionStage<HostPort> lookUp(String seed) {
+        CompletionStage<HostPort> answer =
+                askPublicPort(seedTransports, transport -> askSeed(HostPort.parse(seed), transport));
+        return answer.handle((address, error) -> error == null
+                        ? refusing.containsKey(address.toString())
+                        : Futures.cause(error) instanceof Unauthorized)
+                .thenCompose(refuses -> refuses && joining ? askIfNew(seed) : CompletableFuture.completedFuture(false))
+                .thenAccept(isNew -> {
+                    if (isNew) {
+                        newSeeds.add(seed);
+                    } else {
+                        newSeeds.remove(seed);
+                    }
+                })
+                .thenCompose(done -> answer)
+                .whenComplete((address, error) -> {
+                    runningSeeds.compute(seed, (same, before) -> address);
+                    note(seed, error);
+                });
+    }
+
+    /** A seed that cannot say, such as one of an earlier release, may have a cluster. */
+    private CompletionStage<Boolean> askIfNew(String seed) {
+        return askPublicPort(
+                        seedTransports,
+                        transport -> call(
+                                HostPort.parse(seed),
+                                transport,
+                                "isNewNode",
+                                new Gossip.isNewNode_args(),
+                                Gossip.isNewNode_result::new,
+                                Gossip.isNewNode_result::isSuccess,
+                                SEED_TIMEOUT))
+                .exceptionally(error -> false);
     }
 
     /** Asks a node's public port for its {@code cluster.replicas}. Every release reports it in every phase, without a token. */
@@ -195,6 +242,7 @@ public final class GossipClient implements Streams, SeedLookup {
         if (isRefusal(cause)) {
             noteRefusal(
                     seed,
+                    false,
                     cause,
                     "give both nodes keys from the same CA in cluster.keys-dir, or give this node a tls.cert"
                             + " that the seed's tls.client-ca accepts for clients");
@@ -202,18 +250,26 @@ public final class GossipClient implements Streams, SeedLookup {
             log.warn("seed {}: {}", seed, String.valueOf(cause.getMessage()));
         }
         if (cause instanceof Unauthorized) {
-            rejectionListener.accept(new Unauthorized("seed " + seed + " rejected this node: " + cause.getMessage()));
+            String reason = "seed " + seed + " rejected this node: " + cause.getMessage();
+            if (newSeeds.contains(seed)) {
+                refusalListener.accept(new Refusal(seed, Refusal.Kind.SETTINGS, true, reason));
+            } else {
+                rejectionListener.accept(new Unauthorized(reason));
+            }
         }
     }
 
-    /** Reports a member that rejects this node. An unreachable member is left to the failure detector. */
-    private void noteMember(String member, @Nullable Throwable error) {
+    /** Reports a member that rejects this node, or a running seed that this node cannot reach to join. */
+    private void noteMember(HostPort address, @Nullable Throwable error) {
+        String member = address.toString();
+        boolean isNew = newSeeds.stream().map(runningSeeds::get).anyMatch(address::equals);
         if (error == null) {
             silent.remove(member);
             refusing.remove(member);
         } else if (isRefusal(Futures.cause(error))) {
             noteRefusal(
                     member,
+                    isNew,
                     Futures.cause(error),
                     "check that both nodes have valid keys from the same CA in cluster.keys-dir");
         } else if (Futures.cause(error) instanceof Unauthorized why) {
@@ -222,18 +278,32 @@ public final class GossipClient implements Streams, SeedLookup {
             }
             rejectionListener.accept(
                     new Unauthorized("the node at " + member + " rejected this node: " + why.getMessage()));
+        } else if (joining && runningSeeds.containsValue(address)) {
+            report(new Refusal(
+                    member,
+                    Refusal.Kind.UNAVAILABLE,
+                    isNew,
+                    "the member port of a seed does not answer over TCP at " + member + ": "
+                            + Futures.cause(error).getMessage()));
         }
     }
 
-    private void noteRefusal(String address, Throwable cause, String tlsAdvice) {
-        if (refusing.size() < REJECTIONS_MAX && refusing.add(address)) {
-            log.warn(
-                    "the node at {} answers but refuses this node, which keeps trying: {}{}",
-                    address,
-                    String.valueOf(cause.getMessage()),
-                    RpcClient.isTlsRejection(cause) ? "; " + tlsAdvice : "");
+    private void noteRefusal(String address, boolean isNew, Throwable cause, String tlsAdvice) {
+        String reason = "the node at " + address + " answers but refuses this node: " + cause.getMessage();
+        if (RpcClient.isTlsRejection(cause)) {
+            report(new Refusal(address, Refusal.Kind.CREDENTIALS, isNew, reason + "; " + tlsAdvice));
+        } else {
+            Refusal.Kind kind = cause instanceof Overloaded ? Refusal.Kind.UNAVAILABLE : Refusal.Kind.SETTINGS;
+            report(new Refusal(address, kind, isNew, reason));
         }
-        refusalListener.accept(address);
+    }
+
+    private void report(Refusal refusal) {
+        boolean hasRoom = refusing.size() < REJECTIONS_MAX || refusing.containsKey(refusal.address());
+        if (hasRoom && refusing.put(refusal.address(), refusal.kind()) != refusal.kind()) {
+            log.warn("{}", refusal.reason());
+        }
+        refusalListener.accept(refusal);
     }
 
     private <A extends TBase<?, ?>, F extends TFieldIdEnum, R extends TBase<R, F>, V> CompletionStage<V> call(

@@ -9,6 +9,7 @@ import io.tagbahn.server.protocol.ProtocolVersion;
 import io.tagbahn.thrift.peer.Gossip;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -29,8 +30,10 @@ public final class GossipEdge {
      *
      * @param encrypted whether traffic between members is encrypted
      * @param address of the member port; throws {@link io.tagbahn.model.NotReady} until it is open
+     * @param isNew whether this node has never been in a cluster
      */
-    public static RpcService seed(String cluster, boolean encrypted, Supplier<HostPort> address, LongSupplier ticker) {
+    public static RpcService seed(
+            String cluster, boolean encrypted, Supplier<HostPort> address, BooleanSupplier isNew, LongSupplier ticker) {
         VersionCheck versions = new VersionCheck(ticker);
         return new ThriftMethods()
                 .method(
@@ -39,14 +42,21 @@ public final class GossipEdge {
                         Gossip.memberAddress_result::new,
                         Gossip.memberAddress_result::setSuccess,
                         (arguments, call) -> {
+                            // This comes first, so that a node rejects nobody before it can say whether it is new.
+                            HostPort own = address.get();
                             if (!cluster.equals(arguments.getCluster())) {
                                 throw new Unauthorized("this node belongs to another cluster; check cluster.name");
                             }
                             versions.check(arguments.getVersion(), call.peer());
                             checkKeys(encrypted, arguments.isEncrypted());
-                            return CompletableFuture.completedFuture(
-                                    address.get().toString());
+                            return CompletableFuture.completedFuture(own.toString());
                         })
+                .method(
+                        "isNewNode",
+                        Gossip.isNewNode_args::new,
+                        Gossip.isNewNode_result::new,
+                        (result, answer) -> result.setSuccess(answer),
+                        (arguments, call) -> CompletableFuture.completedFuture(isNew.getAsBoolean()))
                 .build();
     }
 
