@@ -7,7 +7,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.tagbahn.client.RegistryClient;
-import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.concurrent.NonBlockingOutput;
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.concurrent.Watchdog;
@@ -102,8 +101,18 @@ public final class Dispatcher {
                 spans == null ? null : spans.start(method, traceParent));
     }
 
+    /**
+     * Starts the selections that are not pinned, and returns whether all of them have their hosts. They are dropped
+     * unless they are prepared again or pinned within a few seconds.
+     *
+     * @throws io.tagbahn.model.InvalidArgument if a query or a reasoner has failed, or the registry refuses a copy
+     */
+    public boolean prepare(Protocol protocol, Collection<Destination> destinations) {
+        return targets.prepare(protocol, destinations);
+    }
+
     /** Watches these targets even while they are idle, instead of those that were pinned for the protocol before. */
-    public void pin(Protocol protocol, Collection<CallTarget> pinned) {
+    public void pin(Protocol protocol, Collection<Destination> pinned) {
         targets.pin(protocol, pinned);
     }
 

@@ -60,15 +60,15 @@ public final class RoutedCall {
      *     {@link CallFailure}; cancel it to abandon the call
      */
     public <T> CompletableFuture<T> relay(CallTarget target, Duration timeout, RelayedCall<T> call) {
-        return relay(target, timeout, dispatcher.rateLimiter(), call);
+        return relay(Destination.of(target), timeout, dispatcher.rateLimiter(), call);
     }
 
     /** Sends the call within another rate limit than the router's. */
     public <T> CompletableFuture<T> relay(
-            CallTarget target, Duration timeout, RateLimiter limiter, RelayedCall<T> call) {
+            Destination destination, Duration timeout, RateLimiter limiter, RelayedCall<T> call) {
         TargetCache.Entry found;
         try {
-            found = dispatcher.targets().get(protocol, target);
+            found = dispatcher.targets().get(protocol, destination);
         } catch (TooManyTargets | InvalidArgument e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -77,9 +77,9 @@ public final class RoutedCall {
         }
         found.retain();
         entry = found;
-        long waitNanos = limiter.acquire(target, caller);
+        long waitNanos = limiter.acquire(destination.target(), caller);
         return waitNanos > 0
-                ? CompletableFuture.failedFuture(new RateLimited(target, Duration.ofNanos(waitNanos)))
+                ? CompletableFuture.failedFuture(new RateLimited(destination.target(), Duration.ofNanos(waitNanos)))
                 : found.relay.call(timeout, new Recorded<>(call));
     }
 

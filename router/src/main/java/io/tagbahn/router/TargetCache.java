@@ -5,15 +5,18 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tagbahn.client.Demand;
 import io.tagbahn.client.RegistryClient;
-import io.tagbahn.client.calls.CallTarget;
+import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.calls.CallerConfig;
+import io.tagbahn.client.calls.DeclaredSelection;
 import io.tagbahn.client.calls.Relay;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
+import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unauthorized;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -39,9 +42,16 @@ final class TargetCache implements AutoCloseable {
     /** As long as a registry poll, which outlives its watch. */
     static final Duration EMPTY_IDLE_MAX = Duration.ofSeconds(30);
 
+    /** Short, because a former selection may hold a copy. Each listener replaces its routes in its own time, so it is not zero. */
+    static final Duration SELECTION_IDLE_MAX = Duration.ofSeconds(5);
+
     private static final Logger log = LoggerFactory.getLogger(TargetCache.class);
 
-    private record Key(Protocol protocol, CallTarget target) {}
+    private record Key(Protocol protocol, Destination destination) {
+        boolean isSelection() {
+            return destination.selection().isPresent();
+        }
+    }
 
     /** A cached target. */
     static final class Entry {
@@ -104,6 +114,12 @@ final class TargetCache implements AutoCloseable {
     @GuardedBy("this")
     private final Set<Key> refusalLogged = new HashSet<>(); // a subset of pinned
 
+    @GuardedBy("this")
+    private final Map<Destination.CopyKey, SemanticCopy> copies = new HashMap<>();
+
+    @GuardedBy("this")
+    private boolean closed;
+
     TargetCache(
             RegistryClient registry, CallerConfig config, MeterRegistry meters, Scheduler timer, LongSupplier nanos) {
         this.registry = registry;
@@ -118,8 +134,8 @@ final class TargetCache implements AutoCloseable {
      *
      * @throws TooManyTargets if the target is new and the cache is full
      */
-    Entry get(Protocol protocol, CallTarget target) {
-        Key key = new Key(protocol, target);
+    Entry get(Protocol protocol, Destination destination) {
+        Key key = new Key(protocol, destination);
         Entry entry = entries.get(key);
         return entry != null ? entry : add(key);
     }
@@ -133,20 +149,56 @@ final class TargetCache implements AutoCloseable {
 
     private Entry open(Key key) {
         Demand demand = new Demand(nanos);
-        Relay relay = Relay.of(
-                demand.viewOf(registry), key.target(), config, key.protocol().speaks(), timer);
-        String name = Targets.label(key.target());
+        Destination destination = key.destination();
+        Relay relay = relay(key.protocol(), destination, demand);
+        String name = destination.label();
         TargetMeters series = new TargetMeters(meters, key.protocol(), name);
         series.observe(relay);
         return new Entry(name, relay, series, demand, nanos.getAsLong());
     }
 
+    /** A selection stays a caller while it is idle, because the registry would otherwise judge drains by an outdated report. */
+    private synchronized Relay relay(Protocol protocol, Destination destination, Demand demand) {
+        if (destination.selection().isEmpty()) {
+            return Relay.of(demand.viewOf(registry), destination.target(), config, protocol.speaks(), timer);
+        }
+        DeclaredSelection selection = destination.selection().get();
+        SemanticCopy copy = copies.computeIfAbsent(
+                destination.copyKey().orElseThrow(),
+                key -> SemanticCopy.of(
+                        key.namespace().map(registry::inNamespace).orElse(registry), selection.reasoning()));
+        return Relay.of(copy, selection.query(), config, protocol.speaks(), timer);
+    }
+
+    /** See {@link Dispatcher#prepare}. */
+    synchronized boolean prepare(Protocol protocol, Collection<Destination> destinations) {
+        if (closed) {
+            return false;
+        }
+        boolean isReady = true;
+        for (Destination destination : destinations) {
+            Key key = new Key(protocol, destination);
+            if (key.isSelection() && !pinned.contains(key)) {
+                Entry entry = entries.computeIfAbsent(key, this::open);
+                entry.usedNanos = nanos.getAsLong();
+                RegistryException error = entry.relay.registryError().orElse(null);
+                if (error instanceof InvalidArgument || error instanceof NotFound || error instanceof Unauthorized) {
+                    throw new InvalidArgument(entry.name, String.valueOf(error.getMessage()));
+                }
+                // A registry that has just restarted may lack the hosts that the old routes still retain.
+                isReady &= entry.relay.isListed() && (entry.relay.hostCount() > 0 || !entry.relay.mayBeIncomplete());
+            }
+        }
+        return isReady;
+    }
+
     /** Replaces the pinned targets of a protocol. */
-    synchronized void pin(Protocol protocol, Collection<CallTarget> targets) {
+    synchronized void pin(Protocol protocol, Collection<Destination> destinations) {
+        pinned.stream().filter(Key::isSelection).forEach(key -> add(key).usedNanos = nanos.getAsLong());
         pinned.removeIf(key -> key.protocol().equals(protocol));
         refusalLogged.clear();
-        for (CallTarget target : targets) {
-            Key key = new Key(protocol, target);
+        for (Destination destination : destinations) {
+            Key key = new Key(protocol, destination);
             pinned.add(key);
             add(key);
         }
@@ -170,7 +222,8 @@ final class TargetCache implements AutoCloseable {
     synchronized void sweep() {
         long now = nanos.getAsLong();
         entries.forEach((key, entry) -> {
-            Duration idleMax = entry.relay.hostCount() == 0 ? EMPTY_IDLE_MAX : IDLE_MAX;
+            Duration idleMax =
+                    key.isSelection() ? SELECTION_IDLE_MAX : entry.relay.hostCount() == 0 ? EMPTY_IDLE_MAX : IDLE_MAX;
             boolean idle = entry.calls.get() == 0 && now - entry.usedNanos >= idleMax.toNanos();
             if (entry.isRefused() && pinned.contains(key) && refusalLogged.add(key)) {
                 log.warn(
@@ -183,12 +236,21 @@ final class TargetCache implements AutoCloseable {
                                         : error.getMessage())
                                 .orElse(""));
             }
-            if (entry.isDead() || (idle && !pinned.contains(key))) {
+            // A copy tries a failed selection again by itself.
+            if ((entry.isDead() && !key.isSelection()) || (idle && !pinned.contains(key))) {
                 entries.remove(key);
                 entry.close();
             }
         });
         pinned.forEach(this::add);
+        closeUnusedCopies();
+    }
+
+    private synchronized void closeUnusedCopies() {
+        Map<Destination.CopyKey, SemanticCopy> unused = new HashMap<>(copies);
+        entries.keySet().forEach(key -> key.destination().copyKey().ifPresent(unused::remove));
+        copies.keySet().removeAll(unused.keySet());
+        unused.values().forEach(SemanticCopy::close);
     }
 
     int size() {
@@ -197,8 +259,10 @@ final class TargetCache implements AutoCloseable {
 
     @Override
     public synchronized void close() {
+        closed = true;
         pinned.clear();
         entries.values().forEach(Entry::close);
         entries.clear();
+        closeUnusedCopies();
     }
 }

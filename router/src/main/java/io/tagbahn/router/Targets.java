@@ -33,18 +33,4 @@ public final class Targets {
     public static CallTarget statement(String statement) {
         return CallTarget.concept(statement);
     }
-
-    /** Returns a target's name in metrics and logs. A service has its plain name, and different targets differ. */
-    static String label(CallTarget target) {
-        if (target instanceof CallTarget.Namespaced namespaced) {
-            return "namespace " + namespaced.namespace() + " " + label(namespaced.target());
-        }
-        if (target instanceof CallTarget.Named) {
-            return target.toString();
-        }
-        return (target instanceof CallTarget.Tagged
-                        ? "tag "
-                        : target instanceof CallTarget.Meant ? "concept " : "query ")
-                + target;
-    }
 }

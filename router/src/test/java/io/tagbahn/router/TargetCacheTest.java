@@ -33,6 +33,10 @@ final class TargetCacheTest {
 
     private static final Protocol ANY = new Protocol("any", instance -> true);
 
+    private static Destination service(String name) {
+        return Destination.of(Targets.service(name));
+    }
+
     @Test
     void fullCacheRefusesNewTargetsUntilIdleOnesAreDropped() throws IOException {
         AtomicLong nanos = new AtomicLong();
@@ -42,17 +46,17 @@ final class TargetCacheTest {
                 TargetCache cache = new TargetCache(
                         registry, RouterConfig.defaults().calls(), meters, (delay, task) -> () -> {}, nanos::get)) {
             for (int i = 0; i < TargetCache.UNPINNED_MAX; i++) {
-                cache.get(ANY, Targets.service("invented-" + i));
+                cache.get(ANY, service("invented-" + i));
             }
-            TargetMeters dropped = cache.get(ANY, Targets.service("invented-1")).meters;
-            cache.pin(ANY, List.of(Targets.service("routed")));
-            cache.get(ANY, Targets.service("invented-0")).retain();
-            assertThatThrownBy(() -> cache.get(ANY, Targets.service("new"))).isInstanceOf(TooManyTargets.class);
+            TargetMeters dropped = cache.get(ANY, service("invented-1")).meters;
+            cache.pin(ANY, List.of(service("routed")));
+            cache.get(ANY, service("invented-0")).retain();
+            assertThatThrownBy(() -> cache.get(ANY, service("new"))).isInstanceOf(TooManyTargets.class);
 
             nanos.addAndGet(TargetCache.EMPTY_IDLE_MAX.toNanos());
             cache.sweep();
             dropped.record("503", 1); // a call that ends after its target
-            cache.get(ANY, Targets.service("new"));
+            cache.get(ANY, service("new"));
 
             assertThat(meters.getMeters().stream()
                             .map(meter -> meter.getId().getTag("target"))
@@ -78,8 +82,8 @@ final class TargetCacheTest {
             Supplier<List<CallerRow>> rows =
                     () -> registry.inventory().callers(CallersQuery.ALL).callers();
             Registration cards = registry.register("cards", "127.0.0.1:80");
-            cache.pin(ANY, List.of(Targets.service("cards")));
-            TargetCache.Entry route = cache.get(ANY, Targets.service("cards"));
+            cache.pin(ANY, List.of(service("cards")));
+            TargetCache.Entry route = cache.get(ANY, service("cards"));
             await().until(() -> route.relay.hostCount() == 1);
             // A poll that is still on its way would count as a question after the instance has gone.
             await().untilAsserted(() -> assertThat(rows.get())

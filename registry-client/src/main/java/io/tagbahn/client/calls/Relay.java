@@ -3,17 +3,20 @@ package io.tagbahn.client.calls;
 
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.semantics.HostQuery;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,7 +62,18 @@ public final class Relay implements AutoCloseable {
             CallerConfig config,
             Predicate<Instance> usable,
             Scheduler timer) {
-        Feed feed = new Feed(registry, target, usable);
+        Feed feed = new Feed(listener -> InstanceWatch.trustingEmptyLists(registry, target, listener), usable);
+        return start(feed, target, config, timer);
+    }
+
+    /** Starts watching the hosts that a copy selects. */
+    public static Relay of(
+            SemanticCopy copy, HostQuery query, CallerConfig config, Predicate<Instance> usable, Scheduler timer) {
+        Feed feed = new Feed(listener -> InstanceWatch.trustingEmptyLists(copy, query, listener), usable);
+        return start(feed, RegistryFeed.targetOf(query), config, timer);
+    }
+
+    private static Relay start(Feed feed, CallTarget target, CallerConfig config, Scheduler timer) {
         // The feed already retains hosts after an outage.
         CallerConfig trusting = config.withSpread(config.spread().withKeepWhenEmpty(Duration.ZERO));
         return new Relay(feed, Caller.sharing(timer, feed, target, trusting));
@@ -84,6 +98,11 @@ public final class Relay implements AutoCloseable {
         return feed.listed;
     }
 
+    /** See {@link InstanceWatch#mayBeIncomplete}. */
+    public boolean mayBeIncomplete() {
+        return feed.watch.map(InstanceWatch::mayBeIncomplete).orElse(true);
+    }
+
     /** Returns the newest error from the registry, unless it has returned a list since. */
     public Optional<RegistryException> registryError() {
         return feed.watch.flatMap(InstanceWatch::error);
@@ -106,23 +125,21 @@ public final class Relay implements AutoCloseable {
     }
 
     private static final class Feed implements HostFeed {
-        private final RegistryClient registry;
-        private final CallTarget target;
+        private final Function<InstanceWatch.Listener, InstanceWatch> watcher;
         private final Predicate<Instance> usable;
         private volatile Map<InstanceId, Integer> preferred = Map.of();
         private volatile boolean listed;
         private volatile boolean started;
         private volatile Optional<InstanceWatch> watch = Optional.empty();
 
-        Feed(RegistryClient registry, CallTarget target, Predicate<Instance> usable) {
-            this.registry = registry;
-            this.target = target;
+        Feed(Function<InstanceWatch.Listener, InstanceWatch> watcher, Predicate<Instance> usable) {
+            this.watcher = watcher;
             this.usable = usable;
         }
 
         @Override
         public void start(Sink sink) {
-            watch = Optional.of(InstanceWatch.trustingEmptyLists(registry, target, new InstanceWatch.RelayListener() {
+            watch = Optional.of(watcher.apply(new InstanceWatch.RelayListener() {
                 @Override
                 public boolean ranked(List<RankedInstance> instances) {
                     Map<InstanceId, Integer> before = preferred;

@@ -138,7 +138,7 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
     private void relay() {
         Route route = routed().route();
         relayed = call.relay(
-                route.target(), routed().timeout(), route.limiter().orElse(loop.dispatcher.rateLimiter()), this);
+                route.destination(), routed().timeout(), route.limiter().orElse(loop.dispatcher.rateLimiter()), this);
         var unused = relayed.handle(this::relayEnded).exceptionally(this::crashed);
     }
 

@@ -49,7 +49,7 @@ public final class HttpListener implements Listener {
         ProxyHeaders headers = new ProxyHeaders(config.trustForwarded());
         RouteTable routes = new RouteTable(dispatcher, config);
         routes.replace(List.of());
-        this.routesFile = config.routes().map(file -> RoutesFile.watch(file, dispatcher, routes::replace));
+        this.routesFile = config.routes().map(file -> RoutesFile.watch(file, dispatcher, routes));
         this.runtime = new HttpRuntime(config.threads(), config.limits(), dispatcher.nanos());
         Supplier<ProxyLoop> newLoop = () -> {
             ProxyLoop loop = new ProxyLoop(dispatcher, routes, headers, config.limits(), server, client);

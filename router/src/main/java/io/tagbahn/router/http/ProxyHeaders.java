@@ -101,7 +101,7 @@ final class ProxyHeaders {
     void forward(HttpServerRequest request, RequestHead head, Route route, String peer) {
         MultiMap headers = request.headers();
         // The target is part of the name, because a service may pass Via on to its own calls through this router.
-        String hop = pseudonym + Integer.toHexString(route.target().hashCode());
+        String hop = pseudonym + Integer.toHexString(route.destination().hashCode());
         String via = joined(headers, VIA, ", ");
         if (via != null && (via + ",").contains(hop + ",")) {
             throw new Refusal(508, "the request has looped: an instance of the target points back at the router");

@@ -6,6 +6,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.router.Dispatcher;
 import io.tagbahn.router.Targets;
 import io.tagbahn.router.routes.Route;
+import io.tagbahn.router.routes.RoutesFile;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpServerRequest;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the route of a request: the first matching rule, else the target that it names, else the default. */
-final class RouteTable {
+final class RouteTable implements RoutesFile.Table {
 
     private static final String SERVICE_DOMAIN = ".service.tagbahn";
     private static final String CONCEPT_DOMAIN = ".concept.tagbahn";
@@ -36,11 +37,18 @@ final class RouteTable {
         this.fallback = config.defaultTarget().map(Route::to).orElse(null);
     }
 
-    void replace(List<Route> newRules) {
+    @Override
+    public boolean prepare(List<Route> newRules) {
+        return dispatcher.prepare(
+                HttpListener.HTTP, newRules.stream().map(Route::destination).toList());
+    }
+
+    @Override
+    public void replace(List<Route> newRules) {
         dispatcher.pin(
                 HttpListener.HTTP,
                 Stream.concat(newRules.stream(), Stream.ofNullable(fallback))
-                        .map(Route::target)
+                        .map(Route::destination)
                         .toList());
         rules = newRules;
     }

@@ -2,6 +2,7 @@
 package io.tagbahn.router.routes;
 
 import io.tagbahn.client.calls.CallTarget;
+import io.tagbahn.router.Destination;
 import io.tagbahn.router.RateLimiter;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,7 +20,7 @@ import java.util.Optional;
 public record Route(
         String host,
         String prefix,
-        CallTarget target,
+        Destination destination,
         boolean stripPrefix,
         Optional<Duration> timeout,
         boolean idempotent,
@@ -27,7 +28,7 @@ public record Route(
 
     /** Returns a route that matches every request and has the router's settings. */
     public static Route to(CallTarget target) {
-        return new Route("", "", target, false, Optional.empty(), false, Optional.empty());
+        return new Route("", "", Destination.of(target), false, Optional.empty(), false, Optional.empty());
     }
 
     /** @param requestHost without a port */

@@ -9,99 +9,131 @@ import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.TextFile;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads a routes file and reloads it when its content changes. A bad file leaves the old rules active. It polls,
- * because file notifications miss bind mounts and the symbolic links that Kubernetes swaps.
+ * Loads a routes file with the queries and rules that it names, and reloads them when their content changes. A bad file leaves
+ * the old routes active. It polls, because file notifications miss bind mounts and the symbolic links that Kubernetes swaps.
  */
 public final class RoutesFile implements AutoCloseable {
 
-    private static final int BYTES_MAX = 1 << 20;
+    /** Receives the routes. */
+    public interface Table {
+
+        /** Returns whether the routes could serve requests now; see {@link Dispatcher#prepare}. */
+        boolean prepare(List<Route> routes);
+
+        void replace(List<Route> routes);
+    }
+
+    /** One reading of the files. It has no routes if it has an error. */
+    private record Version(
+            FileSnapshot files, List<Route> routes, List<String> warnings, Optional<InvalidArgument> error) {}
+
+    /** How far the newest version has come. */
+    private enum Stage {
+        /** The next poll must find the same content, because half of a file that is being written may be valid too. */
+        READ,
+        /** Its selections are loading, and the old routes serve meanwhile. */
+        PREPARING,
+        /** It was applied or rejected. */
+        DONE
+    }
+
     private static final Duration POLL = Duration.ofMillis(250);
     private static final Logger log = LoggerFactory.getLogger(RoutesFile.class);
 
     private final Path file;
-    private final RoutesParser parser;
-    private final Consumer<List<Route>> listener;
+    private final Dispatcher dispatcher;
+    private final Table table;
     private final Counter failures;
     private final ThreadScheduler timer = new ThreadScheduler("router-routes", ThreadScheduler.OnClose.DISCARD);
-    /** The text that was last applied or rejected, or the reason why the file was unreadable. Null to reload. */
-    private @Nullable String handled = "";
-    /** The same for the last poll. */
-    private String seen = "";
+    private Version newest;
+    private Stage stage = Stage.DONE;
 
-    private RoutesFile(Path file, Dispatcher dispatcher, Consumer<List<Route>> listener) {
+    private RoutesFile(Path file, Dispatcher dispatcher, Table table) {
         this.file = file;
-        this.parser = new RoutesParser(dispatcher.config().rateLimit(), dispatcher.nanos());
-        this.listener = listener;
+        this.dispatcher = dispatcher;
+        this.table = table;
         this.failures = Counter.builder("tagbahn.router.reload.failures")
                 .description("Versions of the routes file that were rejected")
                 .register(dispatcher.meters());
+        this.newest = read();
     }
 
     /**
-     * Passes the file's routes to the listener, now and after each change.
+     * Passes the file's routes to the table, now and after each change.
      *
-     * @throws InvalidArgument if the file is invalid now
+     * @throws InvalidArgument if a file is invalid now
      */
-    public static RoutesFile watch(Path file, Dispatcher dispatcher, Consumer<List<Route>> listener) {
-        RoutesFile routes = new RoutesFile(file, dispatcher, listener);
-        try {
-            TextFile text = TextFile.read(file, BYTES_MAX);
-            listener.accept(routes.parser.parse(text, log::warn));
-            routes.handled = text.text();
-        } catch (BadTextFile e) {
-            throw new InvalidArgument(e.location(), e.reason());
-        }
+    public static RoutesFile watch(Path file, Dispatcher dispatcher, Table table) {
+        RoutesFile routes = new RoutesFile(file, dispatcher, table);
+        routes.validate();
+        table.replace(routes.newest.routes());
         routes.timer.after(POLL, routes::poll);
         return routes;
     }
 
-    /** Makes the next polls apply or reject the file, even if it is unchanged. */
+    /** Makes the next polls apply or reject the files, even if they are unchanged. */
     public void reload() {
-        timer.execute(() -> handled = null);
+        timer.execute(() -> stage = Stage.READ);
+    }
+
+    private Version read() {
+        FileSnapshot files = new FileSnapshot();
+        RoutesParser parser = new RoutesParser(
+                dispatcher.config().rateLimit(), dispatcher.nanos(), name -> files.read(file.resolveSibling(name)));
+        List<String> warnings = new ArrayList<>();
+        try {
+            List<Route> routes = parser.parse(TextFile.decode(file.toString(), files.read(file)), warnings::add);
+            return new Version(files, routes, warnings, Optional.empty());
+        } catch (BadTextFile e) {
+            return new Version(files, List.of(), warnings, Optional.of(new InvalidArgument(e.location(), e.reason())));
+        } catch (InvalidArgument e) {
+            return new Version(files, List.of(), warnings, Optional.of(e));
+        }
+    }
+
+    private void validate() {
+        if (newest.error().isPresent()) {
+            throw newest.error().get();
+        }
+        newest.warnings().forEach(log::warn);
     }
 
     private void poll() {
-        timer.after(POLL, this::poll);
-        TextFile text;
         try {
-            text = TextFile.read(file, BYTES_MAX);
-        } catch (BadTextFile e) {
-            if (isNewAndStable(e.reason())) {
-                reject(e);
+            if (!newest.files().isCurrent()) {
+                newest = read();
+                stage = Stage.READ;
+            } else if (stage != Stage.DONE) {
+                apply();
             }
-            return;
-        }
-        if (isNewAndStable(text.text())) {
-            try {
-                List<Route> routes = parser.parse(text, log::warn);
-                listener.accept(routes);
-                log.info("reloaded {}; routes: {}", file, routes.size());
-            } catch (BadTextFile e) {
-                reject(e);
-            }
+        } catch (InvalidArgument e) {
+            stage = Stage.DONE;
+            failures.increment();
+            log.warn("keeping the old routes: {}", e.getMessage());
+        } finally {
+            timer.after(POLL, this::poll);
         }
     }
 
-    /** Waits for two equal polls, because half of a file that is being written may be valid too. */
-    private boolean isNewAndStable(String content) {
-        boolean due = content.equals(seen) && !content.equals(handled);
-        seen = content;
-        if (due) {
-            handled = content;
+    private void apply() {
+        if (stage == Stage.READ) {
+            validate();
         }
-        return due;
-    }
-
-    private void reject(BadTextFile why) {
-        failures.increment();
-        log.warn("keeping the old routes: {}", why.getMessage());
+        if (table.prepare(newest.routes())) {
+            table.replace(newest.routes());
+            stage = Stage.DONE;
+            log.info("reloaded {}; routes: {}", file, newest.routes().size());
+        } else if (stage == Stage.READ) {
+            stage = Stage.PREPARING;
+            log.info("keeping the old routes until the new selections of {} have their hosts", file);
+        }
     }
 
     @Override

@@ -2,10 +2,12 @@
 package io.tagbahn.router.routes;
 
 import io.tagbahn.client.calls.CallTarget;
+import io.tagbahn.client.calls.DeclaredSelection;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.Rank;
+import io.tagbahn.router.Destination;
 import io.tagbahn.router.RateLimit;
 import io.tagbahn.router.RateLimiter;
 import io.tagbahn.router.Targets;
@@ -15,11 +17,13 @@ import io.tagbahn.text.yaml.YamlFormat;
 import io.tagbahn.text.yaml.YamlValue;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,6 +34,9 @@ final class RoutesParser {
 
     static final int ROUTES_MAX = 256;
 
+    /** Each copy holds all facts of a namespace, and runs a reasoner over them. */
+    static final int COPIES_MAX = 16;
+
     private static final Duration TIMEOUT_MIN = Duration.ofMillis(1);
     private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
     private static final Pattern HOST = Pattern.compile("\\*|(\\*\\.)?[a-z0-9_][a-z0-9_.-]*|\\[[0-9a-f:.]+]");
@@ -39,12 +46,15 @@ final class RoutesParser {
     /** Other routers' parameters and regular expressions, which are also valid as literal paths. */
     private static final Pattern LIKE_A_PATTERN = Pattern.compile("/:[A-Za-z_]|[<\\[|^\\\\]|\\.\\+|\\$$");
 
-    private static final List<String> KINDS = List.of("service", "tag", "concept", "statement", "query");
+    private static final List<String> KINDS = List.of("service", "tag", "concept", "statement", "query", "sparql");
 
     private final RateLimit defaultLimit;
     private final LongSupplier nanos;
+    private final Function<String, byte[]> documents;
 
-    RoutesParser(RateLimit defaultLimit, LongSupplier nanos) {
+    /** @param documents reads a query or a rules file, or throws {@link InvalidArgument} */
+    RoutesParser(RateLimit defaultLimit, LongSupplier nanos, Function<String, byte[]> documents) {
+        this.documents = documents;
         this.defaultLimit = defaultLimit;
         this.nanos = nanos;
     }
@@ -64,6 +74,14 @@ final class RoutesParser {
         for (YamlValue rule : rules.items()) {
             routes.add(route(rule));
         }
+        long copies = routes.stream()
+                .flatMap(route -> route.destination().copyKey().stream())
+                .distinct()
+                .count();
+        if (copies > COPIES_MAX) {
+            throw rules.error(
+                    "at most " + COPIES_MAX + " combinations of a reasoner and a namespace are allowed, got " + copies);
+        }
         document.warnings().forEach(warnings);
         return List.copyOf(routes);
     }
@@ -80,7 +98,7 @@ final class RoutesParser {
         return new Route(
                 match.has("host") ? host(match.get("host")) : "",
                 match.has("prefix") ? prefix(match.get("prefix")) : "",
-                target(fields.get("to")),
+                destination(fields.get("to")),
                 fields.has("strip-prefix") && fields.get("strip-prefix").bool(),
                 fields.has("timeout") ? Optional.of(timeout(fields.get("timeout"))) : Optional.empty(),
                 fields.has("idempotent") && fields.get("idempotent").bool(),
@@ -140,30 +158,68 @@ final class RoutesParser {
         return Optional.of(new RateLimiter(limit, nanos));
     }
 
-    private static CallTarget target(YamlValue to) throws BadTextFile {
-        YamlValue.Fields fields =
-                to.fields(Stream.concat(KINDS.stream(), Stream.of("namespace")).toArray(String[]::new));
-        CallTarget target = instances(to, fields);
+    private Destination destination(YamlValue to) throws BadTextFile {
+        YamlValue.Fields fields = to.fields(Stream.concat(KINDS.stream(), Stream.of("namespace", "reasoner", "bind"))
+                .toArray(String[]::new));
+        List<String> given = KINDS.stream().filter(fields::has).toList();
+        if (given.size() != 1) {
+            throw to.error("needs exactly one of " + String.join(", ", KINDS) + ", as in 'to: {service: orders}'");
+        }
+        String kind = given.get(0);
+        fields.get(kind).warnIfSeveral();
+        Optional<DeclaredSelection> selection = selection(kind, fields);
+        CallTarget target = selection.isPresent() ? selection.get().target() : target(kind, fields.get(kind));
         YamlValue namespace = fields.get("namespace");
         if (fields.isEmpty("namespace")) {
             throw namespace.error("has no value; give it one, or remove it to use the router's namespace");
         }
         try {
-            return fields.has("namespace") ? target.inNamespace(namespace.text().strip()) : target;
+            return new Destination(
+                    fields.has("namespace")
+                            ? target.inNamespace(namespace.text().strip())
+                            : target,
+                    selection);
         } catch (InvalidArgument e) {
             throw namespace.error(e.reason());
         }
     }
 
-    private static CallTarget instances(YamlValue to, YamlValue.Fields fields) throws BadTextFile {
-        List<String> given = KINDS.stream().filter(fields::has).toList();
-        if (given.size() != 1) {
-            throw to.error("needs exactly one of " + String.join(", ", KINDS) + ", as in 'to: {service: orders}'");
+    private Optional<DeclaredSelection> selection(String kind, YamlValue.Fields fields) throws BadTextFile {
+        YamlValue reasoner = fields.get("reasoner");
+        if (fields.isEmpty("reasoner")) {
+            throw reasoner.error("has no value; give it rdfs, owl or a rules file, or remove it");
         }
-        YamlValue value = fields.get(given.get(0));
-        value.warnIfSeveral();
+        boolean isQuery = kind.equals("sparql");
+        if (!isQuery && fields.has("bind")) {
+            throw fields.get("bind").error("applies only to sparql, not to " + kind);
+        }
+        if (!isQuery && reasoner.isAbsent()) {
+            return Optional.empty();
+        }
+        if (!isQuery && !kind.equals("concept") && !kind.equals("statement")) {
+            throw reasoner.error("applies only to concept, statement and sparql, not to " + kind);
+        }
+        Map<String, String> values = new HashMap<>();
+        for (Map.Entry<String, YamlValue> value : fields.get("bind").entries().entrySet()) {
+            values.put(value.getKey(), value.getValue().text());
+        }
+        String question = fields.get(kind).text().strip();
+        String rules = reasoner.isAbsent()
+                ? DeclaredSelection.REASONER_DEFAULT
+                : reasoner.text().strip();
         try {
-            return switch (given.get(0)) {
+            return Optional.of(
+                    isQuery
+                            ? DeclaredSelection.sparql(question, values, rules, documents)
+                            : DeclaredSelection.concept(question, rules, documents));
+        } catch (InvalidArgument e) {
+            throw fields.get(fields.has(e.field()) ? e.field() : kind).error(e.reason());
+        }
+    }
+
+    private static CallTarget target(String kind, YamlValue value) throws BadTextFile {
+        try {
+            return switch (kind) {
                 case "service" -> Targets.service(value.text().strip());
                 case "tag" -> Targets.tag(value.text().strip());
                 case "concept" -> Targets.concept(value.text().strip());

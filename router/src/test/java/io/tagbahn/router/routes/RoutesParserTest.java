@@ -4,20 +4,60 @@ package io.tagbahn.router.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.router.RateLimit;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.TextFile;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class RoutesParserTest {
 
     private static List<Route> parse(String yaml) throws BadTextFile {
-        return new RoutesParser(RateLimit.NONE, () -> 0)
+        return new RoutesParser(RateLimit.NONE, () -> 0, RoutesParserTest::document)
                 .parse(TextFile.decode("routes.yaml", yaml.getBytes(StandardCharsets.UTF_8)), warning -> {});
+    }
+
+    private static byte[] document(String name) {
+        if (!Path.of(name).endsWith("a.rq")) {
+            throw new InvalidArgument(name, "no such file");
+        }
+        return "SELECT ?provider { ?provider <urn:days> ?d FILTER (?d <= ?days) }".getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void errorsOfASelectionNameTheLineAndTheKey() {
+        Map.of(
+                        "sparql: b.rq", "sparql: b.rq: no such file",
+                        "sparql: \"\\0\"", "sparql: not a file name",
+                        "sparql: a.rq", "?days",
+                        "sparql: a.rq, bind: {days: 2, weeks: 1}", "weeks",
+                        "sparql: a.rq, bind: {days: [1, 2]}", "days: expected a single value",
+                        "sparql: a.rq, concept: a", "needs exactly one of",
+                        "concept: a, bind: {days: 2}", "bind: applies only to sparql",
+                        "concept: a, reasoner: a.rq", "reasoner: ",
+                        "concept: a, reasoner: ", "reasoner: has no value",
+                        "service: a, reasoner: owl", "reasoner: applies only to")
+                .forEach((to, error) -> assertThatThrownBy(() -> parse("routes:\n  - to: {" + to + "}"), to)
+                        .isInstanceOf(BadTextFile.class)
+                        .hasMessageStartingWith("routes.yaml:2: ")
+                        .hasMessageContaining(error));
+    }
+
+    @Test
+    void selectionsShareABoundedNumberOfCopies() throws BadTextFile {
+        String full = IntStream.range(0, RoutesParser.COPIES_MAX)
+                .mapToObj(i -> "\n  - to: {concept: a, reasoner: RDFS, namespace: n" + i + "}")
+                .collect(Collectors.joining("", "routes:", "\n  - to: {sparql: a.rq, bind: {days: 2}, namespace: "));
+
+        assertThat(parse(full + "n0}")).hasSize(RoutesParser.COPIES_MAX + 1);
+        assertThatThrownBy(() -> parse(full + "other}")).hasMessageContaining("at most 16 combinations");
     }
 
     @Test
@@ -66,6 +106,7 @@ final class RoutesParserTest {
                     timeout: 2s
                   - {to: {statement: "<urn:a> <urn:b> *"}, rate-limit: 5}
                   - to: {service: a}
+                  - to: {sparql: a.rq, bind: {days: 2}, reasoner: rdfs}
                 """;
         long seed = System.nanoTime();
         Random random = new Random(seed);
