@@ -3,6 +3,8 @@ package io.tagbahn.grpc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.calls.CallTarget;
+import io.tagbahn.client.calls.InstanceWatch;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
@@ -33,8 +35,8 @@ final class SharedRegistries {
         shared.loans++;
         return new TagbahnNameResolver.Loan() {
             @Override
-            public RegistryClient client() {
-                return shared.client;
+            public InstanceWatch watch(CallTarget hosts, InstanceWatch.Listener listener) {
+                return InstanceWatch.trustingEmptyLists(shared.client, hosts, listener);
             }
 
             @Override

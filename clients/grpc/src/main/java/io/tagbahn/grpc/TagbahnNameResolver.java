@@ -6,7 +6,7 @@ import io.grpc.NameResolver;
 import io.grpc.Status;
 import io.grpc.StatusOr;
 import io.grpc.SynchronizationContext;
-import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.calls.InstanceWatch;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.RegistryException;
@@ -32,12 +32,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class TagbahnNameResolver extends NameResolver {
 
-    /** A borrowed registry client. Closing it returns the client. */
+    /** A borrowed registry client or semantic copy. */
     interface Loan extends AutoCloseable {
-        RegistryClient client();
+        InstanceWatch watch(CallTarget hosts, InstanceWatch.Listener listener);
 
+        /** Returns what was borrowed. There is nothing to do if the application owns it. */
         @Override
-        void close();
+        default void close() {}
     }
 
     /** Instances and their resolved addresses. */
@@ -109,7 +110,7 @@ final class TagbahnNameResolver extends NameResolver {
         }
         loan = borrowed;
         try {
-            watch = InstanceWatch.trustingEmptyLists(borrowed.client(), target.hosts(), new InstanceWatch.Listener() {
+            watch = borrowed.watch(target.hosts(), new InstanceWatch.Listener() {
                 @Override
                 public void changed(List<Instance> instances) {
                     context.execute(() -> resolve(instances));

@@ -8,6 +8,8 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.TlsConfig;
 import io.tagbahn.client.TokenSource;
+import io.tagbahn.client.calls.CallTarget;
+import io.tagbahn.client.calls.InstanceWatch;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -129,6 +131,16 @@ public final class TagbahnNameResolverProvider extends NameResolverProvider {
     private NameResolver resolver(TagbahnTarget target, NameResolver.Args args) {
         Addresses called =
                 new Addresses(target.port(), ThreadLocalRandom.current().nextInt(), InetAddress::getAllByName);
+        TagbahnSelection selection = args.getArg(TagbahnSelection.KEY);
+        if (selection != null) {
+            if (target.registry().isPresent() || !(target.hosts() instanceof CallTarget.Named)) {
+                throw new IllegalArgumentException(
+                        "the channel's selection determines the registry, the namespace and the instances;"
+                                + " use the target tagbahn:///NAME");
+            }
+            TagbahnNameResolver.Loan loan = (hosts, listener) -> selection.watch(listener);
+            return new TagbahnNameResolver(target, () -> loan, args, called);
+        }
         if (given.isEmpty()) {
             String addresses =
                     target.registry().map(Objects::toString).orElseGet(TagbahnNameResolverProvider::registryDefault);
@@ -140,20 +152,7 @@ public final class TagbahnNameResolverProvider extends NameResolverProvider {
                             + ", but this provider has its own client; remove the address from the target");
         }
         RegistryClient client = given.get();
-        return new TagbahnNameResolver(
-                target,
-                () -> new TagbahnNameResolver.Loan() {
-                    @Override
-                    public RegistryClient client() {
-                        return client;
-                    }
-
-                    @Override
-                    public void close() {
-                        // the application owns the client
-                    }
-                },
-                args,
-                called);
+        TagbahnNameResolver.Loan loan = (hosts, listener) -> InstanceWatch.trustingEmptyLists(client, hosts, listener);
+        return new TagbahnNameResolver(target, () -> loan, args, called);
     }
 }

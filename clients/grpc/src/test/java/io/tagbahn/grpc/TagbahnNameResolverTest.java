@@ -17,6 +17,7 @@ import io.tagbahn.client.OntologyFile;
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistrationListener;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.TestClients;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
@@ -24,6 +25,10 @@ import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.Description;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.Reasoning;
+import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.server.node.RegistryCluster;
 import io.tagbahn.testing.SteadyCalls;
 import java.nio.charset.StandardCharsets;
@@ -36,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -107,6 +113,49 @@ class TagbahnNameResolverTest {
             servers.add(WhoService.ask(channel));
         }
         return servers;
+    }
+
+    private RegisteredServer serveWithFee(String name, int fee) {
+        String facts = "<urn:shop:%s> a <urn:shop:payment> ; <urn:shop:fee> %d .".formatted(name, fee);
+        return serve(
+                name,
+                name,
+                Description.read("facts.ttl", facts.getBytes(StandardCharsets.UTF_8))
+                        .tags(),
+                Map.of());
+    }
+
+    private ManagedChannel channel(String target, TagbahnSelection selection) {
+        ManagedChannel channel = Grpc.newChannelBuilder(target, InsecureChannelCredentials.create())
+                .defaultLoadBalancingPolicy("tagbahn_weighted")
+                .setNameResolverArg(TagbahnSelection.KEY, selection)
+                .build();
+        opened.add(0, () -> channel.shutdownNow().awaitTermination(5, TimeUnit.SECONDS));
+        return channel;
+    }
+
+    @Test
+    void channelFollowsASelectionAndLosesNoCallWhenTheCheapestProviderLeaves() throws InterruptedException {
+        RegisteredServer acme = serveWithFee("acme", 1);
+        serveWithFee("giro", 2);
+        SemanticCopy copy = SemanticCopy.of(registry, Reasoning.rdfs().withTags());
+        copy.awaitReady(Duration.ofMinutes(1));
+        TagbahnSelection cheapest = TagbahnSelection.of(
+                copy, SparqlSelector.parse("SELECT ?provider { ?provider <urn:shop:fee> ?fee } ORDER BY ?fee LIMIT 1"));
+        ManagedChannel byQuery = channel("tagbahn:///payment", cheapest);
+        ManagedChannel byConcept =
+                channel("tagbahn:///payment", TagbahnSelection.of(copy, MatchQuery.parse("<urn:shop:payment>")));
+        await().until(() -> answering(byConcept, 10).equals(Set.of("acme", "giro")));
+        assertThat(answering(byQuery, 10)).containsExactly("acme");
+
+        CompletableFuture<Void> left = CompletableFuture.runAsync(acme.registration()::close);
+        await().pollInterval(Duration.ofMillis(1))
+                .until(() -> answering(byQuery, 20).equals(Set.of("giro")));
+        left.join();
+
+        for (String target : List.of(TagbahnTarget.concept("payment"), "tagbahn:///payment?namespace=prod")) {
+            assertThatThrownBy(() -> channel(target, cheapest)).hasMessageContaining("use the target tagbahn:///NAME");
+        }
     }
 
     @Test

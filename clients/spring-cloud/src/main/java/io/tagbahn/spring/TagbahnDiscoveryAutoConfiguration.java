@@ -40,8 +40,10 @@ public class TagbahnDiscoveryAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    WatchedServices tagbahnWatchedServices(RegistryClient registry, TagbahnProperties properties) {
-        return new WatchedServices(registry, properties.discovery());
+    WatchedServices tagbahnWatchedServices(
+            RegistryClient registry, TagbahnProperties properties, ApplicationContext context) {
+        Selections.rejectUnknownKeys(context.getEnvironment());
+        return new WatchedServices(registry, properties.discovery(), context, registry.nanos());
     }
 
     @Bean

@@ -166,13 +166,15 @@ public record TagbahnProperties(
      *     id means the service of that name or, if there is none, the concept of that name.
      * @param heartbeatInterval How often to check the registry's health, look for new services and, after a change,
      *     publish a HeartbeatEvent. At least 100ms.
+     * @param selections Service ids whose instances this application selects with Jena, by a concept or a SPARQL query.
      */
     public record Discovery(
             @DefaultValue("0") int order,
             @DefaultValue("2s") Duration timeout,
             @DefaultValue("1000") int servicesMax,
             @DefaultValue Map<String, String> meanings,
-            @DefaultValue("5s") Duration heartbeatInterval) {
+            @DefaultValue("5s") Duration heartbeatInterval,
+            @DefaultValue Map<String, Selection> selections) {
 
         private static final int SERVICES_MAX = 100_000;
         private static final Duration HEARTBEAT_INTERVAL_MIN = Duration.ofMillis(100);
@@ -190,12 +192,57 @@ public record TagbahnProperties(
             if (timeout.isNegative() || timeout.isZero()) {
                 throw new IllegalArgumentException("tagbahn.discovery.timeout must be positive, got " + timeout);
             }
+            for (String id : selections.keySet()) {
+                if (meanings.containsKey(id)) {
+                    throw new IllegalArgumentException(
+                            "tagbahn.discovery has " + id + " in both meanings and selections; remove one of them");
+                }
+            }
             meanings = Map.copyOf(meanings);
+            selections = Map.copyOf(selections);
+        }
+
+        /** Has no selections. */
+        public Discovery(
+                int order,
+                Duration timeout,
+                int servicesMax,
+                Map<String, String> meanings,
+                Duration heartbeatInterval) {
+            this(order, timeout, servicesMax, meanings, heartbeatInterval, Map.of());
         }
 
         /** Uses the default heartbeat interval. */
         public Discovery(int order, Duration timeout, int servicesMax, Map<String, String> meanings) {
             this(order, timeout, servicesMax, meanings, Duration.ofSeconds(5));
+        }
+    }
+
+    /**
+     * The instances that a Jena reasoner selects by the facts in their tags.
+     *
+     * @param concept Concept or statement pattern to match. Cannot be combined with sparql.
+     * @param sparql SPARQL query that selects ?provider, as classpath:NAME or the path of a file.
+     * @param bind Values of the query's variables, in Turtle's syntax and with the query's prefixes.
+     * @param reasoner Either rdfs, which is the default, or owl, or Jena rules as classpath:NAME or the path of a file.
+     */
+    public record Selection(
+            @Nullable String concept,
+            @Nullable String sparql,
+            @DefaultValue Map<String, String> bind,
+            @Nullable String reasoner) {
+
+        public Selection {
+            concept = unlessBlank(concept);
+            sparql = unlessBlank(sparql);
+            reasoner = unlessBlank(reasoner);
+            if ((concept == null) == (sparql == null)) {
+                throw new IllegalArgumentException("a selection needs exactly one of concept and sparql");
+            }
+            if (sparql == null && !bind.isEmpty()) {
+                throw new IllegalArgumentException("bind applies only to sparql, not to concept");
+            }
+            bind = Map.copyOf(bind);
         }
     }
 

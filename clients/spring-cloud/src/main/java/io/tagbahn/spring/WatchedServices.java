@@ -11,6 +11,7 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unauthorized;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -18,10 +19,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -29,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.core.io.DefaultResourceLoader;
+import org.springframework.core.io.ResourceLoader;
 
 /**
  * Watches each service from its first lookup on, and serves later lookups from memory. Results typically lag the
@@ -38,6 +44,8 @@ public final class WatchedServices implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(WatchedServices.class);
 
+    private static final Duration SELECTIONS_WAIT_MAX = Duration.ofSeconds(30);
+
     private final RegistryClient registry;
     private final LongSupplier nanos;
     private final Map<String, CallTarget> meanings;
@@ -46,6 +54,10 @@ public final class WatchedServices implements AutoCloseable {
     private final int servicesMax;
     /** By service id, in least-recently-used order. Guarded by itself. */
     private final Map<String, Service> services = new LinkedHashMap<>(16, 0.75f, true);
+
+    private final Selections selections;
+    /** The selections by service id. They are watched from the start, and never evicted. */
+    private final Map<String, Service> selected = new HashMap<>();
 
     private final ServiceNames names;
     private final AtomicLong version = new AtomicLong();
@@ -57,13 +69,16 @@ public final class WatchedServices implements AutoCloseable {
     private boolean closed;
 
     /**
-     * @throws RegistryException {@code InvalidArgument} if a pattern in {@code tagbahn.discovery.meanings} is invalid
+     * Waits up to 30 s for the first result or failure of each selection.
+     *
+     * @throws RegistryException {@code InvalidArgument} if a meaning or a selection is invalid
      */
     public WatchedServices(RegistryClient registry, TagbahnProperties.Discovery config) {
-        this(registry, config, registry.nanos());
+        this(registry, config, new DefaultResourceLoader(), registry.nanos());
     }
 
-    WatchedServices(RegistryClient registry, TagbahnProperties.Discovery config, LongSupplier nanos) {
+    WatchedServices(
+            RegistryClient registry, TagbahnProperties.Discovery config, ResourceLoader loader, LongSupplier nanos) {
         this.nanos = nanos;
         this.registry = registry;
         this.names = new ServiceNames(registry, version::incrementAndGet);
@@ -73,6 +88,35 @@ public final class WatchedServices implements AutoCloseable {
         Map<String, CallTarget> targets = new LinkedHashMap<>();
         config.meanings().forEach((id, pattern) -> targets.put(id, CallTarget.concept(pattern)));
         this.meanings = Map.copyOf(targets);
+        this.selections = new Selections(registry, config.selections(), loader);
+        for (String id : config.selections().keySet()) {
+            // It stays a caller while it is idle, because the registry would otherwise judge drains by an outdated
+            // report.
+            selected.put(id, new Service(id, (demand, listener) -> selections.watch(id, listener)));
+        }
+        awaitSelections();
+    }
+
+    /** A reasoner's first run can take longer than the first lookup would wait. */
+    private void awaitSelections() {
+        long deadlineNanos = nanos.getAsLong() + SELECTIONS_WAIT_MAX.toNanos();
+        try {
+            for (Service service : selected.values()) {
+                if (!service.firstOutcome.await(deadlineNanos - nanos.getAsLong(), TimeUnit.NANOSECONDS)) {
+                    log.warn("starting although the selection {} has no result yet", service.id);
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private BiFunction<Demand, InstanceWatch.Listener, InstanceWatch> watcherOf(CallTarget target) {
+        return (demand, listener) -> InstanceWatch.trustingEmptyLists(demand.viewOf(registry), target, listener);
+    }
+
+    private boolean isAlias(String serviceId) {
+        return meanings.containsKey(serviceId) || selected.containsKey(serviceId);
     }
 
     /** Why the instances of a service are read. */
@@ -88,6 +132,7 @@ public final class WatchedServices implements AutoCloseable {
         /** Completes with the first list, or fails with an earlier authorization error, which waiting would not fix. */
         private final CompletableFuture<List<Instance>> firstUpdate = new CompletableFuture<>();
 
+        private final CountDownLatch firstOutcome = new CountDownLatch(1);
         private final Demand demand = new Demand(nanos);
         private final InstanceWatch watch;
         private volatile Seen seen = new Seen(List.of(), List.of());
@@ -101,28 +146,29 @@ public final class WatchedServices implements AutoCloseable {
 
         private record Seen(List<Instance> instances, List<ServiceInstance> asSpring) {}
 
-        Service(String id, CallTarget target) {
+        Service(String id, BiFunction<Demand, InstanceWatch.Listener, InstanceWatch> watcher) {
             this.id = id;
             this.probe = new ConceptProbe(registry, id, config);
-            this.watch =
-                    InstanceWatch.trustingEmptyLists(demand.viewOf(registry), target, new InstanceWatch.Listener() {
-                        @Override
-                        public void changed(List<Instance> instances) {
-                            firstUpdate.complete(instances);
-                            version.incrementAndGet();
-                            if (!instances.isEmpty()) {
-                                closeConcept();
-                            }
-                        }
+            this.watch = watcher.apply(demand, new InstanceWatch.Listener() {
+                @Override
+                public void changed(List<Instance> instances) {
+                    firstUpdate.complete(instances);
+                    firstOutcome.countDown();
+                    version.incrementAndGet();
+                    if (!instances.isEmpty()) {
+                        closeConcept();
+                    }
+                }
 
-                        @Override
-                        public void failed(RegistryException why) {
-                            lastFailure = Optional.of(why);
-                            if (why instanceof Unauthorized) {
-                                firstUpdate.completeExceptionally(why);
-                            }
-                        }
-                    });
+                @Override
+                public void failed(RegistryException why) {
+                    lastFailure = Optional.of(why);
+                    firstOutcome.countDown();
+                    if (why instanceof Unauthorized) {
+                        firstUpdate.completeExceptionally(why);
+                    }
+                }
+            });
             watch.first().exceptionally(closed -> {
                 firstUpdate.completeExceptionally(closed);
                 return List.of();
@@ -199,7 +245,7 @@ public final class WatchedServices implements AutoCloseable {
     /** Returns the semantic aliases and the service names that are known without asking the registry. */
     List<String> knownIds() {
         // A restarted registry may not list a service yet whose instances are retained here.
-        return Stream.of(meanings.keySet(), names.last().orElse(List.of()), withInstances())
+        return Stream.of(meanings.keySet(), selected.keySet(), names.last().orElse(List.of()), withInstances())
                 .flatMap(Collection::stream)
                 .distinct()
                 .toList();
@@ -208,7 +254,7 @@ public final class WatchedServices implements AutoCloseable {
     /** Returns whether {@link #idsAsync} lists an id. */
     boolean isListed(String serviceId) {
         return names.last()
-                .filter(listed -> meanings.containsKey(serviceId) || listed.contains(serviceId))
+                .filter(listed -> isAlias(serviceId) || listed.contains(serviceId))
                 .isPresent();
     }
 
@@ -244,7 +290,7 @@ public final class WatchedServices implements AutoCloseable {
     }
 
     CompletableFuture<List<ServiceInstance>> instancesAsync(String serviceId, Purpose purpose) {
-        return meanings.containsKey(serviceId)
+        return isAlias(serviceId)
                 ? exactly(serviceId, purpose)
                 : orElse(byName(serviceId, purpose), () -> byConcept(serviceId, purpose));
     }
@@ -254,7 +300,7 @@ public final class WatchedServices implements AutoCloseable {
      * another discovery client takes precedence over them.
      */
     boolean isFallback(String serviceId, List<ServiceInstance> found) {
-        return !meanings.containsKey(serviceId)
+        return !isAlias(serviceId)
                 && !found.isEmpty()
                 && found.get(0) instanceof TagbahnServiceInstance first
                 && !first.instance().serviceName().value().equalsIgnoreCase(serviceId);
@@ -320,7 +366,7 @@ public final class WatchedServices implements AutoCloseable {
             Service concept = named.concept;
             if (concept == null) {
                 log.info("no service is named {}; using the concept of that name", serviceId);
-                concept = new Service(serviceId, CallTarget.concept(serviceId));
+                concept = new Service(serviceId, watcherOf(CallTarget.concept(serviceId)));
                 named.concept = concept;
             }
             return concept;
@@ -403,13 +449,13 @@ public final class WatchedServices implements AutoCloseable {
             if (closed) {
                 throw new NotReady("the application is shutting down", Optional.empty());
             }
-            Service known = services.get(serviceId);
+            Service known = selected.getOrDefault(serviceId, services.get(serviceId));
             if (known != null) {
                 return known;
             }
             CallTarget meaning = meanings.get(serviceId);
             CallTarget target = meaning == null ? CallTarget.named(serviceId) : meaning;
-            Service started = new Service(serviceId, target);
+            Service started = new Service(serviceId, watcherOf(target));
             services.put(serviceId, started);
             if (services.size() > servicesMax) {
                 var eldest = services.entrySet().iterator();
@@ -433,6 +479,8 @@ public final class WatchedServices implements AutoCloseable {
             closed = true;
             services.values().forEach(Service::close);
             services.clear();
+            selected.values().forEach(Service::close);
+            selections.close();
         }
     }
 }

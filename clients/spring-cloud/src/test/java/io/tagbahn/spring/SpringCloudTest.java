@@ -56,6 +56,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.io.DefaultResourceLoader;
 import org.springframework.web.client.ResourceAccessException;
 import org.springframework.web.client.RestClient;
 import reactor.core.publisher.Hooks;
@@ -442,7 +443,10 @@ class SpringCloudTest {
         AtomicLong nanos = new AtomicLong();
         List.of("cards", "wallet").forEach(service -> registry.register(service, "127.0.0.1:80"));
         try (WatchedServices services = new WatchedServices(
-                registry, new TagbahnProperties.Discovery(0, PATIENCE, 10, Map.of(), PATIENCE), nanos::get)) {
+                registry,
+                new TagbahnProperties.Discovery(0, PATIENCE, 10, Map.of(), PATIENCE),
+                new DefaultResourceLoader(),
+                nanos::get)) {
             ReactiveDiscoveryClient client = new ReactiveCompositeDiscoveryClient(
                     new ArrayList<>(List.of(new TagbahnReactiveDiscoveryClient(registry, services, 0))));
             Runnable refreshRoutes = () -> assertThat(client.getServices()
