@@ -20,6 +20,7 @@ import io.tagbahn.bench.process.ProcessUsage;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.HostPort;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +61,7 @@ public final class RouteBench {
     public static ComparisonReport run(
             RoutePlan plan, ClusterStarter clusters, ChildProcesses children, Progress progress)
             throws IOException, InterruptedException {
-        if (plan.rows().contains(RouteRow.REQUESTS)) {
+        if (plan.rows().contains(RouteRow.REQUESTS) || plan.rows().contains(RouteRow.SELECTION)) {
             for (Program needed : List.of(Program.WRK, Program.HAPROXY)) {
                 if (!needed.isInstalled()) {
                     throw new IOException(needed.missing() + ", or select --row " + RouteRow.STREAM);
@@ -76,6 +77,10 @@ public final class RouteBench {
             if (plan.rows().contains(RouteRow.REQUESTS)) {
                 progress.at(0.03, "small requests");
                 bench.requests();
+            }
+            if (plan.rows().contains(RouteRow.SELECTION)) {
+                progress.at(0.45, "routing by a selection");
+                bench.selection();
             }
             if (plan.rows().contains(RouteRow.STREAM)) {
                 progress.at(0.8, "streaming");
@@ -121,6 +126,33 @@ public final class RouteBench {
                                 plan.rounds().duration().toSeconds(),
                                 BODY.length(),
                                 String.join(", ", versions)));
+    }
+
+    /** Each route has its own router, so that the ratio includes what Jena's presence costs a process. */
+    private void selection() throws IOException, InterruptedException {
+        Haproxy backend = Haproxy.constant(children, "provider", BODY);
+        registry.register(
+                "cards",
+                "127.0.0.1:" + backend.port(),
+                "<urn:shop:acme> a <urn:shop:payment>",
+                "<urn:shop:acme> <urn:shop:currency> <urn:shop:EUR>");
+        children.write(
+                "euro.rq",
+                "SELECT ?provider { ?provider a <urn:shop:payment> ; <urn:shop:currency> ?currency } LIMIT 1");
+        List<Contender> contenders = List.of(
+                routing("by-selection", "{sparql: euro.rq, bind: {currency: '<urn:shop:EUR>'}}"),
+                routing("by-concept", "{concept: '<urn:shop:payment>'}"));
+        comparisons.add(new Comparison(
+                RouteRow.SELECTION.toString(),
+                1,
+                Comparison.Unit.PER_SECOND,
+                plan.rounds().run(contenders)));
+    }
+
+    private Contender routing(String name, String target) throws IOException, InterruptedException {
+        Path routes = children.write(name + ".yaml", "routes: [{to: " + target + "}]");
+        RouterProcess router = routers.start(name, List.of("--routes=" + routes));
+        return contender(name, Contender.Role.BUILD, router.process(), router.port());
     }
 
     private Contender traefik(int backendPort) throws IOException, InterruptedException {

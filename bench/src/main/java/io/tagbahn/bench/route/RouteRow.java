@@ -8,7 +8,9 @@ public enum RouteRow {
     /** Small requests per second. */
     REQUESTS,
     /** A large upload and a large download through a router with a small heap. */
-    STREAM;
+    STREAM,
+    /** Small requests per second on a route with a SPARQL query, and on one with a concept. */
+    SELECTION;
 
     /** The name used in reports and on the command line. */
     @Override
