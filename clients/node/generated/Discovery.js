@@ -2570,12 +2570,12 @@ const Discovery_findWithdrawn_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3416 = input.readListBegin();
-          const _size415 = _rtmp3416.size || 0;
-          for (let _i417 = 0; _i417 < _size415; ++_i417) {
-            let elem418 = null;
-            elem418 = input.readString();
-            this.success.push(elem418);
+          const _rtmp3436 = input.readListBegin();
+          const _size435 = _rtmp3436.size || 0;
+          for (let _i437 = 0; _i437 < _size435; ++_i437) {
+            let elem438 = null;
+            elem438 = input.readString();
+            this.success.push(elem438);
           }
           input.readListEnd();
         } else {
@@ -2628,10 +2628,10 @@ const Discovery_findWithdrawn_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter419 in this.success) {
-        if (this.success.hasOwnProperty(iter419)) {
-          iter419 = this.success[iter419];
-          output.writeString(iter419);
+      for (let iter439 in this.success) {
+        if (this.success.hasOwnProperty(iter439)) {
+          iter439 = this.success[iter439];
+          output.writeString(iter439);
         }
       }
       output.writeListEnd();
@@ -2824,6 +2824,194 @@ const Discovery_listCallers_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.STRUCT, 0);
       this.success[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.invalidArgument !== null && this.invalidArgument !== undefined) {
+      output.writeFieldBegin('invalidArgument', Thrift.Type.STRUCT, 2);
+      this.invalidArgument[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.notReady !== null && this.notReady !== undefined) {
+      output.writeFieldBegin('notReady', Thrift.Type.STRUCT, 3);
+      this.notReady[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.overloaded !== null && this.overloaded !== undefined) {
+      output.writeFieldBegin('overloaded', Thrift.Type.STRUCT, 4);
+      this.overloaded[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.unauthorized !== null && this.unauthorized !== undefined) {
+      output.writeFieldBegin('unauthorized', Thrift.Type.STRUCT, 5);
+      this.unauthorized[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const Discovery_reportSelection_args = class {
+  constructor(args) {
+    this.query = null;
+    if (args) {
+      if (args.query !== undefined && args.query !== null) {
+        this.query = new ttypes.ReportSelectionQuery(args.query);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field query is unset!');
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.query = new ttypes.ReportSelectionQuery();
+          this.query[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 0:
+          input.skip(ftype);
+          break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('Discovery_reportSelection_args');
+    if (this.query !== null && this.query !== undefined) {
+      output.writeFieldBegin('query', Thrift.Type.STRUCT, 1);
+      this.query[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const Discovery_reportSelection_result = class {
+  constructor(args) {
+    this.success = null;
+    this.invalidArgument = null;
+    this.notReady = null;
+    this.overloaded = null;
+    this.unauthorized = null;
+    if (args instanceof ttypes.InvalidArgument) {
+        this.invalidArgument = args;
+        return;
+    }
+    if (args instanceof ttypes.NotReady) {
+        this.notReady = args;
+        return;
+    }
+    if (args instanceof ttypes.Overloaded) {
+        this.overloaded = args;
+        return;
+    }
+    if (args instanceof ttypes.Unauthorized) {
+        this.unauthorized = args;
+        return;
+    }
+    if (args) {
+      if (args.success !== undefined && args.success !== null) {
+        this.success = args.success;
+      }
+      if (args.invalidArgument !== undefined && args.invalidArgument !== null) {
+        this.invalidArgument = args.invalidArgument;
+      }
+      if (args.notReady !== undefined && args.notReady !== null) {
+        this.notReady = args.notReady;
+      }
+      if (args.overloaded !== undefined && args.overloaded !== null) {
+        this.overloaded = args.overloaded;
+      }
+      if (args.unauthorized !== undefined && args.unauthorized !== null) {
+        this.unauthorized = args.unauthorized;
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 0:
+        if (ftype == Thrift.Type.I64) {
+          this.success = input.readI64();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.invalidArgument = new ttypes.InvalidArgument();
+          this.invalidArgument[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.notReady = new ttypes.NotReady();
+          this.notReady[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 4:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.overloaded = new ttypes.Overloaded();
+          this.overloaded[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 5:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.unauthorized = new ttypes.Unauthorized();
+          this.unauthorized[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('Discovery_reportSelection_result');
+    if (this.success !== null && this.success !== undefined) {
+      output.writeFieldBegin('success', Thrift.Type.I64, 0);
+      output.writeI64(this.success);
       output.writeFieldEnd();
     }
     if (this.invalidArgument !== null && this.invalidArgument !== undefined) {
@@ -3340,12 +3528,12 @@ const Discovery_explain_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3421 = input.readListBegin();
-          const _size420 = _rtmp3421.size || 0;
-          for (let _i422 = 0; _i422 < _size420; ++_i422) {
-            let elem423 = null;
-            elem423 = input.readString();
-            this.success.push(elem423);
+          const _rtmp3441 = input.readListBegin();
+          const _size440 = _rtmp3441.size || 0;
+          for (let _i442 = 0; _i442 < _size440; ++_i442) {
+            let elem443 = null;
+            elem443 = input.readString();
+            this.success.push(elem443);
           }
           input.readListEnd();
         } else {
@@ -3398,10 +3586,10 @@ const Discovery_explain_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter424 in this.success) {
-        if (this.success.hasOwnProperty(iter424)) {
-          iter424 = this.success[iter424];
-          output.writeString(iter424);
+      for (let iter444 in this.success) {
+        if (this.success.hasOwnProperty(iter444)) {
+          iter444 = this.success[iter444];
+          output.writeString(iter444);
         }
       }
       output.writeListEnd();
@@ -4289,13 +4477,13 @@ const Discovery_listOntologies_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3426 = input.readListBegin();
-          const _size425 = _rtmp3426.size || 0;
-          for (let _i427 = 0; _i427 < _size425; ++_i427) {
-            let elem428 = null;
-            elem428 = new ttypes.OntologyInfo();
-            elem428[Symbol.for("read")](input);
-            this.success.push(elem428);
+          const _rtmp3446 = input.readListBegin();
+          const _size445 = _rtmp3446.size || 0;
+          for (let _i447 = 0; _i447 < _size445; ++_i447) {
+            let elem448 = null;
+            elem448 = new ttypes.OntologyInfo();
+            elem448[Symbol.for("read")](input);
+            this.success.push(elem448);
           }
           input.readListEnd();
         } else {
@@ -4340,10 +4528,10 @@ const Discovery_listOntologies_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter429 in this.success) {
-        if (this.success.hasOwnProperty(iter429)) {
-          iter429 = this.success[iter429];
-          iter429[Symbol.for("write")](output);
+      for (let iter449 in this.success) {
+        if (this.success.hasOwnProperty(iter449)) {
+          iter449 = this.success[iter449];
+          iter449[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -5041,13 +5229,13 @@ const Discovery_members_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3431 = input.readListBegin();
-          const _size430 = _rtmp3431.size || 0;
-          for (let _i432 = 0; _i432 < _size430; ++_i432) {
-            let elem433 = null;
-            elem433 = new ttypes.MemberInfo();
-            elem433[Symbol.for("read")](input);
-            this.success.push(elem433);
+          const _rtmp3451 = input.readListBegin();
+          const _size450 = _rtmp3451.size || 0;
+          for (let _i452 = 0; _i452 < _size450; ++_i452) {
+            let elem453 = null;
+            elem453 = new ttypes.MemberInfo();
+            elem453[Symbol.for("read")](input);
+            this.success.push(elem453);
           }
           input.readListEnd();
         } else {
@@ -5092,10 +5280,10 @@ const Discovery_members_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter434 in this.success) {
-        if (this.success.hasOwnProperty(iter434)) {
-          iter434 = this.success[iter434];
-          iter434[Symbol.for("write")](output);
+      for (let iter454 in this.success) {
+        if (this.success.hasOwnProperty(iter454)) {
+          iter454 = this.success[iter454];
+          iter454[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -5245,12 +5433,12 @@ const Discovery_owners_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3436 = input.readListBegin();
-          const _size435 = _rtmp3436.size || 0;
-          for (let _i437 = 0; _i437 < _size435; ++_i437) {
-            let elem438 = null;
-            elem438 = input.readString();
-            this.success.push(elem438);
+          const _rtmp3456 = input.readListBegin();
+          const _size455 = _rtmp3456.size || 0;
+          for (let _i457 = 0; _i457 < _size455; ++_i457) {
+            let elem458 = null;
+            elem458 = input.readString();
+            this.success.push(elem458);
           }
           input.readListEnd();
         } else {
@@ -5303,10 +5491,10 @@ const Discovery_owners_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter439 in this.success) {
-        if (this.success.hasOwnProperty(iter439)) {
-          iter439 = this.success[iter439];
-          output.writeString(iter439);
+      for (let iter459 in this.success) {
+        if (this.success.hasOwnProperty(iter459)) {
+          iter459 = this.success[iter459];
+          output.writeString(iter459);
         }
       }
       output.writeListEnd();
@@ -6296,12 +6484,12 @@ const Discovery_importConceptHistory_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3441 = input.readListBegin();
-          const _size440 = _rtmp3441.size || 0;
-          for (let _i442 = 0; _i442 < _size440; ++_i442) {
-            let elem443 = null;
-            elem443 = input.readString();
-            this.success.push(elem443);
+          const _rtmp3461 = input.readListBegin();
+          const _size460 = _rtmp3461.size || 0;
+          for (let _i462 = 0; _i462 < _size460; ++_i462) {
+            let elem463 = null;
+            elem463 = input.readString();
+            this.success.push(elem463);
           }
           input.readListEnd();
         } else {
@@ -6354,10 +6542,10 @@ const Discovery_importConceptHistory_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter444 in this.success) {
-        if (this.success.hasOwnProperty(iter444)) {
-          iter444 = this.success[iter444];
-          output.writeString(iter444);
+      for (let iter464 in this.success) {
+        if (this.success.hasOwnProperty(iter464)) {
+          iter464 = this.success[iter464];
+          output.writeString(iter464);
         }
       }
       output.writeListEnd();
@@ -6499,13 +6687,13 @@ const Discovery_listNamespaces_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3446 = input.readListBegin();
-          const _size445 = _rtmp3446.size || 0;
-          for (let _i447 = 0; _i447 < _size445; ++_i447) {
-            let elem448 = null;
-            elem448 = new ttypes.NamespaceStatus();
-            elem448[Symbol.for("read")](input);
-            this.success.push(elem448);
+          const _rtmp3466 = input.readListBegin();
+          const _size465 = _rtmp3466.size || 0;
+          for (let _i467 = 0; _i467 < _size465; ++_i467) {
+            let elem468 = null;
+            elem468 = new ttypes.NamespaceStatus();
+            elem468[Symbol.for("read")](input);
+            this.success.push(elem468);
           }
           input.readListEnd();
         } else {
@@ -6558,10 +6746,10 @@ const Discovery_listNamespaces_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter449 in this.success) {
-        if (this.success.hasOwnProperty(iter449)) {
-          iter449 = this.success[iter449];
-          iter449[Symbol.for("write")](output);
+      for (let iter469 in this.success) {
+        if (this.success.hasOwnProperty(iter469)) {
+          iter469 = this.success[iter469];
+          iter469[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -6808,13 +6996,13 @@ const Discovery_putNamespaces_args = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.definitions = [];
-          const _rtmp3451 = input.readListBegin();
-          const _size450 = _rtmp3451.size || 0;
-          for (let _i452 = 0; _i452 < _size450; ++_i452) {
-            let elem453 = null;
-            elem453 = new ttypes.NamespaceDefinition();
-            elem453[Symbol.for("read")](input);
-            this.definitions.push(elem453);
+          const _rtmp3471 = input.readListBegin();
+          const _size470 = _rtmp3471.size || 0;
+          for (let _i472 = 0; _i472 < _size470; ++_i472) {
+            let elem473 = null;
+            elem473 = new ttypes.NamespaceDefinition();
+            elem473[Symbol.for("read")](input);
+            this.definitions.push(elem473);
           }
           input.readListEnd();
         } else {
@@ -6843,10 +7031,10 @@ const Discovery_putNamespaces_args = class {
     if (this.definitions !== null && this.definitions !== undefined) {
       output.writeFieldBegin('definitions', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.definitions.length);
-      for (let iter454 in this.definitions) {
-        if (this.definitions.hasOwnProperty(iter454)) {
-          iter454 = this.definitions[iter454];
-          iter454[Symbol.for("write")](output);
+      for (let iter474 in this.definitions) {
+        if (this.definitions.hasOwnProperty(iter474)) {
+          iter474 = this.definitions[iter474];
+          iter474[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7462,13 +7650,13 @@ const Discovery_listTokens_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3456 = input.readListBegin();
-          const _size455 = _rtmp3456.size || 0;
-          for (let _i457 = 0; _i457 < _size455; ++_i457) {
-            let elem458 = null;
-            elem458 = new ttypes.TokenInfo();
-            elem458[Symbol.for("read")](input);
-            this.success.push(elem458);
+          const _rtmp3476 = input.readListBegin();
+          const _size475 = _rtmp3476.size || 0;
+          for (let _i477 = 0; _i477 < _size475; ++_i477) {
+            let elem478 = null;
+            elem478 = new ttypes.TokenInfo();
+            elem478[Symbol.for("read")](input);
+            this.success.push(elem478);
           }
           input.readListEnd();
         } else {
@@ -7513,10 +7701,10 @@ const Discovery_listTokens_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter459 in this.success) {
-        if (this.success.hasOwnProperty(iter459)) {
-          iter459 = this.success[iter459];
-          iter459[Symbol.for("write")](output);
+      for (let iter479 in this.success) {
+        if (this.success.hasOwnProperty(iter479)) {
+          iter479 = this.success[iter479];
+          iter479[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7661,12 +7849,12 @@ const Discovery_revokeToken_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3461 = input.readListBegin();
-          const _size460 = _rtmp3461.size || 0;
-          for (let _i462 = 0; _i462 < _size460; ++_i462) {
-            let elem463 = null;
-            elem463 = input.readString();
-            this.success.push(elem463);
+          const _rtmp3481 = input.readListBegin();
+          const _size480 = _rtmp3481.size || 0;
+          for (let _i482 = 0; _i482 < _size480; ++_i482) {
+            let elem483 = null;
+            elem483 = input.readString();
+            this.success.push(elem483);
           }
           input.readListEnd();
         } else {
@@ -7727,10 +7915,10 @@ const Discovery_revokeToken_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter464 in this.success) {
-        if (this.success.hasOwnProperty(iter464)) {
-          iter464 = this.success[iter464];
-          output.writeString(iter464);
+      for (let iter484 in this.success) {
+        if (this.success.hasOwnProperty(iter484)) {
+          iter484 = this.success[iter484];
+          output.writeString(iter484);
         }
       }
       output.writeListEnd();
@@ -8681,6 +8869,69 @@ const DiscoveryClient = class DiscoveryClient {
       return callback(null, result.success);
     }
     return callback('listCallers failed: unknown result');
+  }
+
+  reportSelection (query) {
+    this._seqid = this.new_seqid();
+    const self = this;
+    return new Promise((resolve, reject) => {
+      self._reqs[self.seqid()] = (error, result) => {
+        return error ? reject(error) : resolve(result);
+      };
+      self.send_reportSelection(query);
+    });
+  }
+
+  send_reportSelection (query) {
+    const output = new this.pClass(this.output);
+    const params = {
+      query: query
+    };
+    const args = new Discovery_reportSelection_args(params);
+    try {
+      output.writeMessageBegin('reportSelection', Thrift.MessageType.CALL, this.seqid());
+      args[Symbol.for("write")](output);
+      output.writeMessageEnd();
+      return this.output.flush();
+    }
+    catch (e) {
+      delete this._reqs[this.seqid()];
+      if (typeof output.reset === 'function') {
+        output.reset();
+      }
+      throw e;
+    }
+  }
+
+  recv_reportSelection (input, mtype, rseqid) {
+    const callback = this._reqs[rseqid] || function() {};
+    delete this._reqs[rseqid];
+    if (mtype == Thrift.MessageType.EXCEPTION) {
+      const x = new Thrift.TApplicationException();
+      x[Symbol.for("read")](input);
+      input.readMessageEnd();
+      return callback(x);
+    }
+    const result = new Discovery_reportSelection_result();
+    result[Symbol.for("read")](input);
+    input.readMessageEnd();
+
+    if (null !== result.invalidArgument) {
+      return callback(result.invalidArgument);
+    }
+    if (null !== result.notReady) {
+      return callback(result.notReady);
+    }
+    if (null !== result.overloaded) {
+      return callback(result.overloaded);
+    }
+    if (null !== result.unauthorized) {
+      return callback(result.unauthorized);
+    }
+    if (null !== result.success) {
+      return callback(null, result.success);
+    }
+    return callback('reportSelection failed: unknown result');
   }
 
   semanticDiscover (query) {
@@ -10896,6 +11147,48 @@ const DiscoveryProcessor = class DiscoveryProcessor {
         } else {
           result_obj = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
           output.writeMessageBegin("listCallers", Thrift.MessageType.EXCEPTION, seqid);
+        }
+        result_obj[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      });
+    }
+  }
+  process_reportSelection (seqid, input, output) {
+    const args = new Discovery_reportSelection_args();
+    args[Symbol.for("read")](input);
+    input.readMessageEnd();
+    if (this._handler.reportSelection.length === 1) {
+      new Promise((resolve) => resolve(this._handler.reportSelection.bind(this._handler)(
+        args.query
+      ))).then(result => {
+        const result_obj = new Discovery_reportSelection_result({success: result});
+        output.writeMessageBegin("reportSelection", Thrift.MessageType.REPLY, seqid);
+        result_obj[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      }).catch(err => {
+        let result;
+        if (err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+          result = new Discovery_reportSelection_result(err);
+          output.writeMessageBegin("reportSelection", Thrift.MessageType.REPLY, seqid);
+        } else {
+          result = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
+          output.writeMessageBegin("reportSelection", Thrift.MessageType.EXCEPTION, seqid);
+        }
+        result[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      });
+    } else {
+      this._handler.reportSelection(args.query, (err, result) => {
+        let result_obj;
+        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+          result_obj = new Discovery_reportSelection_result((err !== null || typeof err === 'undefined') ? err : {success: result});
+          output.writeMessageBegin("reportSelection", Thrift.MessageType.REPLY, seqid);
+        } else {
+          result_obj = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
+          output.writeMessageBegin("reportSelection", Thrift.MessageType.EXCEPTION, seqid);
         }
         result_obj[Symbol.for("write")](output);
         output.writeMessageEnd();

@@ -6252,6 +6252,7 @@ const CallerInfo = module.exports.CallerInfo = class {
     this.unmet = null;
     this.interactive = null;
     this.monitor = null;
+    this.infers = null;
     if (args) {
       if (args.caller !== undefined && args.caller !== null) {
         this.caller = args.caller;
@@ -6310,6 +6311,9 @@ const CallerInfo = module.exports.CallerInfo = class {
       }
       if (args.monitor !== undefined && args.monitor !== null) {
         this.monitor = args.monitor;
+      }
+      if (args.infers !== undefined && args.infers !== null) {
+        this.infers = args.infers;
       }
     }
   }
@@ -6424,6 +6428,13 @@ const CallerInfo = module.exports.CallerInfo = class {
           input.skip(ftype);
         }
         break;
+        case 13:
+        if (ftype == Thrift.Type.BOOL) {
+          this.infers = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         default:
           input.skip(ftype);
       }
@@ -6509,6 +6520,366 @@ const CallerInfo = module.exports.CallerInfo = class {
       output.writeBool(this.monitor);
       output.writeFieldEnd();
     }
+    if (this.infers !== null && this.infers !== undefined) {
+      output.writeFieldBegin('infers', Thrift.Type.BOOL, 13);
+      output.writeBool(this.infers);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const ReportedSelection = module.exports.ReportedSelection = class {
+  constructor(args) {
+    this.questionId = null;
+    this.valuesId = null;
+    this.question = null;
+    this.boundValues = null;
+    this.semantic = null;
+    this.tags = null;
+    this.terms = null;
+    this.judged = null;
+    if (args) {
+      if (args.questionId !== undefined && args.questionId !== null) {
+        this.questionId = args.questionId;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field questionId is unset!');
+      }
+      if (args.valuesId !== undefined && args.valuesId !== null) {
+        this.valuesId = args.valuesId;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field valuesId is unset!');
+      }
+      if (args.question !== undefined && args.question !== null) {
+        this.question = args.question;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field question is unset!');
+      }
+      if (args.boundValues !== undefined && args.boundValues !== null) {
+        this.boundValues = args.boundValues;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field boundValues is unset!');
+      }
+      if (args.semantic !== undefined && args.semantic !== null) {
+        this.semantic = new ttypes.SemanticQuery(args.semantic);
+      }
+      if (args.tags !== undefined && args.tags !== null) {
+        this.tags = Thrift.copyList(args.tags, [null]);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field tags is unset!');
+      }
+      if (args.terms !== undefined && args.terms !== null) {
+        this.terms = Thrift.copyList(args.terms, [null]);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field terms is unset!');
+      }
+      if (args.judged !== undefined && args.judged !== null) {
+        this.judged = Thrift.copyList(args.judged, [null]);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field judged is unset!');
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.I64) {
+          this.questionId = input.readI64();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.I64) {
+          this.valuesId = input.readI64();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.STRING) {
+          this.question = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 4:
+        if (ftype == Thrift.Type.STRING) {
+          this.boundValues = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 5:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.semantic = new ttypes.SemanticQuery();
+          this.semantic[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 6:
+        if (ftype == Thrift.Type.LIST) {
+          this.tags = [];
+          const _rtmp3179 = input.readListBegin();
+          const _size178 = _rtmp3179.size || 0;
+          for (let _i180 = 0; _i180 < _size178; ++_i180) {
+            let elem181 = null;
+            elem181 = input.readString();
+            this.tags.push(elem181);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 7:
+        if (ftype == Thrift.Type.LIST) {
+          this.terms = [];
+          const _rtmp3183 = input.readListBegin();
+          const _size182 = _rtmp3183.size || 0;
+          for (let _i184 = 0; _i184 < _size182; ++_i184) {
+            let elem185 = null;
+            elem185 = input.readString();
+            this.terms.push(elem185);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 8:
+        if (ftype == Thrift.Type.LIST) {
+          this.judged = [];
+          const _rtmp3187 = input.readListBegin();
+          const _size186 = _rtmp3187.size || 0;
+          for (let _i188 = 0; _i188 < _size186; ++_i188) {
+            let elem189 = null;
+            elem189 = input.readI64();
+            this.judged.push(elem189);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('ReportedSelection');
+    if (this.questionId !== null && this.questionId !== undefined) {
+      output.writeFieldBegin('questionId', Thrift.Type.I64, 1);
+      output.writeI64(this.questionId);
+      output.writeFieldEnd();
+    }
+    if (this.valuesId !== null && this.valuesId !== undefined) {
+      output.writeFieldBegin('valuesId', Thrift.Type.I64, 2);
+      output.writeI64(this.valuesId);
+      output.writeFieldEnd();
+    }
+    if (this.question !== null && this.question !== undefined) {
+      output.writeFieldBegin('question', Thrift.Type.STRING, 3);
+      output.writeString(this.question);
+      output.writeFieldEnd();
+    }
+    if (this.boundValues !== null && this.boundValues !== undefined) {
+      output.writeFieldBegin('boundValues', Thrift.Type.STRING, 4);
+      output.writeString(this.boundValues);
+      output.writeFieldEnd();
+    }
+    if (this.semantic !== null && this.semantic !== undefined) {
+      output.writeFieldBegin('semantic', Thrift.Type.STRUCT, 5);
+      this.semantic[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.tags !== null && this.tags !== undefined) {
+      output.writeFieldBegin('tags', Thrift.Type.LIST, 6);
+      output.writeListBegin(Thrift.Type.STRING, this.tags.length);
+      for (let iter190 in this.tags) {
+        if (this.tags.hasOwnProperty(iter190)) {
+          iter190 = this.tags[iter190];
+          output.writeString(iter190);
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.terms !== null && this.terms !== undefined) {
+      output.writeFieldBegin('terms', Thrift.Type.LIST, 7);
+      output.writeListBegin(Thrift.Type.STRING, this.terms.length);
+      for (let iter191 in this.terms) {
+        if (this.terms.hasOwnProperty(iter191)) {
+          iter191 = this.terms[iter191];
+          output.writeString(iter191);
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.judged !== null && this.judged !== undefined) {
+      output.writeFieldBegin('judged', Thrift.Type.LIST, 8);
+      output.writeListBegin(Thrift.Type.I64, this.judged.length);
+      for (let iter192 in this.judged) {
+        if (this.judged.hasOwnProperty(iter192)) {
+          iter192 = this.judged[iter192];
+          output.writeI64(iter192);
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const ReportSelectionQuery = module.exports.ReportSelectionQuery = class {
+  constructor(args) {
+    this.selection = null;
+    this.services = null;
+    this.idleMillis = null;
+    this.atMillis = null;
+    this.context = null;
+    if (args) {
+      if (args.selection !== undefined && args.selection !== null) {
+        this.selection = new ttypes.ReportedSelection(args.selection);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field selection is unset!');
+      }
+      if (args.services !== undefined && args.services !== null) {
+        this.services = Thrift.copyList(args.services, [null]);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field services is unset!');
+      }
+      if (args.idleMillis !== undefined && args.idleMillis !== null) {
+        this.idleMillis = args.idleMillis;
+      }
+      if (args.atMillis !== undefined && args.atMillis !== null) {
+        this.atMillis = args.atMillis;
+      }
+      if (args.context !== undefined && args.context !== null) {
+        this.context = new ttypes.CallContext(args.context);
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.selection = new ttypes.ReportedSelection();
+          this.selection[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.LIST) {
+          this.services = [];
+          const _rtmp3194 = input.readListBegin();
+          const _size193 = _rtmp3194.size || 0;
+          for (let _i195 = 0; _i195 < _size193; ++_i195) {
+            let elem196 = null;
+            elem196 = input.readString();
+            this.services.push(elem196);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.I64) {
+          this.idleMillis = input.readI64();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 4:
+        if (ftype == Thrift.Type.I64) {
+          this.atMillis = input.readI64();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 10:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.context = new ttypes.CallContext();
+          this.context[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('ReportSelectionQuery');
+    if (this.selection !== null && this.selection !== undefined) {
+      output.writeFieldBegin('selection', Thrift.Type.STRUCT, 1);
+      this.selection[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.services !== null && this.services !== undefined) {
+      output.writeFieldBegin('services', Thrift.Type.LIST, 2);
+      output.writeListBegin(Thrift.Type.STRING, this.services.length);
+      for (let iter197 in this.services) {
+        if (this.services.hasOwnProperty(iter197)) {
+          iter197 = this.services[iter197];
+          output.writeString(iter197);
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.idleMillis !== null && this.idleMillis !== undefined) {
+      output.writeFieldBegin('idleMillis', Thrift.Type.I64, 3);
+      output.writeI64(this.idleMillis);
+      output.writeFieldEnd();
+    }
+    if (this.atMillis !== null && this.atMillis !== undefined) {
+      output.writeFieldBegin('atMillis', Thrift.Type.I64, 4);
+      output.writeI64(this.atMillis);
+      output.writeFieldEnd();
+    }
+    if (this.context !== null && this.context !== undefined) {
+      output.writeFieldBegin('context', Thrift.Type.STRUCT, 10);
+      this.context[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
     output.writeFieldStop();
     output.writeStructEnd();
     return;
@@ -6558,13 +6929,13 @@ const CallersResult = module.exports.CallersResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.callers = [];
-          const _rtmp3179 = input.readListBegin();
-          const _size178 = _rtmp3179.size || 0;
-          for (let _i180 = 0; _i180 < _size178; ++_i180) {
-            let elem181 = null;
-            elem181 = new ttypes.CallerInfo();
-            elem181[Symbol.for("read")](input);
-            this.callers.push(elem181);
+          const _rtmp3199 = input.readListBegin();
+          const _size198 = _rtmp3199.size || 0;
+          for (let _i200 = 0; _i200 < _size198; ++_i200) {
+            let elem201 = null;
+            elem201 = new ttypes.CallerInfo();
+            elem201[Symbol.for("read")](input);
+            this.callers.push(elem201);
           }
           input.readListEnd();
         } else {
@@ -6588,12 +6959,12 @@ const CallersResult = module.exports.CallersResult = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.incomplete = [];
-          const _rtmp3183 = input.readListBegin();
-          const _size182 = _rtmp3183.size || 0;
-          for (let _i184 = 0; _i184 < _size182; ++_i184) {
-            let elem185 = null;
-            elem185 = input.readString();
-            this.incomplete.push(elem185);
+          const _rtmp3203 = input.readListBegin();
+          const _size202 = _rtmp3203.size || 0;
+          for (let _i204 = 0; _i204 < _size202; ++_i204) {
+            let elem205 = null;
+            elem205 = input.readString();
+            this.incomplete.push(elem205);
           }
           input.readListEnd();
         } else {
@@ -6614,10 +6985,10 @@ const CallersResult = module.exports.CallersResult = class {
     if (this.callers !== null && this.callers !== undefined) {
       output.writeFieldBegin('callers', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.callers.length);
-      for (let iter186 in this.callers) {
-        if (this.callers.hasOwnProperty(iter186)) {
-          iter186 = this.callers[iter186];
-          iter186[Symbol.for("write")](output);
+      for (let iter206 in this.callers) {
+        if (this.callers.hasOwnProperty(iter206)) {
+          iter206 = this.callers[iter206];
+          iter206[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -6636,10 +7007,10 @@ const CallersResult = module.exports.CallersResult = class {
     if (this.incomplete !== null && this.incomplete !== undefined) {
       output.writeFieldBegin('incomplete', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.incomplete.length);
-      for (let iter187 in this.incomplete) {
-        if (this.incomplete.hasOwnProperty(iter187)) {
-          iter187 = this.incomplete[iter187];
-          output.writeString(iter187);
+      for (let iter207 in this.incomplete) {
+        if (this.incomplete.hasOwnProperty(iter207)) {
+          iter207 = this.incomplete[iter207];
+          output.writeString(iter207);
         }
       }
       output.writeListEnd();
@@ -6716,12 +7087,12 @@ const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.instanceIds = [];
-          const _rtmp3189 = input.readListBegin();
-          const _size188 = _rtmp3189.size || 0;
-          for (let _i190 = 0; _i190 < _size188; ++_i190) {
-            let elem191 = null;
-            elem191 = input.readString();
-            this.instanceIds.push(elem191);
+          const _rtmp3209 = input.readListBegin();
+          const _size208 = _rtmp3209.size || 0;
+          for (let _i210 = 0; _i210 < _size208; ++_i210) {
+            let elem211 = null;
+            elem211 = input.readString();
+            this.instanceIds.push(elem211);
           }
           input.readListEnd();
         } else {
@@ -6788,12 +7159,12 @@ const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
         case 11:
         if (ftype == Thrift.Type.LIST) {
           this.ignoreCallers = [];
-          const _rtmp3193 = input.readListBegin();
-          const _size192 = _rtmp3193.size || 0;
-          for (let _i194 = 0; _i194 < _size192; ++_i194) {
-            let elem195 = null;
-            elem195 = input.readString();
-            this.ignoreCallers.push(elem195);
+          const _rtmp3213 = input.readListBegin();
+          const _size212 = _rtmp3213.size || 0;
+          for (let _i214 = 0; _i214 < _size212; ++_i214) {
+            let elem215 = null;
+            elem215 = input.readString();
+            this.ignoreCallers.push(elem215);
           }
           input.readListEnd();
         } else {
@@ -6821,10 +7192,10 @@ const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
     if (this.instanceIds !== null && this.instanceIds !== undefined) {
       output.writeFieldBegin('instanceIds', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.instanceIds.length);
-      for (let iter196 in this.instanceIds) {
-        if (this.instanceIds.hasOwnProperty(iter196)) {
-          iter196 = this.instanceIds[iter196];
-          output.writeString(iter196);
+      for (let iter216 in this.instanceIds) {
+        if (this.instanceIds.hasOwnProperty(iter216)) {
+          iter216 = this.instanceIds[iter216];
+          output.writeString(iter216);
         }
       }
       output.writeListEnd();
@@ -6873,10 +7244,10 @@ const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
     if (this.ignoreCallers !== null && this.ignoreCallers !== undefined) {
       output.writeFieldBegin('ignoreCallers', Thrift.Type.LIST, 11);
       output.writeListBegin(Thrift.Type.STRING, this.ignoreCallers.length);
-      for (let iter197 in this.ignoreCallers) {
-        if (this.ignoreCallers.hasOwnProperty(iter197)) {
-          iter197 = this.ignoreCallers[iter197];
-          output.writeString(iter197);
+      for (let iter217 in this.ignoreCallers) {
+        if (this.ignoreCallers.hasOwnProperty(iter217)) {
+          iter217 = this.ignoreCallers[iter217];
+          output.writeString(iter217);
         }
       }
       output.writeListEnd();
@@ -7003,13 +7374,13 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.strandedCallers = [];
-          const _rtmp3199 = input.readListBegin();
-          const _size198 = _rtmp3199.size || 0;
-          for (let _i200 = 0; _i200 < _size198; ++_i200) {
-            let elem201 = null;
-            elem201 = new ttypes.CallerInfo();
-            elem201[Symbol.for("read")](input);
-            this.strandedCallers.push(elem201);
+          const _rtmp3219 = input.readListBegin();
+          const _size218 = _rtmp3219.size || 0;
+          for (let _i220 = 0; _i220 < _size218; ++_i220) {
+            let elem221 = null;
+            elem221 = new ttypes.CallerInfo();
+            elem221[Symbol.for("read")](input);
+            this.strandedCallers.push(elem221);
           }
           input.readListEnd();
         } else {
@@ -7019,13 +7390,13 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.doubts = [];
-          const _rtmp3203 = input.readListBegin();
-          const _size202 = _rtmp3203.size || 0;
-          for (let _i204 = 0; _i204 < _size202; ++_i204) {
-            let elem205 = null;
-            elem205 = new ttypes.ChangeDoubt();
-            elem205[Symbol.for("read")](input);
-            this.doubts.push(elem205);
+          const _rtmp3223 = input.readListBegin();
+          const _size222 = _rtmp3223.size || 0;
+          for (let _i224 = 0; _i224 < _size222; ++_i224) {
+            let elem225 = null;
+            elem225 = new ttypes.ChangeDoubt();
+            elem225[Symbol.for("read")](input);
+            this.doubts.push(elem225);
           }
           input.readListEnd();
         } else {
@@ -7042,12 +7413,12 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.changedIds = [];
-          const _rtmp3207 = input.readListBegin();
-          const _size206 = _rtmp3207.size || 0;
-          for (let _i208 = 0; _i208 < _size206; ++_i208) {
-            let elem209 = null;
-            elem209 = input.readString();
-            this.changedIds.push(elem209);
+          const _rtmp3227 = input.readListBegin();
+          const _size226 = _rtmp3227.size || 0;
+          for (let _i228 = 0; _i228 < _size226; ++_i228) {
+            let elem229 = null;
+            elem229 = input.readString();
+            this.changedIds.push(elem229);
           }
           input.readListEnd();
         } else {
@@ -7068,10 +7439,10 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
     if (this.strandedCallers !== null && this.strandedCallers !== undefined) {
       output.writeFieldBegin('strandedCallers', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.strandedCallers.length);
-      for (let iter210 in this.strandedCallers) {
-        if (this.strandedCallers.hasOwnProperty(iter210)) {
-          iter210 = this.strandedCallers[iter210];
-          iter210[Symbol.for("write")](output);
+      for (let iter230 in this.strandedCallers) {
+        if (this.strandedCallers.hasOwnProperty(iter230)) {
+          iter230 = this.strandedCallers[iter230];
+          iter230[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7080,10 +7451,10 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
     if (this.doubts !== null && this.doubts !== undefined) {
       output.writeFieldBegin('doubts', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.doubts.length);
-      for (let iter211 in this.doubts) {
-        if (this.doubts.hasOwnProperty(iter211)) {
-          iter211 = this.doubts[iter211];
-          iter211[Symbol.for("write")](output);
+      for (let iter231 in this.doubts) {
+        if (this.doubts.hasOwnProperty(iter231)) {
+          iter231 = this.doubts[iter231];
+          iter231[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7097,10 +7468,10 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
     if (this.changedIds !== null && this.changedIds !== undefined) {
       output.writeFieldBegin('changedIds', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.changedIds.length);
-      for (let iter212 in this.changedIds) {
-        if (this.changedIds.hasOwnProperty(iter212)) {
-          iter212 = this.changedIds[iter212];
-          output.writeString(iter212);
+      for (let iter232 in this.changedIds) {
+        if (this.changedIds.hasOwnProperty(iter232)) {
+          iter232 = this.changedIds[iter232];
+          output.writeString(iter232);
         }
       }
       output.writeListEnd();
@@ -7141,12 +7512,12 @@ const WithdrawnQuery = module.exports.WithdrawnQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.instanceIds = [];
-          const _rtmp3214 = input.readListBegin();
-          const _size213 = _rtmp3214.size || 0;
-          for (let _i215 = 0; _i215 < _size213; ++_i215) {
-            let elem216 = null;
-            elem216 = input.readString();
-            this.instanceIds.push(elem216);
+          const _rtmp3234 = input.readListBegin();
+          const _size233 = _rtmp3234.size || 0;
+          for (let _i235 = 0; _i235 < _size233; ++_i235) {
+            let elem236 = null;
+            elem236 = input.readString();
+            this.instanceIds.push(elem236);
           }
           input.readListEnd();
         } else {
@@ -7175,10 +7546,10 @@ const WithdrawnQuery = module.exports.WithdrawnQuery = class {
     if (this.instanceIds !== null && this.instanceIds !== undefined) {
       output.writeFieldBegin('instanceIds', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.instanceIds.length);
-      for (let iter217 in this.instanceIds) {
-        if (this.instanceIds.hasOwnProperty(iter217)) {
-          iter217 = this.instanceIds[iter217];
-          output.writeString(iter217);
+      for (let iter237 in this.instanceIds) {
+        if (this.instanceIds.hasOwnProperty(iter237)) {
+          iter237 = this.instanceIds[iter237];
+          output.writeString(iter237);
         }
       }
       output.writeListEnd();
@@ -7362,12 +7733,12 @@ const CatalogPage = module.exports.CatalogPage = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.added = [];
-          const _rtmp3219 = input.readListBegin();
-          const _size218 = _rtmp3219.size || 0;
-          for (let _i220 = 0; _i220 < _size218; ++_i220) {
-            let elem221 = null;
-            elem221 = input.readString();
-            this.added.push(elem221);
+          const _rtmp3239 = input.readListBegin();
+          const _size238 = _rtmp3239.size || 0;
+          for (let _i240 = 0; _i240 < _size238; ++_i240) {
+            let elem241 = null;
+            elem241 = input.readString();
+            this.added.push(elem241);
           }
           input.readListEnd();
         } else {
@@ -7377,12 +7748,12 @@ const CatalogPage = module.exports.CatalogPage = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.removed = [];
-          const _rtmp3223 = input.readListBegin();
-          const _size222 = _rtmp3223.size || 0;
-          for (let _i224 = 0; _i224 < _size222; ++_i224) {
-            let elem225 = null;
-            elem225 = input.readString();
-            this.removed.push(elem225);
+          const _rtmp3243 = input.readListBegin();
+          const _size242 = _rtmp3243.size || 0;
+          for (let _i244 = 0; _i244 < _size242; ++_i244) {
+            let elem245 = null;
+            elem245 = input.readString();
+            this.removed.push(elem245);
           }
           input.readListEnd();
         } else {
@@ -7431,10 +7802,10 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.added !== null && this.added !== undefined) {
       output.writeFieldBegin('added', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.added.length);
-      for (let iter226 in this.added) {
-        if (this.added.hasOwnProperty(iter226)) {
-          iter226 = this.added[iter226];
-          output.writeString(iter226);
+      for (let iter246 in this.added) {
+        if (this.added.hasOwnProperty(iter246)) {
+          iter246 = this.added[iter246];
+          output.writeString(iter246);
         }
       }
       output.writeListEnd();
@@ -7443,10 +7814,10 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.removed !== null && this.removed !== undefined) {
       output.writeFieldBegin('removed', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.removed.length);
-      for (let iter227 in this.removed) {
-        if (this.removed.hasOwnProperty(iter227)) {
-          iter227 = this.removed[iter227];
-          output.writeString(iter227);
+      for (let iter247 in this.removed) {
+        if (this.removed.hasOwnProperty(iter247)) {
+          iter247 = this.removed[iter247];
+          output.writeString(iter247);
         }
       }
       output.writeListEnd();
@@ -7509,12 +7880,12 @@ const WatchTarget = module.exports.WatchTarget = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.serviceTags = [];
-          const _rtmp3229 = input.readListBegin();
-          const _size228 = _rtmp3229.size || 0;
-          for (let _i230 = 0; _i230 < _size228; ++_i230) {
-            let elem231 = null;
-            elem231 = input.readString();
-            this.serviceTags.push(elem231);
+          const _rtmp3249 = input.readListBegin();
+          const _size248 = _rtmp3249.size || 0;
+          for (let _i250 = 0; _i250 < _size248; ++_i250) {
+            let elem251 = null;
+            elem251 = input.readString();
+            this.serviceTags.push(elem251);
           }
           input.readListEnd();
         } else {
@@ -7551,10 +7922,10 @@ const WatchTarget = module.exports.WatchTarget = class {
     if (this.serviceTags !== null && this.serviceTags !== undefined) {
       output.writeFieldBegin('serviceTags', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.serviceTags.length);
-      for (let iter232 in this.serviceTags) {
-        if (this.serviceTags.hasOwnProperty(iter232)) {
-          iter232 = this.serviceTags[iter232];
-          output.writeString(iter232);
+      for (let iter252 in this.serviceTags) {
+        if (this.serviceTags.hasOwnProperty(iter252)) {
+          iter252 = this.serviceTags[iter252];
+          output.writeString(iter252);
         }
       }
       output.writeListEnd();
@@ -7819,13 +8190,13 @@ const WatchDelta = module.exports.WatchDelta = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.ranges = [];
-          const _rtmp3234 = input.readListBegin();
-          const _size233 = _rtmp3234.size || 0;
-          for (let _i235 = 0; _i235 < _size233; ++_i235) {
-            let elem236 = null;
-            elem236 = new ttypes.RowRange();
-            elem236[Symbol.for("read")](input);
-            this.ranges.push(elem236);
+          const _rtmp3254 = input.readListBegin();
+          const _size253 = _rtmp3254.size || 0;
+          for (let _i255 = 0; _i255 < _size253; ++_i255) {
+            let elem256 = null;
+            elem256 = new ttypes.RowRange();
+            elem256[Symbol.for("read")](input);
+            this.ranges.push(elem256);
           }
           input.readListEnd();
         } else {
@@ -7835,12 +8206,12 @@ const WatchDelta = module.exports.WatchDelta = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.removed = [];
-          const _rtmp3238 = input.readListBegin();
-          const _size237 = _rtmp3238.size || 0;
-          for (let _i239 = 0; _i239 < _size237; ++_i239) {
-            let elem240 = null;
-            elem240 = input.readString();
-            this.removed.push(elem240);
+          const _rtmp3258 = input.readListBegin();
+          const _size257 = _rtmp3258.size || 0;
+          for (let _i259 = 0; _i259 < _size257; ++_i259) {
+            let elem260 = null;
+            elem260 = input.readString();
+            this.removed.push(elem260);
           }
           input.readListEnd();
         } else {
@@ -7871,10 +8242,10 @@ const WatchDelta = module.exports.WatchDelta = class {
     if (this.ranges !== null && this.ranges !== undefined) {
       output.writeFieldBegin('ranges', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRUCT, this.ranges.length);
-      for (let iter241 in this.ranges) {
-        if (this.ranges.hasOwnProperty(iter241)) {
-          iter241 = this.ranges[iter241];
-          iter241[Symbol.for("write")](output);
+      for (let iter261 in this.ranges) {
+        if (this.ranges.hasOwnProperty(iter261)) {
+          iter261 = this.ranges[iter261];
+          iter261[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7883,10 +8254,10 @@ const WatchDelta = module.exports.WatchDelta = class {
     if (this.removed !== null && this.removed !== undefined) {
       output.writeFieldBegin('removed', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.removed.length);
-      for (let iter242 in this.removed) {
-        if (this.removed.hasOwnProperty(iter242)) {
-          iter242 = this.removed[iter242];
-          output.writeString(iter242);
+      for (let iter262 in this.removed) {
+        if (this.removed.hasOwnProperty(iter262)) {
+          iter262 = this.removed[iter262];
+          output.writeString(iter262);
         }
       }
       output.writeListEnd();
@@ -8395,12 +8766,12 @@ const OntologyEffect = module.exports.OntologyEffect = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.examples = [];
-          const _rtmp3244 = input.readListBegin();
-          const _size243 = _rtmp3244.size || 0;
-          for (let _i245 = 0; _i245 < _size243; ++_i245) {
-            let elem246 = null;
-            elem246 = input.readString();
-            this.examples.push(elem246);
+          const _rtmp3264 = input.readListBegin();
+          const _size263 = _rtmp3264.size || 0;
+          for (let _i265 = 0; _i265 < _size263; ++_i265) {
+            let elem266 = null;
+            elem266 = input.readString();
+            this.examples.push(elem266);
           }
           input.readListEnd();
         } else {
@@ -8431,10 +8802,10 @@ const OntologyEffect = module.exports.OntologyEffect = class {
     if (this.examples !== null && this.examples !== undefined) {
       output.writeFieldBegin('examples', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.examples.length);
-      for (let iter247 in this.examples) {
-        if (this.examples.hasOwnProperty(iter247)) {
-          iter247 = this.examples[iter247];
-          output.writeString(iter247);
+      for (let iter267 in this.examples) {
+        if (this.examples.hasOwnProperty(iter267)) {
+          iter267 = this.examples[iter267];
+          output.writeString(iter267);
         }
       }
       output.writeListEnd();
@@ -8568,12 +8939,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 6:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3249 = input.readListBegin();
-          const _size248 = _rtmp3249.size || 0;
-          for (let _i250 = 0; _i250 < _size248; ++_i250) {
-            let elem251 = null;
-            elem251 = input.readString();
-            this.services.push(elem251);
+          const _rtmp3269 = input.readListBegin();
+          const _size268 = _rtmp3269.size || 0;
+          for (let _i270 = 0; _i270 < _size268; ++_i270) {
+            let elem271 = null;
+            elem271 = input.readString();
+            this.services.push(elem271);
           }
           input.readListEnd();
         } else {
@@ -8583,12 +8954,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 7:
         if (ftype == Thrift.Type.LIST) {
           this.tokens = [];
-          const _rtmp3253 = input.readListBegin();
-          const _size252 = _rtmp3253.size || 0;
-          for (let _i254 = 0; _i254 < _size252; ++_i254) {
-            let elem255 = null;
-            elem255 = input.readString();
-            this.tokens.push(elem255);
+          const _rtmp3273 = input.readListBegin();
+          const _size272 = _rtmp3273.size || 0;
+          for (let _i274 = 0; _i274 < _size272; ++_i274) {
+            let elem275 = null;
+            elem275 = input.readString();
+            this.tokens.push(elem275);
           }
           input.readListEnd();
         } else {
@@ -8598,12 +8969,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 8:
         if (ftype == Thrift.Type.LIST) {
           this.watches = [];
-          const _rtmp3257 = input.readListBegin();
-          const _size256 = _rtmp3257.size || 0;
-          for (let _i258 = 0; _i258 < _size256; ++_i258) {
-            let elem259 = null;
-            elem259 = input.readString();
-            this.watches.push(elem259);
+          const _rtmp3277 = input.readListBegin();
+          const _size276 = _rtmp3277.size || 0;
+          for (let _i278 = 0; _i278 < _size276; ++_i278) {
+            let elem279 = null;
+            elem279 = input.readString();
+            this.watches.push(elem279);
           }
           input.readListEnd();
         } else {
@@ -8613,12 +8984,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.callers = [];
-          const _rtmp3261 = input.readListBegin();
-          const _size260 = _rtmp3261.size || 0;
-          for (let _i262 = 0; _i262 < _size260; ++_i262) {
-            let elem263 = null;
-            elem263 = input.readString();
-            this.callers.push(elem263);
+          const _rtmp3281 = input.readListBegin();
+          const _size280 = _rtmp3281.size || 0;
+          for (let _i282 = 0; _i282 < _size280; ++_i282) {
+            let elem283 = null;
+            elem283 = input.readString();
+            this.callers.push(elem283);
           }
           input.readListEnd();
         } else {
@@ -8692,10 +9063,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 6);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter264 in this.services) {
-        if (this.services.hasOwnProperty(iter264)) {
-          iter264 = this.services[iter264];
-          output.writeString(iter264);
+      for (let iter284 in this.services) {
+        if (this.services.hasOwnProperty(iter284)) {
+          iter284 = this.services[iter284];
+          output.writeString(iter284);
         }
       }
       output.writeListEnd();
@@ -8704,10 +9075,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.tokens !== null && this.tokens !== undefined) {
       output.writeFieldBegin('tokens', Thrift.Type.LIST, 7);
       output.writeListBegin(Thrift.Type.STRING, this.tokens.length);
-      for (let iter265 in this.tokens) {
-        if (this.tokens.hasOwnProperty(iter265)) {
-          iter265 = this.tokens[iter265];
-          output.writeString(iter265);
+      for (let iter285 in this.tokens) {
+        if (this.tokens.hasOwnProperty(iter285)) {
+          iter285 = this.tokens[iter285];
+          output.writeString(iter285);
         }
       }
       output.writeListEnd();
@@ -8716,10 +9087,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.watches !== null && this.watches !== undefined) {
       output.writeFieldBegin('watches', Thrift.Type.LIST, 8);
       output.writeListBegin(Thrift.Type.STRING, this.watches.length);
-      for (let iter266 in this.watches) {
-        if (this.watches.hasOwnProperty(iter266)) {
-          iter266 = this.watches[iter266];
-          output.writeString(iter266);
+      for (let iter286 in this.watches) {
+        if (this.watches.hasOwnProperty(iter286)) {
+          iter286 = this.watches[iter286];
+          output.writeString(iter286);
         }
       }
       output.writeListEnd();
@@ -8728,10 +9099,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.callers !== null && this.callers !== undefined) {
       output.writeFieldBegin('callers', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRING, this.callers.length);
-      for (let iter267 in this.callers) {
-        if (this.callers.hasOwnProperty(iter267)) {
-          iter267 = this.callers[iter267];
-          output.writeString(iter267);
+      for (let iter287 in this.callers) {
+        if (this.callers.hasOwnProperty(iter287)) {
+          iter287 = this.callers[iter287];
+          output.writeString(iter287);
         }
       }
       output.writeListEnd();
@@ -8819,13 +9190,13 @@ const OntologyImpact = module.exports.OntologyImpact = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.changes = [];
-          const _rtmp3269 = input.readListBegin();
-          const _size268 = _rtmp3269.size || 0;
-          for (let _i270 = 0; _i270 < _size268; ++_i270) {
-            let elem271 = null;
-            elem271 = new ttypes.ImpactChange();
-            elem271[Symbol.for("read")](input);
-            this.changes.push(elem271);
+          const _rtmp3289 = input.readListBegin();
+          const _size288 = _rtmp3289.size || 0;
+          for (let _i290 = 0; _i290 < _size288; ++_i290) {
+            let elem291 = null;
+            elem291 = new ttypes.ImpactChange();
+            elem291[Symbol.for("read")](input);
+            this.changes.push(elem291);
           }
           input.readListEnd();
         } else {
@@ -8849,12 +9220,12 @@ const OntologyImpact = module.exports.OntologyImpact = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.incomplete = [];
-          const _rtmp3273 = input.readListBegin();
-          const _size272 = _rtmp3273.size || 0;
-          for (let _i274 = 0; _i274 < _size272; ++_i274) {
-            let elem275 = null;
-            elem275 = input.readString();
-            this.incomplete.push(elem275);
+          const _rtmp3293 = input.readListBegin();
+          const _size292 = _rtmp3293.size || 0;
+          for (let _i294 = 0; _i294 < _size292; ++_i294) {
+            let elem295 = null;
+            elem295 = input.readString();
+            this.incomplete.push(elem295);
           }
           input.readListEnd();
         } else {
@@ -8880,10 +9251,10 @@ const OntologyImpact = module.exports.OntologyImpact = class {
     if (this.changes !== null && this.changes !== undefined) {
       output.writeFieldBegin('changes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.changes.length);
-      for (let iter276 in this.changes) {
-        if (this.changes.hasOwnProperty(iter276)) {
-          iter276 = this.changes[iter276];
-          iter276[Symbol.for("write")](output);
+      for (let iter296 in this.changes) {
+        if (this.changes.hasOwnProperty(iter296)) {
+          iter296 = this.changes[iter296];
+          iter296[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -8902,10 +9273,10 @@ const OntologyImpact = module.exports.OntologyImpact = class {
     if (this.incomplete !== null && this.incomplete !== undefined) {
       output.writeFieldBegin('incomplete', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.incomplete.length);
-      for (let iter277 in this.incomplete) {
-        if (this.incomplete.hasOwnProperty(iter277)) {
-          iter277 = this.incomplete[iter277];
-          output.writeString(iter277);
+      for (let iter297 in this.incomplete) {
+        if (this.incomplete.hasOwnProperty(iter297)) {
+          iter297 = this.incomplete[iter297];
+          output.writeString(iter297);
         }
       }
       output.writeListEnd();
@@ -8968,12 +9339,12 @@ const OntologyReceipt = module.exports.OntologyReceipt = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.warnings = [];
-          const _rtmp3279 = input.readListBegin();
-          const _size278 = _rtmp3279.size || 0;
-          for (let _i280 = 0; _i280 < _size278; ++_i280) {
-            let elem281 = null;
-            elem281 = input.readString();
-            this.warnings.push(elem281);
+          const _rtmp3299 = input.readListBegin();
+          const _size298 = _rtmp3299.size || 0;
+          for (let _i300 = 0; _i300 < _size298; ++_i300) {
+            let elem301 = null;
+            elem301 = input.readString();
+            this.warnings.push(elem301);
           }
           input.readListEnd();
         } else {
@@ -9022,10 +9393,10 @@ const OntologyReceipt = module.exports.OntologyReceipt = class {
     if (this.warnings !== null && this.warnings !== undefined) {
       output.writeFieldBegin('warnings', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.warnings.length);
-      for (let iter282 in this.warnings) {
-        if (this.warnings.hasOwnProperty(iter282)) {
-          iter282 = this.warnings[iter282];
-          output.writeString(iter282);
+      for (let iter302 in this.warnings) {
+        if (this.warnings.hasOwnProperty(iter302)) {
+          iter302 = this.warnings[iter302];
+          output.writeString(iter302);
         }
       }
       output.writeListEnd();
@@ -9181,12 +9552,12 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
         case 11:
         if (ftype == Thrift.Type.LIST) {
           this.ignoreCallers = [];
-          const _rtmp3284 = input.readListBegin();
-          const _size283 = _rtmp3284.size || 0;
-          for (let _i285 = 0; _i285 < _size283; ++_i285) {
-            let elem286 = null;
-            elem286 = input.readString();
-            this.ignoreCallers.push(elem286);
+          const _rtmp3304 = input.readListBegin();
+          const _size303 = _rtmp3304.size || 0;
+          for (let _i305 = 0; _i305 < _size303; ++_i305) {
+            let elem306 = null;
+            elem306 = input.readString();
+            this.ignoreCallers.push(elem306);
           }
           input.readListEnd();
         } else {
@@ -9259,10 +9630,10 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
     if (this.ignoreCallers !== null && this.ignoreCallers !== undefined) {
       output.writeFieldBegin('ignoreCallers', Thrift.Type.LIST, 11);
       output.writeListBegin(Thrift.Type.STRING, this.ignoreCallers.length);
-      for (let iter287 in this.ignoreCallers) {
-        if (this.ignoreCallers.hasOwnProperty(iter287)) {
-          iter287 = this.ignoreCallers[iter287];
-          output.writeString(iter287);
+      for (let iter307 in this.ignoreCallers) {
+        if (this.ignoreCallers.hasOwnProperty(iter307)) {
+          iter307 = this.ignoreCallers[iter307];
+          output.writeString(iter307);
         }
       }
       output.writeListEnd();
@@ -9563,12 +9934,12 @@ const FormerName = module.exports.FormerName = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3289 = input.readListBegin();
-          const _size288 = _rtmp3289.size || 0;
-          for (let _i290 = 0; _i290 < _size288; ++_i290) {
-            let elem291 = null;
-            elem291 = input.readString();
-            this.services.push(elem291);
+          const _rtmp3309 = input.readListBegin();
+          const _size308 = _rtmp3309.size || 0;
+          for (let _i310 = 0; _i310 < _size308; ++_i310) {
+            let elem311 = null;
+            elem311 = input.readString();
+            this.services.push(elem311);
           }
           input.readListEnd();
         } else {
@@ -9594,10 +9965,10 @@ const FormerName = module.exports.FormerName = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter292 in this.services) {
-        if (this.services.hasOwnProperty(iter292)) {
-          iter292 = this.services[iter292];
-          output.writeString(iter292);
+      for (let iter312 in this.services) {
+        if (this.services.hasOwnProperty(iter312)) {
+          iter312 = this.services[iter312];
+          output.writeString(iter312);
         }
       }
       output.writeListEnd();
@@ -9690,12 +10061,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.synonyms = [];
-          const _rtmp3294 = input.readListBegin();
-          const _size293 = _rtmp3294.size || 0;
-          for (let _i295 = 0; _i295 < _size293; ++_i295) {
-            let elem296 = null;
-            elem296 = input.readString();
-            this.synonyms.push(elem296);
+          const _rtmp3314 = input.readListBegin();
+          const _size313 = _rtmp3314.size || 0;
+          for (let _i315 = 0; _i315 < _size313; ++_i315) {
+            let elem316 = null;
+            elem316 = input.readString();
+            this.synonyms.push(elem316);
           }
           input.readListEnd();
         } else {
@@ -9705,12 +10076,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.parents = [];
-          const _rtmp3298 = input.readListBegin();
-          const _size297 = _rtmp3298.size || 0;
-          for (let _i299 = 0; _i299 < _size297; ++_i299) {
-            let elem300 = null;
-            elem300 = input.readString();
-            this.parents.push(elem300);
+          const _rtmp3318 = input.readListBegin();
+          const _size317 = _rtmp3318.size || 0;
+          for (let _i319 = 0; _i319 < _size317; ++_i319) {
+            let elem320 = null;
+            elem320 = input.readString();
+            this.parents.push(elem320);
           }
           input.readListEnd();
         } else {
@@ -9720,12 +10091,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.children = [];
-          const _rtmp3302 = input.readListBegin();
-          const _size301 = _rtmp3302.size || 0;
-          for (let _i303 = 0; _i303 < _size301; ++_i303) {
-            let elem304 = null;
-            elem304 = input.readString();
-            this.children.push(elem304);
+          const _rtmp3322 = input.readListBegin();
+          const _size321 = _rtmp3322.size || 0;
+          for (let _i323 = 0; _i323 < _size321; ++_i323) {
+            let elem324 = null;
+            elem324 = input.readString();
+            this.children.push(elem324);
           }
           input.readListEnd();
         } else {
@@ -9756,13 +10127,13 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.was = [];
-          const _rtmp3306 = input.readListBegin();
-          const _size305 = _rtmp3306.size || 0;
-          for (let _i307 = 0; _i307 < _size305; ++_i307) {
-            let elem308 = null;
-            elem308 = new ttypes.FormerName();
-            elem308[Symbol.for("read")](input);
-            this.was.push(elem308);
+          const _rtmp3326 = input.readListBegin();
+          const _size325 = _rtmp3326.size || 0;
+          for (let _i327 = 0; _i327 < _size325; ++_i327) {
+            let elem328 = null;
+            elem328 = new ttypes.FormerName();
+            elem328[Symbol.for("read")](input);
+            this.was.push(elem328);
           }
           input.readListEnd();
         } else {
@@ -9793,10 +10164,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.synonyms !== null && this.synonyms !== undefined) {
       output.writeFieldBegin('synonyms', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.synonyms.length);
-      for (let iter309 in this.synonyms) {
-        if (this.synonyms.hasOwnProperty(iter309)) {
-          iter309 = this.synonyms[iter309];
-          output.writeString(iter309);
+      for (let iter329 in this.synonyms) {
+        if (this.synonyms.hasOwnProperty(iter329)) {
+          iter329 = this.synonyms[iter329];
+          output.writeString(iter329);
         }
       }
       output.writeListEnd();
@@ -9805,10 +10176,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.parents !== null && this.parents !== undefined) {
       output.writeFieldBegin('parents', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.parents.length);
-      for (let iter310 in this.parents) {
-        if (this.parents.hasOwnProperty(iter310)) {
-          iter310 = this.parents[iter310];
-          output.writeString(iter310);
+      for (let iter330 in this.parents) {
+        if (this.parents.hasOwnProperty(iter330)) {
+          iter330 = this.parents[iter330];
+          output.writeString(iter330);
         }
       }
       output.writeListEnd();
@@ -9817,10 +10188,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.children !== null && this.children !== undefined) {
       output.writeFieldBegin('children', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.children.length);
-      for (let iter311 in this.children) {
-        if (this.children.hasOwnProperty(iter311)) {
-          iter311 = this.children[iter311];
-          output.writeString(iter311);
+      for (let iter331 in this.children) {
+        if (this.children.hasOwnProperty(iter331)) {
+          iter331 = this.children[iter331];
+          output.writeString(iter331);
         }
       }
       output.writeListEnd();
@@ -9844,10 +10215,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.was !== null && this.was !== undefined) {
       output.writeFieldBegin('was', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRUCT, this.was.length);
-      for (let iter312 in this.was) {
-        if (this.was.hasOwnProperty(iter312)) {
-          iter312 = this.was[iter312];
-          iter312[Symbol.for("write")](output);
+      for (let iter332 in this.was) {
+        if (this.was.hasOwnProperty(iter332)) {
+          iter332 = this.was[iter332];
+          iter332[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -9898,13 +10269,13 @@ const ConceptList = module.exports.ConceptList = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.concepts = [];
-          const _rtmp3314 = input.readListBegin();
-          const _size313 = _rtmp3314.size || 0;
-          for (let _i315 = 0; _i315 < _size313; ++_i315) {
-            let elem316 = null;
-            elem316 = new ttypes.ConceptSummary();
-            elem316[Symbol.for("read")](input);
-            this.concepts.push(elem316);
+          const _rtmp3334 = input.readListBegin();
+          const _size333 = _rtmp3334.size || 0;
+          for (let _i335 = 0; _i335 < _size333; ++_i335) {
+            let elem336 = null;
+            elem336 = new ttypes.ConceptSummary();
+            elem336[Symbol.for("read")](input);
+            this.concepts.push(elem336);
           }
           input.readListEnd();
         } else {
@@ -9946,10 +10317,10 @@ const ConceptList = module.exports.ConceptList = class {
     if (this.concepts !== null && this.concepts !== undefined) {
       output.writeFieldBegin('concepts', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.concepts.length);
-      for (let iter317 in this.concepts) {
-        if (this.concepts.hasOwnProperty(iter317)) {
-          iter317 = this.concepts[iter317];
-          iter317[Symbol.for("write")](output);
+      for (let iter337 in this.concepts) {
+        if (this.concepts.hasOwnProperty(iter337)) {
+          iter337 = this.concepts[iter337];
+          iter337[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -10115,12 +10486,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.names = [];
-          const _rtmp3319 = input.readListBegin();
-          const _size318 = _rtmp3319.size || 0;
-          for (let _i320 = 0; _i320 < _size318; ++_i320) {
-            let elem321 = null;
-            elem321 = input.readString();
-            this.names.push(elem321);
+          const _rtmp3339 = input.readListBegin();
+          const _size338 = _rtmp3339.size || 0;
+          for (let _i340 = 0; _i340 < _size338; ++_i340) {
+            let elem341 = null;
+            elem341 = input.readString();
+            this.names.push(elem341);
           }
           input.readListEnd();
         } else {
@@ -10130,12 +10501,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.namePrefixes = [];
-          const _rtmp3323 = input.readListBegin();
-          const _size322 = _rtmp3323.size || 0;
-          for (let _i324 = 0; _i324 < _size322; ++_i324) {
-            let elem325 = null;
-            elem325 = input.readString();
-            this.namePrefixes.push(elem325);
+          const _rtmp3343 = input.readListBegin();
+          const _size342 = _rtmp3343.size || 0;
+          for (let _i344 = 0; _i344 < _size342; ++_i344) {
+            let elem345 = null;
+            elem345 = input.readString();
+            this.namePrefixes.push(elem345);
           }
           input.readListEnd();
         } else {
@@ -10145,12 +10516,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.tagPrefixes = [];
-          const _rtmp3327 = input.readListBegin();
-          const _size326 = _rtmp3327.size || 0;
-          for (let _i328 = 0; _i328 < _size326; ++_i328) {
-            let elem329 = null;
-            elem329 = input.readString();
-            this.tagPrefixes.push(elem329);
+          const _rtmp3347 = input.readListBegin();
+          const _size346 = _rtmp3347.size || 0;
+          for (let _i348 = 0; _i348 < _size346; ++_i348) {
+            let elem349 = null;
+            elem349 = input.readString();
+            this.tagPrefixes.push(elem349);
           }
           input.readListEnd();
         } else {
@@ -10160,12 +10531,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.concepts = [];
-          const _rtmp3331 = input.readListBegin();
-          const _size330 = _rtmp3331.size || 0;
-          for (let _i332 = 0; _i332 < _size330; ++_i332) {
-            let elem333 = null;
-            elem333 = input.readString();
-            this.concepts.push(elem333);
+          const _rtmp3351 = input.readListBegin();
+          const _size350 = _rtmp3351.size || 0;
+          for (let _i352 = 0; _i352 < _size350; ++_i352) {
+            let elem353 = null;
+            elem353 = input.readString();
+            this.concepts.push(elem353);
           }
           input.readListEnd();
         } else {
@@ -10186,10 +10557,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.names !== null && this.names !== undefined) {
       output.writeFieldBegin('names', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.names.length);
-      for (let iter334 in this.names) {
-        if (this.names.hasOwnProperty(iter334)) {
-          iter334 = this.names[iter334];
-          output.writeString(iter334);
+      for (let iter354 in this.names) {
+        if (this.names.hasOwnProperty(iter354)) {
+          iter354 = this.names[iter354];
+          output.writeString(iter354);
         }
       }
       output.writeListEnd();
@@ -10198,10 +10569,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.namePrefixes !== null && this.namePrefixes !== undefined) {
       output.writeFieldBegin('namePrefixes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.namePrefixes.length);
-      for (let iter335 in this.namePrefixes) {
-        if (this.namePrefixes.hasOwnProperty(iter335)) {
-          iter335 = this.namePrefixes[iter335];
-          output.writeString(iter335);
+      for (let iter355 in this.namePrefixes) {
+        if (this.namePrefixes.hasOwnProperty(iter355)) {
+          iter355 = this.namePrefixes[iter355];
+          output.writeString(iter355);
         }
       }
       output.writeListEnd();
@@ -10210,10 +10581,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.tagPrefixes !== null && this.tagPrefixes !== undefined) {
       output.writeFieldBegin('tagPrefixes', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.tagPrefixes.length);
-      for (let iter336 in this.tagPrefixes) {
-        if (this.tagPrefixes.hasOwnProperty(iter336)) {
-          iter336 = this.tagPrefixes[iter336];
-          output.writeString(iter336);
+      for (let iter356 in this.tagPrefixes) {
+        if (this.tagPrefixes.hasOwnProperty(iter356)) {
+          iter356 = this.tagPrefixes[iter356];
+          output.writeString(iter356);
         }
       }
       output.writeListEnd();
@@ -10222,10 +10593,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.concepts !== null && this.concepts !== undefined) {
       output.writeFieldBegin('concepts', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.concepts.length);
-      for (let iter337 in this.concepts) {
-        if (this.concepts.hasOwnProperty(iter337)) {
-          iter337 = this.concepts[iter337];
-          output.writeString(iter337);
+      for (let iter357 in this.concepts) {
+        if (this.concepts.hasOwnProperty(iter357)) {
+          iter357 = this.concepts[iter357];
+          output.writeString(iter357);
         }
       }
       output.writeListEnd();
@@ -10274,12 +10645,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3339 = input.readListBegin();
-          const _size338 = _rtmp3339.size || 0;
-          for (let _i340 = 0; _i340 < _size338; ++_i340) {
-            let elem341 = null;
-            elem341 = input.readI32();
-            this.scopes.push(elem341);
+          const _rtmp3359 = input.readListBegin();
+          const _size358 = _rtmp3359.size || 0;
+          for (let _i360 = 0; _i360 < _size358; ++_i360) {
+            let elem361 = null;
+            elem361 = input.readI32();
+            this.scopes.push(elem361);
           }
           input.readListEnd();
         } else {
@@ -10297,12 +10668,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.namespaces = [];
-          const _rtmp3343 = input.readListBegin();
-          const _size342 = _rtmp3343.size || 0;
-          for (let _i344 = 0; _i344 < _size342; ++_i344) {
-            let elem345 = null;
-            elem345 = input.readString();
-            this.namespaces.push(elem345);
+          const _rtmp3363 = input.readListBegin();
+          const _size362 = _rtmp3363.size || 0;
+          for (let _i364 = 0; _i364 < _size362; ++_i364) {
+            let elem365 = null;
+            elem365 = input.readString();
+            this.namespaces.push(elem365);
           }
           input.readListEnd();
         } else {
@@ -10312,12 +10683,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.tags = [];
-          const _rtmp3347 = input.readListBegin();
-          const _size346 = _rtmp3347.size || 0;
-          for (let _i348 = 0; _i348 < _size346; ++_i348) {
-            let elem349 = null;
-            elem349 = input.readString();
-            this.tags.push(elem349);
+          const _rtmp3367 = input.readListBegin();
+          const _size366 = _rtmp3367.size || 0;
+          for (let _i368 = 0; _i368 < _size366; ++_i368) {
+            let elem369 = null;
+            elem369 = input.readString();
+            this.tags.push(elem369);
           }
           input.readListEnd();
         } else {
@@ -10338,10 +10709,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter350 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter350)) {
-          iter350 = this.scopes[iter350];
-          output.writeI32(iter350);
+      for (let iter370 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter370)) {
+          iter370 = this.scopes[iter370];
+          output.writeI32(iter370);
         }
       }
       output.writeListEnd();
@@ -10355,10 +10726,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.namespaces !== null && this.namespaces !== undefined) {
       output.writeFieldBegin('namespaces', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.namespaces.length);
-      for (let iter351 in this.namespaces) {
-        if (this.namespaces.hasOwnProperty(iter351)) {
-          iter351 = this.namespaces[iter351];
-          output.writeString(iter351);
+      for (let iter371 in this.namespaces) {
+        if (this.namespaces.hasOwnProperty(iter371)) {
+          iter371 = this.namespaces[iter371];
+          output.writeString(iter371);
         }
       }
       output.writeListEnd();
@@ -10367,10 +10738,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.tags !== null && this.tags !== undefined) {
       output.writeFieldBegin('tags', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.tags.length);
-      for (let iter352 in this.tags) {
-        if (this.tags.hasOwnProperty(iter352)) {
-          iter352 = this.tags[iter352];
-          output.writeString(iter352);
+      for (let iter372 in this.tags) {
+        if (this.tags.hasOwnProperty(iter372)) {
+          iter372 = this.tags[iter372];
+          output.writeString(iter372);
         }
       }
       output.writeListEnd();
@@ -10427,12 +10798,12 @@ const TokenQuery = module.exports.TokenQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3354 = input.readListBegin();
-          const _size353 = _rtmp3354.size || 0;
-          for (let _i355 = 0; _i355 < _size353; ++_i355) {
-            let elem356 = null;
-            elem356 = input.readI32();
-            this.scopes.push(elem356);
+          const _rtmp3374 = input.readListBegin();
+          const _size373 = _rtmp3374.size || 0;
+          for (let _i375 = 0; _i375 < _size373; ++_i375) {
+            let elem376 = null;
+            elem376 = input.readI32();
+            this.scopes.push(elem376);
           }
           input.readListEnd();
         } else {
@@ -10464,13 +10835,13 @@ const TokenQuery = module.exports.TokenQuery = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.rules = [];
-          const _rtmp3358 = input.readListBegin();
-          const _size357 = _rtmp3358.size || 0;
-          for (let _i359 = 0; _i359 < _size357; ++_i359) {
-            let elem360 = null;
-            elem360 = new ttypes.TokenRule();
-            elem360[Symbol.for("read")](input);
-            this.rules.push(elem360);
+          const _rtmp3378 = input.readListBegin();
+          const _size377 = _rtmp3378.size || 0;
+          for (let _i379 = 0; _i379 < _size377; ++_i379) {
+            let elem380 = null;
+            elem380 = new ttypes.TokenRule();
+            elem380[Symbol.for("read")](input);
+            this.rules.push(elem380);
           }
           input.readListEnd();
         } else {
@@ -10499,10 +10870,10 @@ const TokenQuery = module.exports.TokenQuery = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter361 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter361)) {
-          iter361 = this.scopes[iter361];
-          output.writeI32(iter361);
+      for (let iter381 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter381)) {
+          iter381 = this.scopes[iter381];
+          output.writeI32(iter381);
         }
       }
       output.writeListEnd();
@@ -10526,10 +10897,10 @@ const TokenQuery = module.exports.TokenQuery = class {
     if (this.rules !== null && this.rules !== undefined) {
       output.writeFieldBegin('rules', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRUCT, this.rules.length);
-      for (let iter362 in this.rules) {
-        if (this.rules.hasOwnProperty(iter362)) {
-          iter362 = this.rules[iter362];
-          iter362[Symbol.for("write")](output);
+      for (let iter382 in this.rules) {
+        if (this.rules.hasOwnProperty(iter382)) {
+          iter382 = this.rules[iter382];
+          iter382[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -10626,12 +10997,12 @@ const TokenInfo = module.exports.TokenInfo = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3364 = input.readListBegin();
-          const _size363 = _rtmp3364.size || 0;
-          for (let _i365 = 0; _i365 < _size363; ++_i365) {
-            let elem366 = null;
-            elem366 = input.readI32();
-            this.scopes.push(elem366);
+          const _rtmp3384 = input.readListBegin();
+          const _size383 = _rtmp3384.size || 0;
+          for (let _i385 = 0; _i385 < _size383; ++_i385) {
+            let elem386 = null;
+            elem386 = input.readI32();
+            this.scopes.push(elem386);
           }
           input.readListEnd();
         } else {
@@ -10684,13 +11055,13 @@ const TokenInfo = module.exports.TokenInfo = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.rules = [];
-          const _rtmp3368 = input.readListBegin();
-          const _size367 = _rtmp3368.size || 0;
-          for (let _i369 = 0; _i369 < _size367; ++_i369) {
-            let elem370 = null;
-            elem370 = new ttypes.TokenRule();
-            elem370[Symbol.for("read")](input);
-            this.rules.push(elem370);
+          const _rtmp3388 = input.readListBegin();
+          const _size387 = _rtmp3388.size || 0;
+          for (let _i389 = 0; _i389 < _size387; ++_i389) {
+            let elem390 = null;
+            elem390 = new ttypes.TokenRule();
+            elem390[Symbol.for("read")](input);
+            this.rules.push(elem390);
           }
           input.readListEnd();
         } else {
@@ -10730,10 +11101,10 @@ const TokenInfo = module.exports.TokenInfo = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter371 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter371)) {
-          iter371 = this.scopes[iter371];
-          output.writeI32(iter371);
+      for (let iter391 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter391)) {
+          iter391 = this.scopes[iter391];
+          output.writeI32(iter391);
         }
       }
       output.writeListEnd();
@@ -10772,10 +11143,10 @@ const TokenInfo = module.exports.TokenInfo = class {
     if (this.rules !== null && this.rules !== undefined) {
       output.writeFieldBegin('rules', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRUCT, this.rules.length);
-      for (let iter372 in this.rules) {
-        if (this.rules.hasOwnProperty(iter372)) {
-          iter372 = this.rules[iter372];
-          iter372[Symbol.for("write")](output);
+      for (let iter392 in this.rules) {
+        if (this.rules.hasOwnProperty(iter392)) {
+          iter392 = this.rules[iter392];
+          iter392[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -10849,12 +11220,12 @@ const NewToken = module.exports.NewToken = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.warnings = [];
-          const _rtmp3374 = input.readListBegin();
-          const _size373 = _rtmp3374.size || 0;
-          for (let _i375 = 0; _i375 < _size373; ++_i375) {
-            let elem376 = null;
-            elem376 = input.readString();
-            this.warnings.push(elem376);
+          const _rtmp3394 = input.readListBegin();
+          const _size393 = _rtmp3394.size || 0;
+          for (let _i395 = 0; _i395 < _size393; ++_i395) {
+            let elem396 = null;
+            elem396 = input.readString();
+            this.warnings.push(elem396);
           }
           input.readListEnd();
         } else {
@@ -10885,10 +11256,10 @@ const NewToken = module.exports.NewToken = class {
     if (this.warnings !== null && this.warnings !== undefined) {
       output.writeFieldBegin('warnings', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.warnings.length);
-      for (let iter377 in this.warnings) {
-        if (this.warnings.hasOwnProperty(iter377)) {
-          iter377 = this.warnings[iter377];
-          output.writeString(iter377);
+      for (let iter397 in this.warnings) {
+        if (this.warnings.hasOwnProperty(iter397)) {
+          iter397 = this.warnings[iter397];
+          output.writeString(iter397);
         }
       }
       output.writeListEnd();
@@ -11008,12 +11379,12 @@ const NamespaceDefinition = module.exports.NamespaceDefinition = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.fallback = [];
-          const _rtmp3379 = input.readListBegin();
-          const _size378 = _rtmp3379.size || 0;
-          for (let _i380 = 0; _i380 < _size378; ++_i380) {
-            let elem381 = null;
-            elem381 = input.readString();
-            this.fallback.push(elem381);
+          const _rtmp3399 = input.readListBegin();
+          const _size398 = _rtmp3399.size || 0;
+          for (let _i400 = 0; _i400 < _size398; ++_i400) {
+            let elem401 = null;
+            elem401 = input.readString();
+            this.fallback.push(elem401);
           }
           input.readListEnd();
         } else {
@@ -11046,10 +11417,10 @@ const NamespaceDefinition = module.exports.NamespaceDefinition = class {
     if (this.fallback !== null && this.fallback !== undefined) {
       output.writeFieldBegin('fallback', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.fallback.length);
-      for (let iter382 in this.fallback) {
-        if (this.fallback.hasOwnProperty(iter382)) {
-          iter382 = this.fallback[iter382];
-          output.writeString(iter382);
+      for (let iter402 in this.fallback) {
+        if (this.fallback.hasOwnProperty(iter402)) {
+          iter402 = this.fallback[iter402];
+          output.writeString(iter402);
         }
       }
       output.writeListEnd();
@@ -11411,13 +11782,13 @@ const PersistentListing = module.exports.PersistentListing = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.registrations = [];
-          const _rtmp3384 = input.readListBegin();
-          const _size383 = _rtmp3384.size || 0;
-          for (let _i385 = 0; _i385 < _size383; ++_i385) {
-            let elem386 = null;
-            elem386 = new ttypes.RegisterQuery();
-            elem386[Symbol.for("read")](input);
-            this.registrations.push(elem386);
+          const _rtmp3404 = input.readListBegin();
+          const _size403 = _rtmp3404.size || 0;
+          for (let _i405 = 0; _i405 < _size403; ++_i405) {
+            let elem406 = null;
+            elem406 = new ttypes.RegisterQuery();
+            elem406[Symbol.for("read")](input);
+            this.registrations.push(elem406);
           }
           input.readListEnd();
         } else {
@@ -11445,10 +11816,10 @@ const PersistentListing = module.exports.PersistentListing = class {
     if (this.registrations !== null && this.registrations !== undefined) {
       output.writeFieldBegin('registrations', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.registrations.length);
-      for (let iter387 in this.registrations) {
-        if (this.registrations.hasOwnProperty(iter387)) {
-          iter387 = this.registrations[iter387];
-          iter387[Symbol.for("write")](output);
+      for (let iter407 in this.registrations) {
+        if (this.registrations.hasOwnProperty(iter407)) {
+          iter407 = this.registrations[iter407];
+          iter407[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -11508,12 +11879,12 @@ const AdminState = module.exports.AdminState = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.tokens = [];
-          const _rtmp3389 = input.readListBegin();
-          const _size388 = _rtmp3389.size || 0;
-          for (let _i390 = 0; _i390 < _size388; ++_i390) {
-            let elem391 = null;
-            elem391 = input.readString();
-            this.tokens.push(elem391);
+          const _rtmp3409 = input.readListBegin();
+          const _size408 = _rtmp3409.size || 0;
+          for (let _i410 = 0; _i410 < _size408; ++_i410) {
+            let elem411 = null;
+            elem411 = input.readString();
+            this.tokens.push(elem411);
           }
           input.readListEnd();
         } else {
@@ -11523,13 +11894,13 @@ const AdminState = module.exports.AdminState = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.overrides = [];
-          const _rtmp3393 = input.readListBegin();
-          const _size392 = _rtmp3393.size || 0;
-          for (let _i394 = 0; _i394 < _size392; ++_i394) {
-            let elem395 = null;
-            elem395 = new ttypes.StatusQuery();
-            elem395[Symbol.for("read")](input);
-            this.overrides.push(elem395);
+          const _rtmp3413 = input.readListBegin();
+          const _size412 = _rtmp3413.size || 0;
+          for (let _i414 = 0; _i414 < _size412; ++_i414) {
+            let elem415 = null;
+            elem415 = new ttypes.StatusQuery();
+            elem415[Symbol.for("read")](input);
+            this.overrides.push(elem415);
           }
           input.readListEnd();
         } else {
@@ -11546,13 +11917,13 @@ const AdminState = module.exports.AdminState = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.weights = [];
-          const _rtmp3397 = input.readListBegin();
-          const _size396 = _rtmp3397.size || 0;
-          for (let _i398 = 0; _i398 < _size396; ++_i398) {
-            let elem399 = null;
-            elem399 = new ttypes.WeightQuery();
-            elem399[Symbol.for("read")](input);
-            this.weights.push(elem399);
+          const _rtmp3417 = input.readListBegin();
+          const _size416 = _rtmp3417.size || 0;
+          for (let _i418 = 0; _i418 < _size416; ++_i418) {
+            let elem419 = null;
+            elem419 = new ttypes.WeightQuery();
+            elem419[Symbol.for("read")](input);
+            this.weights.push(elem419);
           }
           input.readListEnd();
         } else {
@@ -11562,14 +11933,14 @@ const AdminState = module.exports.AdminState = class {
         case 5:
         if (ftype == Thrift.Type.MAP) {
           this.serviceNames = {};
-          const _rtmp3401 = input.readMapBegin();
-          const _size400 = _rtmp3401.size || 0;
-          for (let _i402 = 0; _i402 < _size400; ++_i402) {
-            let key403 = null;
-            let val404 = null;
-            key403 = input.readString();
-            val404 = input.readString();
-            Object.defineProperty(this.serviceNames, key403, { value: val404, configurable: true, enumerable: true, writable: true });
+          const _rtmp3421 = input.readMapBegin();
+          const _size420 = _rtmp3421.size || 0;
+          for (let _i422 = 0; _i422 < _size420; ++_i422) {
+            let key423 = null;
+            let val424 = null;
+            key423 = input.readString();
+            val424 = input.readString();
+            Object.defineProperty(this.serviceNames, key423, { value: val424, configurable: true, enumerable: true, writable: true });
           }
           input.readMapEnd();
         } else {
@@ -11590,10 +11961,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.tokens !== null && this.tokens !== undefined) {
       output.writeFieldBegin('tokens', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.tokens.length);
-      for (let iter405 in this.tokens) {
-        if (this.tokens.hasOwnProperty(iter405)) {
-          iter405 = this.tokens[iter405];
-          output.writeString(iter405);
+      for (let iter425 in this.tokens) {
+        if (this.tokens.hasOwnProperty(iter425)) {
+          iter425 = this.tokens[iter425];
+          output.writeString(iter425);
         }
       }
       output.writeListEnd();
@@ -11602,10 +11973,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.overrides !== null && this.overrides !== undefined) {
       output.writeFieldBegin('overrides', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.overrides.length);
-      for (let iter406 in this.overrides) {
-        if (this.overrides.hasOwnProperty(iter406)) {
-          iter406 = this.overrides[iter406];
-          iter406[Symbol.for("write")](output);
+      for (let iter426 in this.overrides) {
+        if (this.overrides.hasOwnProperty(iter426)) {
+          iter426 = this.overrides[iter426];
+          iter426[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -11619,10 +11990,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.weights !== null && this.weights !== undefined) {
       output.writeFieldBegin('weights', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRUCT, this.weights.length);
-      for (let iter407 in this.weights) {
-        if (this.weights.hasOwnProperty(iter407)) {
-          iter407 = this.weights[iter407];
-          iter407[Symbol.for("write")](output);
+      for (let iter427 in this.weights) {
+        if (this.weights.hasOwnProperty(iter427)) {
+          iter427 = this.weights[iter427];
+          iter427[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -11631,11 +12002,11 @@ const AdminState = module.exports.AdminState = class {
     if (this.serviceNames !== null && this.serviceNames !== undefined) {
       output.writeFieldBegin('serviceNames', Thrift.Type.MAP, 5);
       output.writeMapBegin(Thrift.Type.STRING, Thrift.Type.STRING, Thrift.objectLength(this.serviceNames));
-      for (let kiter408 in this.serviceNames) {
-        if (Object.hasOwn(this.serviceNames, kiter408)) {
-          let viter409 = this.serviceNames[kiter408];
-          output.writeString(kiter408);
-          output.writeString(viter409);
+      for (let kiter428 in this.serviceNames) {
+        if (Object.hasOwn(this.serviceNames, kiter428)) {
+          let viter429 = this.serviceNames[kiter428];
+          output.writeString(kiter428);
+          output.writeString(viter429);
         }
       }
       output.writeMapEnd();
@@ -11975,12 +12346,12 @@ const NodeStatus = module.exports.NodeStatus = class {
         case 10:
         if (ftype == Thrift.Type.LIST) {
           this.voters = [];
-          const _rtmp3411 = input.readListBegin();
-          const _size410 = _rtmp3411.size || 0;
-          for (let _i412 = 0; _i412 < _size410; ++_i412) {
-            let elem413 = null;
-            elem413 = input.readString();
-            this.voters.push(elem413);
+          const _rtmp3431 = input.readListBegin();
+          const _size430 = _rtmp3431.size || 0;
+          for (let _i432 = 0; _i432 < _size430; ++_i432) {
+            let elem433 = null;
+            elem433 = input.readString();
+            this.voters.push(elem433);
           }
           input.readListEnd();
         } else {
@@ -12053,10 +12424,10 @@ const NodeStatus = module.exports.NodeStatus = class {
     if (this.voters !== null && this.voters !== undefined) {
       output.writeFieldBegin('voters', Thrift.Type.LIST, 10);
       output.writeListBegin(Thrift.Type.STRING, this.voters.length);
-      for (let iter414 in this.voters) {
-        if (this.voters.hasOwnProperty(iter414)) {
-          iter414 = this.voters[iter414];
-          output.writeString(iter414);
+      for (let iter434 in this.voters) {
+        if (this.voters.hasOwnProperty(iter434)) {
+          iter434 = this.voters[iter434];
+          output.writeString(iter434);
         }
       }
       output.writeListEnd();

@@ -168,6 +168,16 @@ class Iface(object):
         """
         pass
 
+    def reportSelection(self, query):
+        """
+        Replaces the caller's last report for a question in the record of callers. Returns the node's time in milliseconds.
+
+        Parameters:
+         - query
+
+        """
+        pass
+
     def semanticDiscover(self, query):
         """
         Returns the tags that match a pattern under the cluster's ontologies, with their live instances.
@@ -1040,6 +1050,48 @@ class Client(Iface):
         if result.unauthorized is not None:
             raise result.unauthorized
         raise TApplicationException(TApplicationException.MISSING_RESULT, "listCallers failed: unknown result")
+
+    def reportSelection(self, query):
+        """
+        Replaces the caller's last report for a question in the record of callers. Returns the node's time in milliseconds.
+
+        Parameters:
+         - query
+
+        """
+        self.send_reportSelection(query)
+        return self.recv_reportSelection()
+
+    def send_reportSelection(self, query):
+        self._oprot.writeMessageBegin('reportSelection', TMessageType.CALL, self._seqid)
+        args = reportSelection_args()
+        args.query = query
+        args.write(self._oprot)
+        self._oprot.writeMessageEnd()
+        self._oprot.trans.flush()
+
+    def recv_reportSelection(self):
+        iprot = self._iprot
+        (fname, mtype, rseqid) = iprot.readMessageBegin()
+        if mtype == TMessageType.EXCEPTION:
+            x = TApplicationException()
+            x.read(iprot)
+            iprot.readMessageEnd()
+            raise x
+        result = reportSelection_result()
+        result.read(iprot)
+        iprot.readMessageEnd()
+        if result.success is not None:
+            return result.success
+        if result.invalidArgument is not None:
+            raise result.invalidArgument
+        if result.notReady is not None:
+            raise result.notReady
+        if result.overloaded is not None:
+            raise result.overloaded
+        if result.unauthorized is not None:
+            raise result.unauthorized
+        raise TApplicationException(TApplicationException.MISSING_RESULT, "reportSelection failed: unknown result")
 
     def semanticDiscover(self, query):
         """
@@ -2130,6 +2182,7 @@ class Processor(Iface, TProcessor):
         self._processMap["listOverrides"] = Processor.process_listOverrides
         self._processMap["findWithdrawn"] = Processor.process_findWithdrawn
         self._processMap["listCallers"] = Processor.process_listCallers
+        self._processMap["reportSelection"] = Processor.process_reportSelection
         self._processMap["semanticDiscover"] = Processor.process_semanticDiscover
         self._processMap["query"] = Processor.process_query
         self._processMap["explain"] = Processor.process_explain
@@ -2697,6 +2750,41 @@ class Processor(Iface, TProcessor):
             msg_type = TMessageType.EXCEPTION
             result = TApplicationException(TApplicationException.INTERNAL_ERROR, 'Internal error')
         oprot.writeMessageBegin("listCallers", msg_type, seqid)
+        result.write(oprot)
+        oprot.writeMessageEnd()
+        oprot.trans.flush()
+
+    def process_reportSelection(self, seqid, iprot, oprot):
+        args = reportSelection_args()
+        args.read(iprot)
+        iprot.readMessageEnd()
+        result = reportSelection_result()
+        try:
+            result.success = self._handler.reportSelection(args.query)
+            msg_type = TMessageType.REPLY
+        except TTransport.TTransportException:
+            raise
+        except InvalidArgument as invalidArgument:
+            msg_type = TMessageType.REPLY
+            result.invalidArgument = invalidArgument
+        except NotReady as notReady:
+            msg_type = TMessageType.REPLY
+            result.notReady = notReady
+        except Overloaded as overloaded:
+            msg_type = TMessageType.REPLY
+            result.overloaded = overloaded
+        except Unauthorized as unauthorized:
+            msg_type = TMessageType.REPLY
+            result.unauthorized = unauthorized
+        except TApplicationException as ex:
+            logging.exception('TApplication exception in handler')
+            msg_type = TMessageType.EXCEPTION
+            result = ex
+        except Exception:
+            logging.exception('Unexpected exception in handler')
+            msg_type = TMessageType.EXCEPTION
+            result = TApplicationException(TApplicationException.INTERNAL_ERROR, 'Internal error')
+        oprot.writeMessageBegin("reportSelection", msg_type, seqid)
         result.write(oprot)
         oprot.writeMessageEnd()
         oprot.trans.flush()
@@ -5946,10 +6034,10 @@ class findWithdrawn_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype580, _size577) = iprot.readListBegin()
-                    for _i581 in range(_size577):
-                        _elem582 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem582)
+                    (_etype608, _size605) = iprot.readListBegin()
+                    for _i609 in range(_size605):
+                        _elem610 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem610)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -5987,8 +6075,8 @@ class findWithdrawn_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter583 in self.success:
-                oprot.writeString(iter583.encode('utf-8') if sys.version_info[0] == 2 else iter583)
+            for iter611 in self.success:
+                oprot.writeString(iter611.encode('utf-8') if sys.version_info[0] == 2 else iter611)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -6206,6 +6294,185 @@ class listCallers_result(object):
 all_structs.append(listCallers_result)
 listCallers_result.thrift_spec = (
     (0, TType.STRUCT, 'success', [CallersResult, None], None, ),  # 0
+    None,  # 1
+    (2, TType.STRUCT, 'invalidArgument', [InvalidArgument, None], None, ),  # 2
+    (3, TType.STRUCT, 'notReady', [NotReady, None], None, ),  # 3
+    (4, TType.STRUCT, 'overloaded', [Overloaded, None], None, ),  # 4
+    (5, TType.STRUCT, 'unauthorized', [Unauthorized, None], None, ),  # 5
+)
+
+
+class reportSelection_args(object):
+    """
+    Attributes:
+     - query
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, query = None,):
+        self.query = query
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.STRUCT:
+                    self.query = ReportSelectionQuery()
+                    self.query.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('reportSelection_args')
+        if self.query is not None:
+            oprot.writeFieldBegin('query', TType.STRUCT, 1)
+            self.query.write(oprot)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.query is None:
+            raise TProtocolException(message='Required field query is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+all_structs.append(reportSelection_args)
+reportSelection_args.thrift_spec = (
+    None,  # 0
+    (1, TType.STRUCT, 'query', [ReportSelectionQuery, None], None, ),  # 1
+)
+
+
+class reportSelection_result(object):
+    """
+    Attributes:
+     - success
+     - invalidArgument
+     - notReady
+     - overloaded
+     - unauthorized
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, success = None, invalidArgument = None, notReady = None, overloaded = None, unauthorized = None,):
+        self.success = success
+        self.invalidArgument = invalidArgument
+        self.notReady = notReady
+        self.overloaded = overloaded
+        self.unauthorized = unauthorized
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 0:
+                if ftype == TType.I64:
+                    self.success = iprot.readI64()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.STRUCT:
+                    self.invalidArgument = InvalidArgument.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.STRUCT:
+                    self.notReady = NotReady.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 4:
+                if ftype == TType.STRUCT:
+                    self.overloaded = Overloaded.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 5:
+                if ftype == TType.STRUCT:
+                    self.unauthorized = Unauthorized.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('reportSelection_result')
+        if self.success is not None:
+            oprot.writeFieldBegin('success', TType.I64, 0)
+            oprot.writeI64(self.success)
+            oprot.writeFieldEnd()
+        if self.invalidArgument is not None:
+            oprot.writeFieldBegin('invalidArgument', TType.STRUCT, 2)
+            self.invalidArgument.write(oprot)
+            oprot.writeFieldEnd()
+        if self.notReady is not None:
+            oprot.writeFieldBegin('notReady', TType.STRUCT, 3)
+            self.notReady.write(oprot)
+            oprot.writeFieldEnd()
+        if self.overloaded is not None:
+            oprot.writeFieldBegin('overloaded', TType.STRUCT, 4)
+            self.overloaded.write(oprot)
+            oprot.writeFieldEnd()
+        if self.unauthorized is not None:
+            oprot.writeFieldBegin('unauthorized', TType.STRUCT, 5)
+            self.unauthorized.write(oprot)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+all_structs.append(reportSelection_result)
+reportSelection_result.thrift_spec = (
+    (0, TType.I64, 'success', None, None, ),  # 0
     None,  # 1
     (2, TType.STRUCT, 'invalidArgument', [InvalidArgument, None], None, ),  # 2
     (3, TType.STRUCT, 'notReady', [NotReady, None], None, ),  # 3
@@ -6673,10 +6940,10 @@ class explain_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype587, _size584) = iprot.readListBegin()
-                    for _i588 in range(_size584):
-                        _elem589 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem589)
+                    (_etype615, _size612) = iprot.readListBegin()
+                    for _i616 in range(_size612):
+                        _elem617 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem617)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6714,8 +6981,8 @@ class explain_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter590 in self.success:
-                oprot.writeString(iter590.encode('utf-8') if sys.version_info[0] == 2 else iter590)
+            for iter618 in self.success:
+                oprot.writeString(iter618.encode('utf-8') if sys.version_info[0] == 2 else iter618)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -7576,11 +7843,11 @@ class listOntologies_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype594, _size591) = iprot.readListBegin()
-                    for _i595 in range(_size591):
-                        _elem596 = OntologyInfo()
-                        _elem596.read(iprot)
-                        self.success.append(_elem596)
+                    (_etype622, _size619) = iprot.readListBegin()
+                    for _i623 in range(_size619):
+                        _elem624 = OntologyInfo()
+                        _elem624.read(iprot)
+                        self.success.append(_elem624)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7613,8 +7880,8 @@ class listOntologies_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter597 in self.success:
-                iter597.write(oprot)
+            for iter625 in self.success:
+                iter625.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -8290,11 +8557,11 @@ class members_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype601, _size598) = iprot.readListBegin()
-                    for _i602 in range(_size598):
-                        _elem603 = MemberInfo()
-                        _elem603.read(iprot)
-                        self.success.append(_elem603)
+                    (_etype629, _size626) = iprot.readListBegin()
+                    for _i630 in range(_size626):
+                        _elem631 = MemberInfo()
+                        _elem631.read(iprot)
+                        self.success.append(_elem631)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8327,8 +8594,8 @@ class members_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter604 in self.success:
-                iter604.write(oprot)
+            for iter632 in self.success:
+                iter632.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -8481,10 +8748,10 @@ class owners_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype608, _size605) = iprot.readListBegin()
-                    for _i609 in range(_size605):
-                        _elem610 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem610)
+                    (_etype636, _size633) = iprot.readListBegin()
+                    for _i637 in range(_size633):
+                        _elem638 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem638)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8522,8 +8789,8 @@ class owners_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter611 in self.success:
-                oprot.writeString(iter611.encode('utf-8') if sys.version_info[0] == 2 else iter611)
+            for iter639 in self.success:
+                oprot.writeString(iter639.encode('utf-8') if sys.version_info[0] == 2 else iter639)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -9516,10 +9783,10 @@ class importConceptHistory_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype615, _size612) = iprot.readListBegin()
-                    for _i616 in range(_size612):
-                        _elem617 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem617)
+                    (_etype643, _size640) = iprot.readListBegin()
+                    for _i644 in range(_size640):
+                        _elem645 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem645)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9557,8 +9824,8 @@ class importConceptHistory_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter618 in self.success:
-                oprot.writeString(iter618.encode('utf-8') if sys.version_info[0] == 2 else iter618)
+            for iter646 in self.success:
+                oprot.writeString(iter646.encode('utf-8') if sys.version_info[0] == 2 else iter646)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -9703,11 +9970,11 @@ class listNamespaces_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype622, _size619) = iprot.readListBegin()
-                    for _i623 in range(_size619):
-                        _elem624 = NamespaceStatus()
-                        _elem624.read(iprot)
-                        self.success.append(_elem624)
+                    (_etype650, _size647) = iprot.readListBegin()
+                    for _i651 in range(_size647):
+                        _elem652 = NamespaceStatus()
+                        _elem652.read(iprot)
+                        self.success.append(_elem652)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9745,8 +10012,8 @@ class listNamespaces_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter625 in self.success:
-                iter625.write(oprot)
+            for iter653 in self.success:
+                iter653.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -9999,11 +10266,11 @@ class putNamespaces_args(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.definitions = []
-                    (_etype629, _size626) = iprot.readListBegin()
-                    for _i630 in range(_size626):
-                        _elem631 = NamespaceDefinition()
-                        _elem631.read(iprot)
-                        self.definitions.append(_elem631)
+                    (_etype657, _size654) = iprot.readListBegin()
+                    for _i658 in range(_size654):
+                        _elem659 = NamespaceDefinition()
+                        _elem659.read(iprot)
+                        self.definitions.append(_elem659)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10027,8 +10294,8 @@ class putNamespaces_args(object):
         if self.definitions is not None:
             oprot.writeFieldBegin('definitions', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.definitions))
-            for iter632 in self.definitions:
-                iter632.write(oprot)
+            for iter660 in self.definitions:
+                iter660.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -10616,11 +10883,11 @@ class listTokens_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype636, _size633) = iprot.readListBegin()
-                    for _i637 in range(_size633):
-                        _elem638 = TokenInfo()
-                        _elem638.read(iprot)
-                        self.success.append(_elem638)
+                    (_etype664, _size661) = iprot.readListBegin()
+                    for _i665 in range(_size661):
+                        _elem666 = TokenInfo()
+                        _elem666.read(iprot)
+                        self.success.append(_elem666)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10653,8 +10920,8 @@ class listTokens_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter639 in self.success:
-                iter639.write(oprot)
+            for iter667 in self.success:
+                iter667.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -10797,10 +11064,10 @@ class revokeToken_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype643, _size640) = iprot.readListBegin()
-                    for _i644 in range(_size640):
-                        _elem645 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem645)
+                    (_etype671, _size668) = iprot.readListBegin()
+                    for _i672 in range(_size668):
+                        _elem673 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem673)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10843,8 +11110,8 @@ class revokeToken_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter646 in self.success:
-                oprot.writeString(iter646.encode('utf-8') if sys.version_info[0] == 2 else iter646)
+            for iter674 in self.success:
+                oprot.writeString(iter674.encode('utf-8') if sys.version_info[0] == 2 else iter674)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notFound is not None:

@@ -6057,12 +6057,13 @@ class CallerInfo(object):
      - unmet: The caller has found instances before, and has asked since they went or holds a watch.
      - interactive: A person asked.
      - monitor: The caller only observes instances, so it blocks no change and is never unmet.
+     - infers: The caller selects hosts with its own reasoner or SPARQL, so `services` follows from its last report.
 
     """
     thrift_spec = None
 
 
-    def __init__(self, caller = None, ns = None, api = None, query = None, services = None, unavailableServices = None, servicesOmitted = None, lastSeenMillis = None, watching = None, unmet = None, interactive = None, monitor = None,):
+    def __init__(self, caller = None, ns = None, api = None, query = None, services = None, unavailableServices = None, servicesOmitted = None, lastSeenMillis = None, watching = None, unmet = None, interactive = None, monitor = None, infers = None,):
         self.caller = caller
         self.ns = ns
         self.api = api
@@ -6075,6 +6076,7 @@ class CallerInfo(object):
         self.unmet = unmet
         self.interactive = interactive
         self.monitor = monitor
+        self.infers = infers
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -6155,6 +6157,11 @@ class CallerInfo(object):
                     self.monitor = iprot.readBool()
                 else:
                     iprot.skip(ftype)
+            elif fid == 13:
+                if ftype == TType.BOOL:
+                    self.infers = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
             else:
                 iprot.skip(ftype)
             iprot.readFieldEnd()
@@ -6220,6 +6227,10 @@ class CallerInfo(object):
             oprot.writeFieldBegin('monitor', TType.BOOL, 12)
             oprot.writeBool(self.monitor)
             oprot.writeFieldEnd()
+        if self.infers is not None:
+            oprot.writeFieldBegin('infers', TType.BOOL, 13)
+            oprot.writeBool(self.infers)
+            oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
 
@@ -6246,6 +6257,300 @@ class CallerInfo(object):
             raise TProtocolException(message='Required field unmet is unset!')
         if self.interactive is None:
             raise TProtocolException(message='Required field interactive is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+
+
+class ReportedSelection(object):
+    """
+    What a client's own reasoning selects for one question. The first five fields identify the question.
+
+    Attributes:
+     - questionId: A digest of the reasoning and the query, without its values.
+     - valuesId: A digest of the values that are bound.
+     - question: For people, like `boundValues`: one line of at most 1000 characters.
+     - boundValues
+     - semantic: Present if the caller also selects whatever the registry finds for this query.
+     - tags: The providers' tags in canonical spelling, before any limit. At most 200 and 20 KiB, like `terms`.
+     - terms: The IRIs in the caller's rules and SPARQL, or a single `*` if there are too many.
+     - judged: A Bloom filter of the descriptions that the caller has read, of at most 512 words. Empty if it reads none.
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, questionId = None, valuesId = None, question = None, boundValues = None, semantic = None, tags = None, terms = None, judged = None,):
+        self.questionId = questionId
+        self.valuesId = valuesId
+        self.question = question
+        self.boundValues = boundValues
+        self.semantic = semantic
+        self.tags = tags
+        self.terms = terms
+        self.judged = judged
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.I64:
+                    self.questionId = iprot.readI64()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.I64:
+                    self.valuesId = iprot.readI64()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.STRING:
+                    self.question = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 4:
+                if ftype == TType.STRING:
+                    self.boundValues = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 5:
+                if ftype == TType.STRUCT:
+                    self.semantic = SemanticQuery()
+                    self.semantic.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 6:
+                if ftype == TType.LIST:
+                    self.tags = []
+                    (_etype249, _size246) = iprot.readListBegin()
+                    for _i250 in range(_size246):
+                        _elem251 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tags.append(_elem251)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 7:
+                if ftype == TType.LIST:
+                    self.terms = []
+                    (_etype255, _size252) = iprot.readListBegin()
+                    for _i256 in range(_size252):
+                        _elem257 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.terms.append(_elem257)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 8:
+                if ftype == TType.LIST:
+                    self.judged = []
+                    (_etype261, _size258) = iprot.readListBegin()
+                    for _i262 in range(_size258):
+                        _elem263 = iprot.readI64()
+                        self.judged.append(_elem263)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('ReportedSelection')
+        if self.questionId is not None:
+            oprot.writeFieldBegin('questionId', TType.I64, 1)
+            oprot.writeI64(self.questionId)
+            oprot.writeFieldEnd()
+        if self.valuesId is not None:
+            oprot.writeFieldBegin('valuesId', TType.I64, 2)
+            oprot.writeI64(self.valuesId)
+            oprot.writeFieldEnd()
+        if self.question is not None:
+            oprot.writeFieldBegin('question', TType.STRING, 3)
+            oprot.writeString(self.question.encode('utf-8') if sys.version_info[0] == 2 else self.question)
+            oprot.writeFieldEnd()
+        if self.boundValues is not None:
+            oprot.writeFieldBegin('boundValues', TType.STRING, 4)
+            oprot.writeString(self.boundValues.encode('utf-8') if sys.version_info[0] == 2 else self.boundValues)
+            oprot.writeFieldEnd()
+        if self.semantic is not None:
+            oprot.writeFieldBegin('semantic', TType.STRUCT, 5)
+            self.semantic.write(oprot)
+            oprot.writeFieldEnd()
+        if self.tags is not None:
+            oprot.writeFieldBegin('tags', TType.LIST, 6)
+            oprot.writeListBegin(TType.STRING, len(self.tags))
+            for iter264 in self.tags:
+                oprot.writeString(iter264.encode('utf-8') if sys.version_info[0] == 2 else iter264)
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.terms is not None:
+            oprot.writeFieldBegin('terms', TType.LIST, 7)
+            oprot.writeListBegin(TType.STRING, len(self.terms))
+            for iter265 in self.terms:
+                oprot.writeString(iter265.encode('utf-8') if sys.version_info[0] == 2 else iter265)
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.judged is not None:
+            oprot.writeFieldBegin('judged', TType.LIST, 8)
+            oprot.writeListBegin(TType.I64, len(self.judged))
+            for iter266 in self.judged:
+                oprot.writeI64(iter266)
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.questionId is None:
+            raise TProtocolException(message='Required field questionId is unset!')
+        if self.valuesId is None:
+            raise TProtocolException(message='Required field valuesId is unset!')
+        if self.question is None:
+            raise TProtocolException(message='Required field question is unset!')
+        if self.boundValues is None:
+            raise TProtocolException(message='Required field boundValues is unset!')
+        if self.tags is None:
+            raise TProtocolException(message='Required field tags is unset!')
+        if self.terms is None:
+            raise TProtocolException(message='Required field terms is unset!')
+        if self.judged is None:
+            raise TProtocolException(message='Required field judged is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+
+
+class ReportSelectionQuery(object):
+    """
+    Attributes:
+     - selection
+     - services: Up to 8 services that get the caller's calls. Empty if it has no host to call.
+     - idleMillis: The time since the application last asked. Default 0.
+     - atMillis: Orders the reports: an earlier result of `reportSelection` plus the time since. Default: the node's time.
+     - context
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, selection = None, services = None, idleMillis = None, atMillis = None, context = None,):
+        self.selection = selection
+        self.services = services
+        self.idleMillis = idleMillis
+        self.atMillis = atMillis
+        self.context = context
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.STRUCT:
+                    self.selection = ReportedSelection()
+                    self.selection.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.LIST:
+                    self.services = []
+                    (_etype270, _size267) = iprot.readListBegin()
+                    for _i271 in range(_size267):
+                        _elem272 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.services.append(_elem272)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.I64:
+                    self.idleMillis = iprot.readI64()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 4:
+                if ftype == TType.I64:
+                    self.atMillis = iprot.readI64()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 10:
+                if ftype == TType.STRUCT:
+                    self.context = CallContext()
+                    self.context.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('ReportSelectionQuery')
+        if self.selection is not None:
+            oprot.writeFieldBegin('selection', TType.STRUCT, 1)
+            self.selection.write(oprot)
+            oprot.writeFieldEnd()
+        if self.services is not None:
+            oprot.writeFieldBegin('services', TType.LIST, 2)
+            oprot.writeListBegin(TType.STRING, len(self.services))
+            for iter273 in self.services:
+                oprot.writeString(iter273.encode('utf-8') if sys.version_info[0] == 2 else iter273)
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.idleMillis is not None:
+            oprot.writeFieldBegin('idleMillis', TType.I64, 3)
+            oprot.writeI64(self.idleMillis)
+            oprot.writeFieldEnd()
+        if self.atMillis is not None:
+            oprot.writeFieldBegin('atMillis', TType.I64, 4)
+            oprot.writeI64(self.atMillis)
+            oprot.writeFieldEnd()
+        if self.context is not None:
+            oprot.writeFieldBegin('context', TType.STRUCT, 10)
+            self.context.write(oprot)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.selection is None:
+            raise TProtocolException(message='Required field selection is unset!')
+        if self.services is None:
+            raise TProtocolException(message='Required field services is unset!')
         return
 
     def __repr__(self):
@@ -6290,11 +6595,11 @@ class CallersResult(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.callers = []
-                    (_etype249, _size246) = iprot.readListBegin()
-                    for _i250 in range(_size246):
-                        _elem251 = CallerInfo()
-                        _elem251.read(iprot)
-                        self.callers.append(_elem251)
+                    (_etype277, _size274) = iprot.readListBegin()
+                    for _i278 in range(_size274):
+                        _elem279 = CallerInfo()
+                        _elem279.read(iprot)
+                        self.callers.append(_elem279)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6311,10 +6616,10 @@ class CallersResult(object):
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.incomplete = []
-                    (_etype255, _size252) = iprot.readListBegin()
-                    for _i256 in range(_size252):
-                        _elem257 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.incomplete.append(_elem257)
+                    (_etype283, _size280) = iprot.readListBegin()
+                    for _i284 in range(_size280):
+                        _elem285 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.incomplete.append(_elem285)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6332,8 +6637,8 @@ class CallersResult(object):
         if self.callers is not None:
             oprot.writeFieldBegin('callers', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.callers))
-            for iter258 in self.callers:
-                iter258.write(oprot)
+            for iter286 in self.callers:
+                iter286.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.total is not None:
@@ -6347,8 +6652,8 @@ class CallersResult(object):
         if self.incomplete is not None:
             oprot.writeFieldBegin('incomplete', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.incomplete))
-            for iter259 in self.incomplete:
-                oprot.writeString(iter259.encode('utf-8') if sys.version_info[0] == 2 else iter259)
+            for iter287 in self.incomplete:
+                oprot.writeString(iter287.encode('utf-8') if sys.version_info[0] == 2 else iter287)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -6423,10 +6728,10 @@ class ChangeInstancesQuery(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.instanceIds = []
-                    (_etype263, _size260) = iprot.readListBegin()
-                    for _i264 in range(_size260):
-                        _elem265 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.instanceIds.append(_elem265)
+                    (_etype291, _size288) = iprot.readListBegin()
+                    for _i292 in range(_size288):
+                        _elem293 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.instanceIds.append(_elem293)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6474,10 +6779,10 @@ class ChangeInstancesQuery(object):
             elif fid == 11:
                 if ftype == TType.LIST:
                     self.ignoreCallers = []
-                    (_etype269, _size266) = iprot.readListBegin()
-                    for _i270 in range(_size266):
-                        _elem271 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.ignoreCallers.append(_elem271)
+                    (_etype297, _size294) = iprot.readListBegin()
+                    for _i298 in range(_size294):
+                        _elem299 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.ignoreCallers.append(_elem299)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6500,8 +6805,8 @@ class ChangeInstancesQuery(object):
         if self.instanceIds is not None:
             oprot.writeFieldBegin('instanceIds', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.instanceIds))
-            for iter272 in self.instanceIds:
-                oprot.writeString(iter272.encode('utf-8') if sys.version_info[0] == 2 else iter272)
+            for iter300 in self.instanceIds:
+                oprot.writeString(iter300.encode('utf-8') if sys.version_info[0] == 2 else iter300)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.status is not None:
@@ -6539,8 +6844,8 @@ class ChangeInstancesQuery(object):
         if self.ignoreCallers is not None:
             oprot.writeFieldBegin('ignoreCallers', TType.LIST, 11)
             oprot.writeListBegin(TType.STRING, len(self.ignoreCallers))
-            for iter273 in self.ignoreCallers:
-                oprot.writeString(iter273.encode('utf-8') if sys.version_info[0] == 2 else iter273)
+            for iter301 in self.ignoreCallers:
+                oprot.writeString(iter301.encode('utf-8') if sys.version_info[0] == 2 else iter301)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.allowIncomplete is not None:
@@ -6671,22 +6976,22 @@ class ChangeInstancesResult(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.strandedCallers = []
-                    (_etype277, _size274) = iprot.readListBegin()
-                    for _i278 in range(_size274):
-                        _elem279 = CallerInfo()
-                        _elem279.read(iprot)
-                        self.strandedCallers.append(_elem279)
+                    (_etype305, _size302) = iprot.readListBegin()
+                    for _i306 in range(_size302):
+                        _elem307 = CallerInfo()
+                        _elem307.read(iprot)
+                        self.strandedCallers.append(_elem307)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.doubts = []
-                    (_etype283, _size280) = iprot.readListBegin()
-                    for _i284 in range(_size280):
-                        _elem285 = ChangeDoubt()
-                        _elem285.read(iprot)
-                        self.doubts.append(_elem285)
+                    (_etype311, _size308) = iprot.readListBegin()
+                    for _i312 in range(_size308):
+                        _elem313 = ChangeDoubt()
+                        _elem313.read(iprot)
+                        self.doubts.append(_elem313)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6698,10 +7003,10 @@ class ChangeInstancesResult(object):
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.changedIds = []
-                    (_etype289, _size286) = iprot.readListBegin()
-                    for _i290 in range(_size286):
-                        _elem291 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.changedIds.append(_elem291)
+                    (_etype317, _size314) = iprot.readListBegin()
+                    for _i318 in range(_size314):
+                        _elem319 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.changedIds.append(_elem319)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6719,15 +7024,15 @@ class ChangeInstancesResult(object):
         if self.strandedCallers is not None:
             oprot.writeFieldBegin('strandedCallers', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.strandedCallers))
-            for iter292 in self.strandedCallers:
-                iter292.write(oprot)
+            for iter320 in self.strandedCallers:
+                iter320.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.doubts is not None:
             oprot.writeFieldBegin('doubts', TType.LIST, 2)
             oprot.writeListBegin(TType.STRUCT, len(self.doubts))
-            for iter293 in self.doubts:
-                iter293.write(oprot)
+            for iter321 in self.doubts:
+                iter321.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.omitted is not None:
@@ -6737,8 +7042,8 @@ class ChangeInstancesResult(object):
         if self.changedIds is not None:
             oprot.writeFieldBegin('changedIds', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.changedIds))
-            for iter294 in self.changedIds:
-                oprot.writeString(iter294.encode('utf-8') if sys.version_info[0] == 2 else iter294)
+            for iter322 in self.changedIds:
+                oprot.writeString(iter322.encode('utf-8') if sys.version_info[0] == 2 else iter322)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -6793,10 +7098,10 @@ class WithdrawnQuery(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.instanceIds = []
-                    (_etype298, _size295) = iprot.readListBegin()
-                    for _i299 in range(_size295):
-                        _elem300 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.instanceIds.append(_elem300)
+                    (_etype326, _size323) = iprot.readListBegin()
+                    for _i327 in range(_size323):
+                        _elem328 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.instanceIds.append(_elem328)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6820,8 +7125,8 @@ class WithdrawnQuery(object):
         if self.instanceIds is not None:
             oprot.writeFieldBegin('instanceIds', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.instanceIds))
-            for iter301 in self.instanceIds:
-                oprot.writeString(iter301.encode('utf-8') if sys.version_info[0] == 2 else iter301)
+            for iter329 in self.instanceIds:
+                oprot.writeString(iter329.encode('utf-8') if sys.version_info[0] == 2 else iter329)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -6989,20 +7294,20 @@ class CatalogPage(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.added = []
-                    (_etype305, _size302) = iprot.readListBegin()
-                    for _i306 in range(_size302):
-                        _elem307 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.added.append(_elem307)
+                    (_etype333, _size330) = iprot.readListBegin()
+                    for _i334 in range(_size330):
+                        _elem335 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.added.append(_elem335)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.removed = []
-                    (_etype311, _size308) = iprot.readListBegin()
-                    for _i312 in range(_size308):
-                        _elem313 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.removed.append(_elem313)
+                    (_etype339, _size336) = iprot.readListBegin()
+                    for _i340 in range(_size336):
+                        _elem341 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.removed.append(_elem341)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7040,15 +7345,15 @@ class CatalogPage(object):
         if self.added is not None:
             oprot.writeFieldBegin('added', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.added))
-            for iter314 in self.added:
-                oprot.writeString(iter314.encode('utf-8') if sys.version_info[0] == 2 else iter314)
+            for iter342 in self.added:
+                oprot.writeString(iter342.encode('utf-8') if sys.version_info[0] == 2 else iter342)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.removed is not None:
             oprot.writeFieldBegin('removed', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.removed))
-            for iter315 in self.removed:
-                oprot.writeString(iter315.encode('utf-8') if sys.version_info[0] == 2 else iter315)
+            for iter343 in self.removed:
+                oprot.writeString(iter343.encode('utf-8') if sys.version_info[0] == 2 else iter343)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.token is not None:
@@ -7123,10 +7428,10 @@ class WatchTarget(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.serviceTags = []
-                    (_etype319, _size316) = iprot.readListBegin()
-                    for _i320 in range(_size316):
-                        _elem321 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.serviceTags.append(_elem321)
+                    (_etype347, _size344) = iprot.readListBegin()
+                    for _i348 in range(_size344):
+                        _elem349 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.serviceTags.append(_elem349)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7156,8 +7461,8 @@ class WatchTarget(object):
         if self.serviceTags is not None:
             oprot.writeFieldBegin('serviceTags', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.serviceTags))
-            for iter322 in self.serviceTags:
-                oprot.writeString(iter322.encode('utf-8') if sys.version_info[0] == 2 else iter322)
+            for iter350 in self.serviceTags:
+                oprot.writeString(iter350.encode('utf-8') if sys.version_info[0] == 2 else iter350)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.semantic is not None:
@@ -7416,21 +7721,21 @@ class WatchDelta(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.ranges = []
-                    (_etype326, _size323) = iprot.readListBegin()
-                    for _i327 in range(_size323):
-                        _elem328 = RowRange()
-                        _elem328.read(iprot)
-                        self.ranges.append(_elem328)
+                    (_etype354, _size351) = iprot.readListBegin()
+                    for _i355 in range(_size351):
+                        _elem356 = RowRange()
+                        _elem356.read(iprot)
+                        self.ranges.append(_elem356)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.removed = []
-                    (_etype332, _size329) = iprot.readListBegin()
-                    for _i333 in range(_size329):
-                        _elem334 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.removed.append(_elem334)
+                    (_etype360, _size357) = iprot.readListBegin()
+                    for _i361 in range(_size357):
+                        _elem362 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.removed.append(_elem362)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7456,15 +7761,15 @@ class WatchDelta(object):
         if self.ranges is not None:
             oprot.writeFieldBegin('ranges', TType.LIST, 3)
             oprot.writeListBegin(TType.STRUCT, len(self.ranges))
-            for iter335 in self.ranges:
-                iter335.write(oprot)
+            for iter363 in self.ranges:
+                iter363.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.removed is not None:
             oprot.writeFieldBegin('removed', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.removed))
-            for iter336 in self.removed:
-                oprot.writeString(iter336.encode('utf-8') if sys.version_info[0] == 2 else iter336)
+            for iter364 in self.removed:
+                oprot.writeString(iter364.encode('utf-8') if sys.version_info[0] == 2 else iter364)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -7924,10 +8229,10 @@ class OntologyEffect(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.examples = []
-                    (_etype340, _size337) = iprot.readListBegin()
-                    for _i341 in range(_size337):
-                        _elem342 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.examples.append(_elem342)
+                    (_etype368, _size365) = iprot.readListBegin()
+                    for _i369 in range(_size365):
+                        _elem370 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.examples.append(_elem370)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7953,8 +8258,8 @@ class OntologyEffect(object):
         if self.examples is not None:
             oprot.writeFieldBegin('examples', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.examples))
-            for iter343 in self.examples:
-                oprot.writeString(iter343.encode('utf-8') if sys.version_info[0] == 2 else iter343)
+            for iter371 in self.examples:
+                oprot.writeString(iter371.encode('utf-8') if sys.version_info[0] == 2 else iter371)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -8056,40 +8361,40 @@ class ImpactChange(object):
             elif fid == 6:
                 if ftype == TType.LIST:
                     self.services = []
-                    (_etype347, _size344) = iprot.readListBegin()
-                    for _i348 in range(_size344):
-                        _elem349 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.services.append(_elem349)
+                    (_etype375, _size372) = iprot.readListBegin()
+                    for _i376 in range(_size372):
+                        _elem377 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.services.append(_elem377)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 7:
                 if ftype == TType.LIST:
                     self.tokens = []
-                    (_etype353, _size350) = iprot.readListBegin()
-                    for _i354 in range(_size350):
-                        _elem355 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tokens.append(_elem355)
+                    (_etype381, _size378) = iprot.readListBegin()
+                    for _i382 in range(_size378):
+                        _elem383 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tokens.append(_elem383)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 8:
                 if ftype == TType.LIST:
                     self.watches = []
-                    (_etype359, _size356) = iprot.readListBegin()
-                    for _i360 in range(_size356):
-                        _elem361 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.watches.append(_elem361)
+                    (_etype387, _size384) = iprot.readListBegin()
+                    for _i388 in range(_size384):
+                        _elem389 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.watches.append(_elem389)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.callers = []
-                    (_etype365, _size362) = iprot.readListBegin()
-                    for _i366 in range(_size362):
-                        _elem367 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.callers.append(_elem367)
+                    (_etype393, _size390) = iprot.readListBegin()
+                    for _i394 in range(_size390):
+                        _elem395 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.callers.append(_elem395)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8147,29 +8452,29 @@ class ImpactChange(object):
         if self.services is not None:
             oprot.writeFieldBegin('services', TType.LIST, 6)
             oprot.writeListBegin(TType.STRING, len(self.services))
-            for iter368 in self.services:
-                oprot.writeString(iter368.encode('utf-8') if sys.version_info[0] == 2 else iter368)
+            for iter396 in self.services:
+                oprot.writeString(iter396.encode('utf-8') if sys.version_info[0] == 2 else iter396)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.tokens is not None:
             oprot.writeFieldBegin('tokens', TType.LIST, 7)
             oprot.writeListBegin(TType.STRING, len(self.tokens))
-            for iter369 in self.tokens:
-                oprot.writeString(iter369.encode('utf-8') if sys.version_info[0] == 2 else iter369)
+            for iter397 in self.tokens:
+                oprot.writeString(iter397.encode('utf-8') if sys.version_info[0] == 2 else iter397)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.watches is not None:
             oprot.writeFieldBegin('watches', TType.LIST, 8)
             oprot.writeListBegin(TType.STRING, len(self.watches))
-            for iter370 in self.watches:
-                oprot.writeString(iter370.encode('utf-8') if sys.version_info[0] == 2 else iter370)
+            for iter398 in self.watches:
+                oprot.writeString(iter398.encode('utf-8') if sys.version_info[0] == 2 else iter398)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.callers is not None:
             oprot.writeFieldBegin('callers', TType.LIST, 9)
             oprot.writeListBegin(TType.STRING, len(self.callers))
-            for iter371 in self.callers:
-                oprot.writeString(iter371.encode('utf-8') if sys.version_info[0] == 2 else iter371)
+            for iter399 in self.callers:
+                oprot.writeString(iter399.encode('utf-8') if sys.version_info[0] == 2 else iter399)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.omitted is not None:
@@ -8259,11 +8564,11 @@ class OntologyImpact(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.changes = []
-                    (_etype375, _size372) = iprot.readListBegin()
-                    for _i376 in range(_size372):
-                        _elem377 = ImpactChange()
-                        _elem377.read(iprot)
-                        self.changes.append(_elem377)
+                    (_etype403, _size400) = iprot.readListBegin()
+                    for _i404 in range(_size400):
+                        _elem405 = ImpactChange()
+                        _elem405.read(iprot)
+                        self.changes.append(_elem405)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8280,10 +8585,10 @@ class OntologyImpact(object):
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.incomplete = []
-                    (_etype381, _size378) = iprot.readListBegin()
-                    for _i382 in range(_size378):
-                        _elem383 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.incomplete.append(_elem383)
+                    (_etype409, _size406) = iprot.readListBegin()
+                    for _i410 in range(_size406):
+                        _elem411 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.incomplete.append(_elem411)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8305,8 +8610,8 @@ class OntologyImpact(object):
         if self.changes is not None:
             oprot.writeFieldBegin('changes', TType.LIST, 2)
             oprot.writeListBegin(TType.STRUCT, len(self.changes))
-            for iter384 in self.changes:
-                iter384.write(oprot)
+            for iter412 in self.changes:
+                iter412.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.omitted is not None:
@@ -8320,8 +8625,8 @@ class OntologyImpact(object):
         if self.incomplete is not None:
             oprot.writeFieldBegin('incomplete', TType.LIST, 5)
             oprot.writeListBegin(TType.STRING, len(self.incomplete))
-            for iter385 in self.incomplete:
-                oprot.writeString(iter385.encode('utf-8') if sys.version_info[0] == 2 else iter385)
+            for iter413 in self.incomplete:
+                oprot.writeString(iter413.encode('utf-8') if sys.version_info[0] == 2 else iter413)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -8390,10 +8695,10 @@ class OntologyReceipt(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.warnings = []
-                    (_etype389, _size386) = iprot.readListBegin()
-                    for _i390 in range(_size386):
-                        _elem391 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.warnings.append(_elem391)
+                    (_etype417, _size414) = iprot.readListBegin()
+                    for _i418 in range(_size414):
+                        _elem419 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.warnings.append(_elem419)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8432,8 +8737,8 @@ class OntologyReceipt(object):
         if self.warnings is not None:
             oprot.writeFieldBegin('warnings', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.warnings))
-            for iter392 in self.warnings:
-                oprot.writeString(iter392.encode('utf-8') if sys.version_info[0] == 2 else iter392)
+            for iter420 in self.warnings:
+                oprot.writeString(iter420.encode('utf-8') if sys.version_info[0] == 2 else iter420)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.effect is not None:
@@ -8562,10 +8867,10 @@ class ChangeOntologyQuery(object):
             elif fid == 11:
                 if ftype == TType.LIST:
                     self.ignoreCallers = []
-                    (_etype396, _size393) = iprot.readListBegin()
-                    for _i397 in range(_size393):
-                        _elem398 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.ignoreCallers.append(_elem398)
+                    (_etype424, _size421) = iprot.readListBegin()
+                    for _i425 in range(_size421):
+                        _elem426 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.ignoreCallers.append(_elem426)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8624,8 +8929,8 @@ class ChangeOntologyQuery(object):
         if self.ignoreCallers is not None:
             oprot.writeFieldBegin('ignoreCallers', TType.LIST, 11)
             oprot.writeListBegin(TType.STRING, len(self.ignoreCallers))
-            for iter399 in self.ignoreCallers:
-                oprot.writeString(iter399.encode('utf-8') if sys.version_info[0] == 2 else iter399)
+            for iter427 in self.ignoreCallers:
+                oprot.writeString(iter427.encode('utf-8') if sys.version_info[0] == 2 else iter427)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.allowIncomplete is not None:
@@ -8908,10 +9213,10 @@ class FormerName(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.services = []
-                    (_etype403, _size400) = iprot.readListBegin()
-                    for _i404 in range(_size400):
-                        _elem405 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.services.append(_elem405)
+                    (_etype431, _size428) = iprot.readListBegin()
+                    for _i432 in range(_size428):
+                        _elem433 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.services.append(_elem433)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8933,8 +9238,8 @@ class FormerName(object):
         if self.services is not None:
             oprot.writeFieldBegin('services', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.services))
-            for iter406 in self.services:
-                oprot.writeString(iter406.encode('utf-8') if sys.version_info[0] == 2 else iter406)
+            for iter434 in self.services:
+                oprot.writeString(iter434.encode('utf-8') if sys.version_info[0] == 2 else iter434)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -9009,30 +9314,30 @@ class ConceptSummary(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.synonyms = []
-                    (_etype410, _size407) = iprot.readListBegin()
-                    for _i411 in range(_size407):
-                        _elem412 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.synonyms.append(_elem412)
+                    (_etype438, _size435) = iprot.readListBegin()
+                    for _i439 in range(_size435):
+                        _elem440 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.synonyms.append(_elem440)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.parents = []
-                    (_etype416, _size413) = iprot.readListBegin()
-                    for _i417 in range(_size413):
-                        _elem418 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.parents.append(_elem418)
+                    (_etype444, _size441) = iprot.readListBegin()
+                    for _i445 in range(_size441):
+                        _elem446 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.parents.append(_elem446)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.children = []
-                    (_etype422, _size419) = iprot.readListBegin()
-                    for _i423 in range(_size419):
-                        _elem424 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.children.append(_elem424)
+                    (_etype450, _size447) = iprot.readListBegin()
+                    for _i451 in range(_size447):
+                        _elem452 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.children.append(_elem452)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9054,11 +9359,11 @@ class ConceptSummary(object):
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.was = []
-                    (_etype428, _size425) = iprot.readListBegin()
-                    for _i429 in range(_size425):
-                        _elem430 = FormerName()
-                        _elem430.read(iprot)
-                        self.was.append(_elem430)
+                    (_etype456, _size453) = iprot.readListBegin()
+                    for _i457 in range(_size453):
+                        _elem458 = FormerName()
+                        _elem458.read(iprot)
+                        self.was.append(_elem458)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9084,22 +9389,22 @@ class ConceptSummary(object):
         if self.synonyms is not None:
             oprot.writeFieldBegin('synonyms', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.synonyms))
-            for iter431 in self.synonyms:
-                oprot.writeString(iter431.encode('utf-8') if sys.version_info[0] == 2 else iter431)
+            for iter459 in self.synonyms:
+                oprot.writeString(iter459.encode('utf-8') if sys.version_info[0] == 2 else iter459)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.parents is not None:
             oprot.writeFieldBegin('parents', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.parents))
-            for iter432 in self.parents:
-                oprot.writeString(iter432.encode('utf-8') if sys.version_info[0] == 2 else iter432)
+            for iter460 in self.parents:
+                oprot.writeString(iter460.encode('utf-8') if sys.version_info[0] == 2 else iter460)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.children is not None:
             oprot.writeFieldBegin('children', TType.LIST, 5)
             oprot.writeListBegin(TType.STRING, len(self.children))
-            for iter433 in self.children:
-                oprot.writeString(iter433.encode('utf-8') if sys.version_info[0] == 2 else iter433)
+            for iter461 in self.children:
+                oprot.writeString(iter461.encode('utf-8') if sys.version_info[0] == 2 else iter461)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.childCount is not None:
@@ -9117,8 +9422,8 @@ class ConceptSummary(object):
         if self.was is not None:
             oprot.writeFieldBegin('was', TType.LIST, 9)
             oprot.writeListBegin(TType.STRUCT, len(self.was))
-            for iter434 in self.was:
-                iter434.write(oprot)
+            for iter462 in self.was:
+                iter462.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -9181,11 +9486,11 @@ class ConceptList(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.concepts = []
-                    (_etype438, _size435) = iprot.readListBegin()
-                    for _i439 in range(_size435):
-                        _elem440 = ConceptSummary()
-                        _elem440.read(iprot)
-                        self.concepts.append(_elem440)
+                    (_etype466, _size463) = iprot.readListBegin()
+                    for _i467 in range(_size463):
+                        _elem468 = ConceptSummary()
+                        _elem468.read(iprot)
+                        self.concepts.append(_elem468)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9218,8 +9523,8 @@ class ConceptList(object):
         if self.concepts is not None:
             oprot.writeFieldBegin('concepts', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.concepts))
-            for iter441 in self.concepts:
-                iter441.write(oprot)
+            for iter469 in self.concepts:
+                iter469.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.total is not None:
@@ -9387,40 +9692,40 @@ class TokenLimits(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.names = []
-                    (_etype445, _size442) = iprot.readListBegin()
-                    for _i446 in range(_size442):
-                        _elem447 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.names.append(_elem447)
+                    (_etype473, _size470) = iprot.readListBegin()
+                    for _i474 in range(_size470):
+                        _elem475 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.names.append(_elem475)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.namePrefixes = []
-                    (_etype451, _size448) = iprot.readListBegin()
-                    for _i452 in range(_size448):
-                        _elem453 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.namePrefixes.append(_elem453)
+                    (_etype479, _size476) = iprot.readListBegin()
+                    for _i480 in range(_size476):
+                        _elem481 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.namePrefixes.append(_elem481)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.tagPrefixes = []
-                    (_etype457, _size454) = iprot.readListBegin()
-                    for _i458 in range(_size454):
-                        _elem459 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tagPrefixes.append(_elem459)
+                    (_etype485, _size482) = iprot.readListBegin()
+                    for _i486 in range(_size482):
+                        _elem487 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tagPrefixes.append(_elem487)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.concepts = []
-                    (_etype463, _size460) = iprot.readListBegin()
-                    for _i464 in range(_size460):
-                        _elem465 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.concepts.append(_elem465)
+                    (_etype491, _size488) = iprot.readListBegin()
+                    for _i492 in range(_size488):
+                        _elem493 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.concepts.append(_elem493)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9438,29 +9743,29 @@ class TokenLimits(object):
         if self.names is not None:
             oprot.writeFieldBegin('names', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.names))
-            for iter466 in self.names:
-                oprot.writeString(iter466.encode('utf-8') if sys.version_info[0] == 2 else iter466)
+            for iter494 in self.names:
+                oprot.writeString(iter494.encode('utf-8') if sys.version_info[0] == 2 else iter494)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.namePrefixes is not None:
             oprot.writeFieldBegin('namePrefixes', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.namePrefixes))
-            for iter467 in self.namePrefixes:
-                oprot.writeString(iter467.encode('utf-8') if sys.version_info[0] == 2 else iter467)
+            for iter495 in self.namePrefixes:
+                oprot.writeString(iter495.encode('utf-8') if sys.version_info[0] == 2 else iter495)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.tagPrefixes is not None:
             oprot.writeFieldBegin('tagPrefixes', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.tagPrefixes))
-            for iter468 in self.tagPrefixes:
-                oprot.writeString(iter468.encode('utf-8') if sys.version_info[0] == 2 else iter468)
+            for iter496 in self.tagPrefixes:
+                oprot.writeString(iter496.encode('utf-8') if sys.version_info[0] == 2 else iter496)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.concepts is not None:
             oprot.writeFieldBegin('concepts', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.concepts))
-            for iter469 in self.concepts:
-                oprot.writeString(iter469.encode('utf-8') if sys.version_info[0] == 2 else iter469)
+            for iter497 in self.concepts:
+                oprot.writeString(iter497.encode('utf-8') if sys.version_info[0] == 2 else iter497)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -9513,10 +9818,10 @@ class TokenRule(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.scopes = []
-                    (_etype473, _size470) = iprot.readListBegin()
-                    for _i474 in range(_size470):
-                        _elem475 = iprot.readI32()
-                        self.scopes.append(_elem475)
+                    (_etype501, _size498) = iprot.readListBegin()
+                    for _i502 in range(_size498):
+                        _elem503 = iprot.readI32()
+                        self.scopes.append(_elem503)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9529,20 +9834,20 @@ class TokenRule(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.namespaces = []
-                    (_etype479, _size476) = iprot.readListBegin()
-                    for _i480 in range(_size476):
-                        _elem481 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.namespaces.append(_elem481)
+                    (_etype507, _size504) = iprot.readListBegin()
+                    for _i508 in range(_size504):
+                        _elem509 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.namespaces.append(_elem509)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.tags = []
-                    (_etype485, _size482) = iprot.readListBegin()
-                    for _i486 in range(_size482):
-                        _elem487 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tags.append(_elem487)
+                    (_etype513, _size510) = iprot.readListBegin()
+                    for _i514 in range(_size510):
+                        _elem515 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tags.append(_elem515)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9560,8 +9865,8 @@ class TokenRule(object):
         if self.scopes is not None:
             oprot.writeFieldBegin('scopes', TType.LIST, 1)
             oprot.writeListBegin(TType.I32, len(self.scopes))
-            for iter488 in self.scopes:
-                oprot.writeI32(iter488)
+            for iter516 in self.scopes:
+                oprot.writeI32(iter516)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limits is not None:
@@ -9571,15 +9876,15 @@ class TokenRule(object):
         if self.namespaces is not None:
             oprot.writeFieldBegin('namespaces', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.namespaces))
-            for iter489 in self.namespaces:
-                oprot.writeString(iter489.encode('utf-8') if sys.version_info[0] == 2 else iter489)
+            for iter517 in self.namespaces:
+                oprot.writeString(iter517.encode('utf-8') if sys.version_info[0] == 2 else iter517)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.tags is not None:
             oprot.writeFieldBegin('tags', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.tags))
-            for iter490 in self.tags:
-                oprot.writeString(iter490.encode('utf-8') if sys.version_info[0] == 2 else iter490)
+            for iter518 in self.tags:
+                oprot.writeString(iter518.encode('utf-8') if sys.version_info[0] == 2 else iter518)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -9636,10 +9941,10 @@ class TokenQuery(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.scopes = []
-                    (_etype494, _size491) = iprot.readListBegin()
-                    for _i495 in range(_size491):
-                        _elem496 = iprot.readI32()
-                        self.scopes.append(_elem496)
+                    (_etype522, _size519) = iprot.readListBegin()
+                    for _i523 in range(_size519):
+                        _elem524 = iprot.readI32()
+                        self.scopes.append(_elem524)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9662,11 +9967,11 @@ class TokenQuery(object):
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.rules = []
-                    (_etype500, _size497) = iprot.readListBegin()
-                    for _i501 in range(_size497):
-                        _elem502 = TokenRule()
-                        _elem502.read(iprot)
-                        self.rules.append(_elem502)
+                    (_etype528, _size525) = iprot.readListBegin()
+                    for _i529 in range(_size525):
+                        _elem530 = TokenRule()
+                        _elem530.read(iprot)
+                        self.rules.append(_elem530)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9690,8 +9995,8 @@ class TokenQuery(object):
         if self.scopes is not None:
             oprot.writeFieldBegin('scopes', TType.LIST, 1)
             oprot.writeListBegin(TType.I32, len(self.scopes))
-            for iter503 in self.scopes:
-                oprot.writeI32(iter503)
+            for iter531 in self.scopes:
+                oprot.writeI32(iter531)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limits is not None:
@@ -9709,8 +10014,8 @@ class TokenQuery(object):
         if self.rules is not None:
             oprot.writeFieldBegin('rules', TType.LIST, 5)
             oprot.writeListBegin(TType.STRUCT, len(self.rules))
-            for iter504 in self.rules:
-                iter504.write(oprot)
+            for iter532 in self.rules:
+                iter532.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -9787,10 +10092,10 @@ class TokenInfo(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.scopes = []
-                    (_etype508, _size505) = iprot.readListBegin()
-                    for _i509 in range(_size505):
-                        _elem510 = iprot.readI32()
-                        self.scopes.append(_elem510)
+                    (_etype536, _size533) = iprot.readListBegin()
+                    for _i537 in range(_size533):
+                        _elem538 = iprot.readI32()
+                        self.scopes.append(_elem538)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9828,11 +10133,11 @@ class TokenInfo(object):
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.rules = []
-                    (_etype514, _size511) = iprot.readListBegin()
-                    for _i515 in range(_size511):
-                        _elem516 = TokenRule()
-                        _elem516.read(iprot)
-                        self.rules.append(_elem516)
+                    (_etype542, _size539) = iprot.readListBegin()
+                    for _i543 in range(_size539):
+                        _elem544 = TokenRule()
+                        _elem544.read(iprot)
+                        self.rules.append(_elem544)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9864,8 +10169,8 @@ class TokenInfo(object):
         if self.scopes is not None:
             oprot.writeFieldBegin('scopes', TType.LIST, 2)
             oprot.writeListBegin(TType.I32, len(self.scopes))
-            for iter517 in self.scopes:
-                oprot.writeI32(iter517)
+            for iter545 in self.scopes:
+                oprot.writeI32(iter545)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limits is not None:
@@ -9895,8 +10200,8 @@ class TokenInfo(object):
         if self.rules is not None:
             oprot.writeFieldBegin('rules', TType.LIST, 9)
             oprot.writeListBegin(TType.STRUCT, len(self.rules))
-            for iter518 in self.rules:
-                iter518.write(oprot)
+            for iter546 in self.rules:
+                iter546.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.lastUsedMillis is not None:
@@ -9974,10 +10279,10 @@ class NewToken(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.warnings = []
-                    (_etype522, _size519) = iprot.readListBegin()
-                    for _i523 in range(_size519):
-                        _elem524 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.warnings.append(_elem524)
+                    (_etype550, _size547) = iprot.readListBegin()
+                    for _i551 in range(_size547):
+                        _elem552 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.warnings.append(_elem552)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10003,8 +10308,8 @@ class NewToken(object):
         if self.warnings is not None:
             oprot.writeFieldBegin('warnings', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.warnings))
-            for iter525 in self.warnings:
-                oprot.writeString(iter525.encode('utf-8') if sys.version_info[0] == 2 else iter525)
+            for iter553 in self.warnings:
+                oprot.writeString(iter553.encode('utf-8') if sys.version_info[0] == 2 else iter553)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -10137,10 +10442,10 @@ class NamespaceDefinition(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.fallback = []
-                    (_etype529, _size526) = iprot.readListBegin()
-                    for _i530 in range(_size526):
-                        _elem531 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.fallback.append(_elem531)
+                    (_etype557, _size554) = iprot.readListBegin()
+                    for _i558 in range(_size554):
+                        _elem559 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.fallback.append(_elem559)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10167,8 +10472,8 @@ class NamespaceDefinition(object):
         if self.fallback is not None:
             oprot.writeFieldBegin('fallback', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.fallback))
-            for iter532 in self.fallback:
-                oprot.writeString(iter532.encode('utf-8') if sys.version_info[0] == 2 else iter532)
+            for iter560 in self.fallback:
+                oprot.writeString(iter560.encode('utf-8') if sys.version_info[0] == 2 else iter560)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.instancesMax is not None:
@@ -10542,11 +10847,11 @@ class PersistentListing(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.registrations = []
-                    (_etype536, _size533) = iprot.readListBegin()
-                    for _i537 in range(_size533):
-                        _elem538 = RegisterQuery()
-                        _elem538.read(iprot)
-                        self.registrations.append(_elem538)
+                    (_etype564, _size561) = iprot.readListBegin()
+                    for _i565 in range(_size561):
+                        _elem566 = RegisterQuery()
+                        _elem566.read(iprot)
+                        self.registrations.append(_elem566)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10569,8 +10874,8 @@ class PersistentListing(object):
         if self.registrations is not None:
             oprot.writeFieldBegin('registrations', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.registrations))
-            for iter539 in self.registrations:
-                iter539.write(oprot)
+            for iter567 in self.registrations:
+                iter567.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.nextCursor is not None:
@@ -10631,21 +10936,21 @@ class AdminState(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.tokens = []
-                    (_etype543, _size540) = iprot.readListBegin()
-                    for _i544 in range(_size540):
-                        _elem545 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tokens.append(_elem545)
+                    (_etype571, _size568) = iprot.readListBegin()
+                    for _i572 in range(_size568):
+                        _elem573 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tokens.append(_elem573)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.overrides = []
-                    (_etype549, _size546) = iprot.readListBegin()
-                    for _i550 in range(_size546):
-                        _elem551 = StatusQuery()
-                        _elem551.read(iprot)
-                        self.overrides.append(_elem551)
+                    (_etype577, _size574) = iprot.readListBegin()
+                    for _i578 in range(_size574):
+                        _elem579 = StatusQuery()
+                        _elem579.read(iprot)
+                        self.overrides.append(_elem579)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10657,22 +10962,22 @@ class AdminState(object):
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.weights = []
-                    (_etype555, _size552) = iprot.readListBegin()
-                    for _i556 in range(_size552):
-                        _elem557 = WeightQuery()
-                        _elem557.read(iprot)
-                        self.weights.append(_elem557)
+                    (_etype583, _size580) = iprot.readListBegin()
+                    for _i584 in range(_size580):
+                        _elem585 = WeightQuery()
+                        _elem585.read(iprot)
+                        self.weights.append(_elem585)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 5:
                 if ftype == TType.MAP:
                     self.serviceNames = {}
-                    (_ktype559, _vtype560, _size558) = iprot.readMapBegin()
-                    for _i562 in range(_size558):
-                        _key563 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        _val564 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.serviceNames[_key563] = _val564
+                    (_ktype587, _vtype588, _size586) = iprot.readMapBegin()
+                    for _i590 in range(_size586):
+                        _key591 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        _val592 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.serviceNames[_key591] = _val592
                     iprot.readMapEnd()
                 else:
                     iprot.skip(ftype)
@@ -10690,15 +10995,15 @@ class AdminState(object):
         if self.tokens is not None:
             oprot.writeFieldBegin('tokens', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.tokens))
-            for iter565 in self.tokens:
-                oprot.writeString(iter565.encode('utf-8') if sys.version_info[0] == 2 else iter565)
+            for iter593 in self.tokens:
+                oprot.writeString(iter593.encode('utf-8') if sys.version_info[0] == 2 else iter593)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.overrides is not None:
             oprot.writeFieldBegin('overrides', TType.LIST, 2)
             oprot.writeListBegin(TType.STRUCT, len(self.overrides))
-            for iter566 in self.overrides:
-                iter566.write(oprot)
+            for iter594 in self.overrides:
+                iter594.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.nextCursor is not None:
@@ -10708,16 +11013,16 @@ class AdminState(object):
         if self.weights is not None:
             oprot.writeFieldBegin('weights', TType.LIST, 4)
             oprot.writeListBegin(TType.STRUCT, len(self.weights))
-            for iter567 in self.weights:
-                iter567.write(oprot)
+            for iter595 in self.weights:
+                iter595.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.serviceNames is not None:
             oprot.writeFieldBegin('serviceNames', TType.MAP, 5)
             oprot.writeMapBegin(TType.STRING, TType.STRING, len(self.serviceNames))
-            for kiter568, viter569 in self.serviceNames.items():
-                oprot.writeString(kiter568.encode('utf-8') if sys.version_info[0] == 2 else kiter568)
-                oprot.writeString(viter569.encode('utf-8') if sys.version_info[0] == 2 else viter569)
+            for kiter596, viter597 in self.serviceNames.items():
+                oprot.writeString(kiter596.encode('utf-8') if sys.version_info[0] == 2 else kiter596)
+                oprot.writeString(viter597.encode('utf-8') if sys.version_info[0] == 2 else viter597)
             oprot.writeMapEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -10987,10 +11292,10 @@ class NodeStatus(object):
             elif fid == 10:
                 if ftype == TType.LIST:
                     self.voters = []
-                    (_etype573, _size570) = iprot.readListBegin()
-                    for _i574 in range(_size570):
-                        _elem575 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.voters.append(_elem575)
+                    (_etype601, _size598) = iprot.readListBegin()
+                    for _i602 in range(_size598):
+                        _elem603 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.voters.append(_elem603)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -11049,8 +11354,8 @@ class NodeStatus(object):
         if self.voters is not None:
             oprot.writeFieldBegin('voters', TType.LIST, 10)
             oprot.writeListBegin(TType.STRING, len(self.voters))
-            for iter576 in self.voters:
-                oprot.writeString(iter576.encode('utf-8') if sys.version_info[0] == 2 else iter576)
+            for iter604 in self.voters:
+                oprot.writeString(iter604.encode('utf-8') if sys.version_info[0] == 2 else iter604)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.pingMillis is not None:
@@ -11630,6 +11935,33 @@ CallerInfo.thrift_spec = (
     (10, TType.BOOL, 'unmet', None, None, ),  # 10
     (11, TType.BOOL, 'interactive', None, None, ),  # 11
     (12, TType.BOOL, 'monitor', None, None, ),  # 12
+    (13, TType.BOOL, 'infers', None, None, ),  # 13
+)
+all_structs.append(ReportedSelection)
+ReportedSelection.thrift_spec = (
+    None,  # 0
+    (1, TType.I64, 'questionId', None, None, ),  # 1
+    (2, TType.I64, 'valuesId', None, None, ),  # 2
+    (3, TType.STRING, 'question', 'UTF8', None, ),  # 3
+    (4, TType.STRING, 'boundValues', 'UTF8', None, ),  # 4
+    (5, TType.STRUCT, 'semantic', [SemanticQuery, None], None, ),  # 5
+    (6, TType.LIST, 'tags', (TType.STRING, 'UTF8', False), None, ),  # 6
+    (7, TType.LIST, 'terms', (TType.STRING, 'UTF8', False), None, ),  # 7
+    (8, TType.LIST, 'judged', (TType.I64, None, False), None, ),  # 8
+)
+all_structs.append(ReportSelectionQuery)
+ReportSelectionQuery.thrift_spec = (
+    None,  # 0
+    (1, TType.STRUCT, 'selection', [ReportedSelection, None], None, ),  # 1
+    (2, TType.LIST, 'services', (TType.STRING, 'UTF8', False), None, ),  # 2
+    (3, TType.I64, 'idleMillis', None, None, ),  # 3
+    (4, TType.I64, 'atMillis', None, None, ),  # 4
+    None,  # 5
+    None,  # 6
+    None,  # 7
+    None,  # 8
+    None,  # 9
+    (10, TType.STRUCT, 'context', [CallContext, None], None, ),  # 10
 )
 all_structs.append(CallersResult)
 CallersResult.thrift_spec = (

@@ -847,6 +847,9 @@ struct LookupQuestion {
   8: optional string vipKind
   /** The named port of a DNS question. */
   9: optional string port
+  /** The report of a caller that infers. The fields above then hold a similar lookup, for earlier releases. */
+  10: optional tagbahn.ReportedSelection selection
+  11: optional i64 selectedMillis
 }
 
 struct LookupRow {

@@ -718,6 +718,38 @@ struct CallerInfo {
   11: required bool interactive
   /** The caller only observes instances, so it blocks no change and is never unmet. */
   12: optional bool monitor
+  /** The caller selects hosts with its own reasoner or SPARQL, so `services` follows from its last report. */
+  13: optional bool infers
+}
+
+/** What a client's own reasoning selects for one question. The first five fields identify the question. */
+struct ReportedSelection {
+  /** A digest of the reasoning and the query, without its values. */
+  1: required i64 questionId
+  /** A digest of the values that are bound. */
+  2: required i64 valuesId
+  /** For people, like `boundValues`: one line of at most 1000 characters. */
+  3: required string question
+  4: required string boundValues
+  /** Present if the caller also selects whatever the registry finds for this query. */
+  5: optional SemanticQuery semantic
+  /** The providers' tags in canonical spelling, before any limit. At most 200 and 20 KiB, like `terms`. */
+  6: required list<string> tags
+  /** The IRIs in the caller's rules and SPARQL, or a single `*` if there are too many. */
+  7: required list<string> terms
+  /** A Bloom filter of the descriptions that the caller has read, of at most 512 words. Empty if it reads none. */
+  8: required list<i64> judged
+}
+
+struct ReportSelectionQuery {
+  1: required ReportedSelection selection
+  /** Up to 8 services that get the caller's calls. Empty if it has no host to call. */
+  2: required list<string> services
+  /** The time since the application last asked. Default 0. */
+  3: optional i64 idleMillis
+  /** Orders the reports: an earlier result of `reportSelection` plus the time since. Default: the node's time. */
+  4: optional i64 atMillis
+  10: optional CallContext context
 }
 
 struct CallersResult {
@@ -1281,6 +1313,10 @@ service Discovery {
 
   /** Lists who has looked up or watched what, at any node, in the last 35 days. */
   CallersResult listCallers(1: required CallersQuery query)
+    throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+
+  /** Replaces the caller's last report for a question in the record of callers. Returns the node's time in milliseconds. */
+  i64 reportSelection(1: required ReportSelectionQuery query)
     throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
   /** Returns the tags that match a pattern under the cluster's ontologies, with their live instances. */

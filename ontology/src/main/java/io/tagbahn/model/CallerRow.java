@@ -17,6 +17,7 @@ import java.util.List;
  * @param unmet whether the caller has found instances before, and has asked since they went or holds a watch
  * @param interactive whether a person asked, with the command line or the console
  * @param monitor whether the caller only observes instances, so that it blocks no change and is never unmet
+ * @param infers whether the caller selects hosts with its own reasoner or SPARQL, and reports what it selects
  * @hidden
  */
 @Internal
@@ -33,7 +34,8 @@ public record CallerRow(
         boolean watching,
         boolean unmet,
         boolean interactive,
-        boolean monitor) {
+        boolean monitor,
+        boolean infers) {
 
     /** The query of a whole listing. */
     public static final String EVERYTHING = "*";
@@ -46,33 +48,5 @@ public record CallerRow(
     public CallerRow {
         services = List.copyOf(services);
         unavailableServices = List.copyOf(unavailableServices);
-    }
-
-    /** Creates a row whose caller is no monitor. */
-    public CallerRow(
-            String caller,
-            Namespace namespace,
-            String api,
-            String query,
-            List<String> services,
-            List<String> unavailableServices,
-            int servicesOmitted,
-            long lastSeenMillis,
-            boolean watching,
-            boolean unmet,
-            boolean interactive) {
-        this(
-                caller,
-                namespace,
-                api,
-                query,
-                services,
-                unavailableServices,
-                servicesOmitted,
-                lastSeenMillis,
-                watching,
-                unmet,
-                interactive,
-                false);
     }
 }

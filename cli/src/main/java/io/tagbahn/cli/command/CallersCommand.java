@@ -163,7 +163,10 @@ public final class CallersCommand implements Callable<Integer> {
         rows.add(List.of("CALLER", "NAMESPACE", "INTERFACE", "QUERY", "LAST-SEEN", "FINDS"));
         for (CallerRow row : found.callers()) {
             rows.add(List.of(
-                    row.caller() + (row.interactive() ? " (person)" : "") + (row.monitor() ? " (monitor)" : ""),
+                    row.caller()
+                            + (row.interactive() ? " (person)" : "")
+                            + (row.monitor() ? " (monitor)" : "")
+                            + (row.infers() ? " (infers)" : ""),
                     row.namespace().name(),
                     row.api(),
                     row.query(),
@@ -234,6 +237,7 @@ public final class CallersCommand implements Callable<Integer> {
             object.addProperty("unmet", row.unmet());
             object.addProperty("interactive", row.interactive());
             object.addProperty("monitor", row.monitor());
+            object.addProperty("infers", row.infers());
             array.add(object);
         }
         return array;

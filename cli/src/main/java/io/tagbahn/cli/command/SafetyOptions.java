@@ -113,8 +113,9 @@ final class SafetyOptions {
         }
         stranded.stream()
                 .limit(CALLERS_SHOWN_MAX)
-                .forEach(row -> environment.printHint(row.caller() + " in " + row.namespace() + " asks for "
-                        + row.query() + " (" + row.api() + ", " + CallersCommand.lastSeen(row) + ")"));
+                .forEach(row -> environment.printHint(
+                        row.caller() + " in " + row.namespace() + " asks for " + row.query() + " (" + row.api()
+                                + (row.infers() ? ", infers, " : ", ") + CallersCommand.lastSeen(row) + ")"));
         int more = Math.max(0, stranded.size() - CALLERS_SHOWN_MAX) + verdict.omitted();
         if (more > 0) {
             environment.printHint("'tagbahn callers' lists " + more + " more");

@@ -126,6 +126,11 @@ public final class Principal {
         return new Principal(identity, fallback, covering, allowing);
     }
 
+    /** Returns this caller as if it had named its namespace, and had not reached it through a fallback list. */
+    public Principal withoutFallback() {
+        return new Principal(identity, namespace);
+    }
+
     /** Returns this caller with the rule that applies to everyone added to its own. */
     Principal withAnonymous(TokenRule anonymous) {
         return new Principal(new Identity(id(), token(), rules(), anonymous), namespace);

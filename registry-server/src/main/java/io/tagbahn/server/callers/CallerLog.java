@@ -4,7 +4,9 @@ package io.tagbahn.server.callers;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Origin.Family;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Where;
+import io.tagbahn.semantics.SelectionReport;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -45,6 +48,9 @@ public final class CallerLog {
     /** The services of a query's results are extracted at most this often, because a result may be large. */
     private static final long FOUND_INTERVAL_MILLIS = 1_000;
 
+    /** How far ahead of this node's clock a report may be dated. A wrong clock then delays its replacement by at most this time. */
+    private static final long REPORT_LEAD_MILLIS = 60_000;
+
     private static final int ROWS_PER_PAGE = 4_000;
     private static final long PAGE_BYTES = 2 << 20;
 
@@ -66,6 +72,7 @@ public final class CallerLog {
 
     private final Map<Row, Row> rows = new ConcurrentHashMap<>();
     private final RowIndex index = new RowIndex();
+    private final ValueRows values = new ValueRows();
     /** One copy of each caller, topic and list of services. */
     private final Map<Object, Object> parts = new ConcurrentHashMap<>();
 
@@ -181,9 +188,28 @@ public final class CallerLog {
         }
     }
 
+    /** Records the report of a caller that infers, unless this node has a newer one. */
+    public void reported(CallerIdentity sender, int network, SelectionReport.Delivery delivery) {
+        long nowMillis = nowMillis();
+        CallerIdentity caller = named(sender, nowMillis);
+        Function<SelectionReport, Row> keyOf =
+                report -> key(caller, new RecordedQuery.Inferred(report, 0).key(), network, nowMillis);
+        SelectionReport report = values.fit(caller, delivery.report(), each -> rows.containsKey(keyOf.apply(each)));
+        long atMillis = Math.min(delivery.atMillis().orElse(nowMillis), nowMillis + REPORT_LEAD_MILLIS);
+        Row key = keyOf.apply(report);
+        key.report(new RecordedQuery.Inferred(report, atMillis));
+        key.topic.found(delivery.services().stream().map(ServiceName::value).toList());
+        key.topic.foundMillis = nowMillis;
+        key.answered(!delivery.services().isEmpty());
+        add(key, nowMillis - delivery.idle().toMillis(), key.isMiss(nowMillis));
+    }
+
     /** Notes that an operator has knowingly left these callers without an instance. The rows may be those of other nodes. */
     public void waive(List<RecordedLookup> lookups) {
         lookups.forEach(lookup -> add(lookup).waived(nowMillis()));
+        if (!lookups.isEmpty()) {
+            hasNewRows.set(true);
+        }
     }
 
     private Row row(CallerIdentity caller, RecordedQuery query, int network, LookupOutcome ifNew) {
@@ -271,11 +297,10 @@ public final class CallerLog {
     /** Adds a row if there is room. Otherwise it returns one that is not in the log. */
     private Row add(Row key, long lastSeenMillis, boolean isMiss) {
         Namespace namespace = key.topic.namespace;
-        if (!hasRoom(
-                namespace,
-                isMiss
-                        && !(parts.get(key.topic) instanceof Topic known
-                                && !known.found().isEmpty()))) {
+        boolean hasNeverFound = isMiss
+                && !(parts.get(key.topic) instanceof Topic known
+                        && !known.found().isEmpty());
+        if (!hasRoom(namespace, hasNeverFound) && !rows.containsKey(key)) {
             if (!isMiss) {
                 dropped(namespace, lastSeenMillis);
             }
@@ -293,20 +318,26 @@ public final class CallerLog {
         added.seen(lastSeenMillis);
         added.outcome(key.outcome());
         added.family(key.family());
+        added.report(key.query());
         Row earlier = rows.putIfAbsent(added, added);
-        hasNewRows.set(true);
         if (earlier != null) {
-            earlier.outcome(
-                    lastSeenMillis >= earlier.lastSeenMillis(nowMillis())
-                            ? earlier.outcome().then(key.outcome())
-                            : key.outcome().then(earlier.outcome()));
-            earlier.seen(lastSeenMillis);
-            earlier.alsoAskedFor(key.family());
+            List<String> tagsBefore = reportedTags(earlier);
+            charge(namespace, earlier.merge(added, nowMillis()));
+            boolean isRepeatedReport = !tagsBefore.isEmpty() && tagsBefore.equals(reportedTags(earlier));
+            (isRepeatedReport ? hasNewTimes : hasNewRows).set(true);
             return earlier;
         }
+        hasNewRows.set(true);
         index.add(added);
-        charge(namespace, Footprint.ROW);
+        values.add(added);
+        charge(namespace, Footprint.ofRow(added.query()));
         return added;
+    }
+
+    private static List<String> reportedTags(Row row) {
+        return row.query() instanceof RecordedQuery.Inferred inferred
+                ? inferred.report().tags()
+                : List.of();
     }
 
     /** Half of the reserve above {@link #fullBytes} is for the namespaces that have less than an equal share. */
@@ -354,12 +385,14 @@ public final class CallerLog {
 
     private Row add(RecordedLookup lookup) {
         CallerIdentity caller = lookup.caller();
-        Topic topic = new Topic(caller.namespace(), caller.fallback(), lookup.query());
+        Topic topic =
+                new Topic(caller.namespace(), caller.fallback(), lookup.query().key());
         topic.found(lookup.lastFound());
         topic.foundMillis = lookup.foundMillis();
         Row key = new Row(caller, topic, lookup.network(), lookup.firstSeenMillis());
         key.outcome(lookup.outcome());
         key.family(lookup.family());
+        key.report(lookup.query());
         Row row = add(key, lookup.lastSeenMillis(), key.isMiss(nowMillis()));
         row.waived(lookup.waivedMillis());
         return row;
@@ -375,6 +408,7 @@ public final class CallerLog {
         long bytesBefore = bytes.get();
         boolean hasExpired = rows.keySet()
                 .removeIf(row -> nowMillis - row.lastSeenMillis(nowMillis) > RETENTION.toMillis()
+                        || values.hasExpired(row, nowMillis)
                         || !exists.test(row.topic.namespace));
         names.values().removeIf(known -> known.validUntilMillis() < nowMillis - ADDRESS_TRUST.toMillis());
         long namesBytes = names.values().stream().mapToLong(CallerLog::bytesOf).sum();
@@ -384,6 +418,7 @@ public final class CallerLog {
             rows.remove(row);
         }
         eviction.misses.forEach(rows::remove);
+        values.recount(rows.keySet());
         index.retain(this::contains);
         parts.keySet().removeIf(part -> !eviction.parts.contains(part));
         // A row that was added meanwhile may have lost its parts, without which it would not learn of shared results.

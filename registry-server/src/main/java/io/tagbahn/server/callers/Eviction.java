@@ -123,7 +123,7 @@ final class Eviction {
     /** Keeps a row unless that would exceed a limit. */
     private boolean keep(Row row, long bytesMax) {
         List<String> found = row.topic.found();
-        long more = Footprint.ROW
+        long more = Footprint.ofRow(row.query())
                 + (parts.contains(row.caller) ? 0 : Footprint.of(row.caller))
                 + (parts.contains(row.topic) ? 0 : Footprint.of(row.topic.query))
                 + (parts.contains(found) ? 0 : Footprint.of(found));

@@ -3,6 +3,7 @@ package io.tagbahn.server.callers;
 
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.TagPattern;
+import io.tagbahn.semantics.SelectionReport;
 import io.tagbahn.server.inference.MeaningSince;
 import java.util.Collection;
 import java.util.List;
@@ -13,7 +14,7 @@ public final class Footprint {
 
     private static final int ENTRY = 44;
 
-    static final int ROW = ENTRY + 56 + 4;
+    private static final int ROW = ENTRY + 64 + 4;
     private static final int INDEX_ENTRY = ENTRY + 96;
     static final int ADDRESS = 56;
 
@@ -21,7 +22,24 @@ public final class Footprint {
 
     /** Returns the size of a row that shares nothing with others. */
     public static long of(RecordedLookup lookup) {
-        return ROW + of(lookup.caller()) + of(lookup.query()) + of(lookup.lastFound());
+        return ofRow(lookup.query()) + of(lookup.caller()) + of(lookup.query().key()) + of(lookup.lastFound());
+    }
+
+    /** Returns the size of what a row never shares. */
+    static long ofRow(RecordedQuery query) {
+        if (!(query instanceof RecordedQuery.Inferred inferred)) {
+            return ROW;
+        }
+        SelectionReport report = inferred.report();
+        return ROW
+                + of(report.question())
+                + texts(report.tags())
+                + texts(report.terms())
+                + 28L * report.judged().words().size();
+    }
+
+    private static long of(SelectionReport.Question question) {
+        return 400 + of(question.text()) + of(question.values());
     }
 
     static long of(CallerIdentity caller) {
@@ -47,6 +65,8 @@ public final class Footprint {
         Selector selector = query.selector();
         if (query instanceof RecordedQuery.Compound) {
             bytes += 320;
+        } else if (query instanceof RecordedQuery.Inferred inferred) {
+            bytes += of(inferred.report().question());
         } else if (query instanceof RecordedQuery.Semantic semantic) {
             bytes += semantic.query().pattern() instanceof TagPattern.Name ? 24 : 240;
         } else if (query instanceof RecordedQuery.ConsulName consul) {

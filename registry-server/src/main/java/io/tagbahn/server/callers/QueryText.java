@@ -6,6 +6,7 @@ import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.semantics.Concepts;
+import io.tagbahn.semantics.SelectionReport;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
@@ -32,6 +33,11 @@ public record QueryText(Concepts concepts, Predicate<String> isShown) {
         }
         if (query instanceof RecordedQuery.Everything) {
             return CallerRow.EVERYTHING;
+        }
+        if (query instanceof RecordedQuery.Inferred inferred) {
+            SelectionReport.Question question = inferred.report().question();
+            String asked = (question.text() + " " + question.values()).strip();
+            return inferred.concept().map(this::of).orElseGet(() -> isShown.test(asked) ? asked : ELLIPSIS);
         }
         StringJoiner text = new StringJoiner(" ");
         if (query instanceof RecordedQuery.Compound compound) {

@@ -34,8 +34,9 @@ public record RecordedLookup(
     private static final Comparator<RecordedLookup> BY_FIRST_LOOKUP =
             Comparator.comparingLong(RecordedLookup::firstSeenMillis).thenComparingInt(RecordedLookup::network);
     private static final Comparator<RecordedLookup> BY_LAST_LOOKUP = Comparator.comparingLong(
-                    RecordedLookup::lastSeenMillis)
-            .thenComparing(row -> row.outcome == LookupOutcome.FOUND);
+                    RecordedLookup::answeredMillis)
+            .thenComparing(row -> row.outcome == LookupOutcome.FOUND)
+            .thenComparing(row -> row.query instanceof RecordedQuery.Inferred ? row.query.toString() : "");
     private static final Comparator<RecordedLookup> BY_LAST_FIND = Comparator.comparingLong(RecordedLookup::foundMillis)
             .thenComparing(row -> String.join("\n", row.lastFound));
 
@@ -43,12 +44,17 @@ public record RecordedLookup(
         lastFound = List.copyOf(lastFound);
     }
 
-    /** Merges two nodes' rows for the same caller and query. Any number of rows give the same result in every order. */
+    /** Returns when the caller last got a result. A copy also gets one while nobody asks it. */
+    public long answeredMillis() {
+        return query instanceof RecordedQuery.Inferred inferred ? inferred.atMillis() : lastSeenMillis;
+    }
+
+    /** Merges two nodes' rows for the same caller and query, and keeps the newer report. Any number of rows give the same result in every order. */
     public RecordedLookup merge(RecordedLookup other) {
         boolean isLater = BY_LAST_LOOKUP.compare(this, other) >= 0;
         return new RecordedLookup(
                 caller,
-                query,
+                isLater ? query : other.query,
                 BY_FIRST_LOOKUP.compare(this, other) <= 0 ? network : other.network,
                 Math.min(firstSeenMillis, other.firstSeenMillis),
                 Math.max(lastSeenMillis, other.lastSeenMillis),

@@ -9,6 +9,8 @@ import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.Concepts;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.SelectionReport;
+import io.tagbahn.semantics.description.JudgedDescriptions;
 import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
 import java.util.List;
@@ -27,6 +29,11 @@ public sealed interface RecordedQuery {
 
     /** Returns the query that selects the instances, whichever port the caller wants. */
     default RecordedQuery base() {
+        return this;
+    }
+
+    /** Returns what identifies a caller's row. Only a report has more than that. */
+    default RecordedQuery key() {
         return this;
     }
 
@@ -127,6 +134,37 @@ public sealed interface RecordedQuery {
         @Override
         public Permission permission() {
             return Permissions.readPattern(query.pattern()).and(Permissions.selectByTags(selector.entries()));
+        }
+    }
+
+    /**
+     * The question of a caller that infers. It finds the instances that have a reported tag, and those of its concept.
+     *
+     * @param atMillis orders the reports of one question
+     */
+    record Inferred(SelectionReport report, long atMillis) implements RecordedQuery {
+
+        /** Returns the part of the question that the registry can answer itself. */
+        public Optional<Semantic> concept() {
+            return report.question().concept().map(query -> new Semantic(query, Selector.NONE));
+        }
+
+        /** Returns the query that nodes of earlier releases get instead. */
+        public RecordedQuery asLookup() {
+            return report.asLookup(/* withConcept= */ true)
+                    .<RecordedQuery>map(Compound::new)
+                    .orElse(new Entries(List.of(), Where.NONE));
+        }
+
+        @Override
+        public Inferred key() {
+            return new Inferred(
+                    new SelectionReport(report.question(), List.of(), List.of(), JudgedDescriptions.NOT_READ), 0);
+        }
+
+        @Override
+        public List<String> terms() {
+            return concept().map(Semantic::terms).orElse(report.terms());
         }
     }
 

@@ -12,6 +12,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Concepts;
+import io.tagbahn.semantics.SelectionReport;
 import io.tagbahn.semantics.TagIndex;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
@@ -295,6 +296,8 @@ public final class Replay {
         IntPredicate isVisible = group -> isVisible(group(group), view.closure(), principal);
         if (query instanceof RecordedQuery.Entries exact) {
             return exact.entries().stream().flatMapToInt(entry -> under(view, principal, entry));
+        } else if (query instanceof RecordedQuery.Inferred inferred) {
+            return selected(inferred.report(), view, principal);
         } else if (query instanceof RecordedQuery.DnsLabel dns) {
             return dns.resolve(view.closure().concepts()).stream()
                     .flatMapToInt(concept ->
@@ -314,6 +317,21 @@ public final class Replay {
         return IntStream.range(0, groups.size())
                 .filter(group -> group(group).namespace().equals(view.namespace()))
                 .filter(isVisible);
+    }
+
+    /** A caller's reasoner sees only the fallbacks that its token may list, and may know a concept that the registry does not. */
+    private IntStream selected(SelectionReport report, View view, Principal principal) {
+        Principal lister = principal.withoutFallback();
+        IntStream reported = report.tags().stream()
+                .filter(tag -> lister.has(Scope.READ))
+                .flatMapToInt(tag -> under(view, lister, tag));
+        Stream<InstanceView> ofConcept = report.question().concept().stream()
+                .filter(query -> !view.closure()
+                        .concepts()
+                        .resolveOrNothing(query.pattern())
+                        .isEmpty())
+                .flatMap(query -> forecast(view, principal, group -> true).matches(query, MeaningSince.NOW));
+        return IntStream.concat(reported, numbers(ofConcept));
     }
 
     /** A service hides the concept of the same name, even while none of its instances is available. */

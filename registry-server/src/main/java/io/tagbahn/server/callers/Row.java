@@ -2,6 +2,7 @@
 package io.tagbahn.server.callers;
 
 import io.tagbahn.model.Origin.Family;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,9 @@ final class Row implements Comparable<Row> {
     final Topic topic;
     final int network;
     final long firstSeenMillis;
+
+    /** The newest report of a caller that infers. The topic has only its question. */
+    private volatile RecordedQuery.@Nullable Inferred report;
 
     private volatile long lastSeenMillis;
     private volatile long waivedMillis;
@@ -47,6 +51,27 @@ final class Row implements Comparable<Row> {
                 isWatch = false;
             }
         }
+    }
+
+    RecordedQuery query() {
+        return Objects.requireNonNullElse(report, topic.query);
+    }
+
+    void report(RecordedQuery query) {
+        if (query instanceof RecordedQuery.Inferred inferred) {
+            report = inferred;
+        }
+    }
+
+    /** Takes over what another row of the same caller and query knows. Returns by how many bytes this row has grown. */
+    synchronized long merge(Row other, long nowMillis) {
+        long bytesBefore = Footprint.ofRow(query());
+        RecordedLookup both = snapshot(nowMillis).merge(other.snapshot(nowMillis));
+        report(both.query());
+        outcome(both.outcome());
+        seen(other.lastSeenMillis);
+        alsoAskedFor(other.family());
+        return Footprint.ofRow(query()) - bytesBefore;
     }
 
     LookupOutcome outcome() {
@@ -112,7 +137,7 @@ final class Row implements Comparable<Row> {
                 polls > 0 && outcome() == LookupOutcome.NOTHING && topic.foundMillis > firstSeenMillis;
         return new RecordedLookup(
                 caller,
-                topic.query,
+                query(),
                 network,
                 firstSeenMillis,
                 lastSeenMillis(nowMillis),

@@ -84,10 +84,14 @@ final class RowIndex {
     List<Row> select(RowSelection selection, long nowMillis) {
         List<Row> selected = new ArrayList<>();
         byQuery.forEach((key, rows) -> {
+            Predicate<Row> accepts =
+                    row -> selection.accepts(row.topic.namespace, row.lastSeenMillis(nowMillis), nowMillis);
+            // Each caller has its own report, so none can stand for the others.
+            boolean hasReports = key.topic().query instanceof RecordedQuery.Inferred;
             if (selection.covers(key.topic().namespace) && isSelected(selection, key.topic(), rows)) {
-                selected.addAll(rows.first(
-                        selection.samples() ? 1 : Long.MAX_VALUE,
-                        row -> selection.accepts(row.topic.namespace, row.lastSeenMillis(nowMillis), nowMillis)));
+                selected.addAll(rows.first(selection.samples() && !hasReports ? 1 : Long.MAX_VALUE, accepts));
+            } else if (hasReports) {
+                selected.addAll(rows.first(Long.MAX_VALUE, accepts.and(row -> isSelectedAsLookup(selection, row))));
             }
         });
         return selected;
@@ -99,6 +103,12 @@ final class RowIndex {
             return true;
         }
         return selection.samples() && (rows.mayAskForAny(digests) || hasFoundAny(topic, digests));
+    }
+
+    /** A node of an earlier release asks for a report by the digest of the lookup that it has got instead. */
+    private static boolean isSelectedAsLookup(RowSelection selection, Row row) {
+        return row.query() instanceof RecordedQuery.Inferred inferred
+                && selection.digests().orElseThrow().contains(RowSelection.digest(inferred.asLookup()));
     }
 
     /** A service that has gone is known only by what queries have found. */

@@ -37,7 +37,9 @@ public record RowSelection(
 
     /** Returns a hash of a query's terms that is the same on every node. A collision only selects more rows. */
     public static int digest(RecordedQuery query) {
-        return digest(String.join(" ", query.terms()));
+        return query instanceof RecordedQuery.Inferred inferred
+                ? Long.hashCode(inferred.report().question().id())
+                : digest(String.join(" ", query.terms()));
     }
 
     /** Returns the digest of the queries for one name, in any case. */

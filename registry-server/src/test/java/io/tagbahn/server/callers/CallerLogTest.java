@@ -14,6 +14,8 @@ import io.tagbahn.model.Selector;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.SelectionReport;
+import io.tagbahn.semantics.description.JudgedDescriptions;
 import io.tagbahn.server.inference.MeaningSince;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,6 +59,21 @@ final class CallerLogTest {
         sweepIfFull();
     }
 
+    private void report(int value, long atMillis, String... tags) {
+        var question = new SelectionReport.Question(
+                1, value, "--sparql cheapest.rq", "--bind days=" + value, Optional.empty());
+        SelectionReport report = new SelectionReport(question, List.of(tags), List.of(), JudgedDescriptions.NOT_READ);
+        log.reported(
+                caller("checkout", PROD),
+                1,
+                new SelectionReport.Delivery(
+                        report, List.of(new ServiceName("cards")), Duration.ZERO, OptionalLong.of(atMillis)));
+    }
+
+    private List<RecordedQuery.Inferred> reports() {
+        return rows().stream().map(row -> (RecordedQuery.Inferred) row.query()).toList();
+    }
+
     private void sweepIfFull() {
         if (log.isFull()) {
             log.sweep(namespace -> true);
@@ -85,6 +102,44 @@ final class CallerLogTest {
         names.forEach(name -> find(caller(name, namespace), "cards", 1));
         nowMillis++;
         return names;
+    }
+
+    @Test
+    void lateReportReplacesNoNewerOneAndAWrongClockPrevailsOnlyForAMinute() {
+        report(1, nowMillis, "urn:new");
+        report(1, nowMillis - 1, "urn:old");
+        assertThat(reports()).flatMap(each -> each.report().tags()).containsExactly("urn:new");
+
+        report(1, Long.MAX_VALUE, "urn:ahead");
+        nowMillis += 60_001;
+        report(1, nowMillis, "urn:later");
+        assertThat(reports()).flatMap(each -> each.report().tags()).containsExactly("urn:later");
+    }
+
+    @Test
+    void earlierReleaseFindsAReportByTheDigestOfItsLookup() {
+        report(1, nowMillis, "urn:acme");
+        Set<Integer> digests = Set.of(RowSelection.digest(reports().get(0).asLookup()));
+        RowSelection selection = new RowSelection(Set.of(PROD), OptionalLong.empty(), Optional.of(digests), false);
+
+        assertThat(log.page(selection, OptionalLong.empty(), Ledger.EMPTY).lookups())
+                .hasSize(1);
+    }
+
+    @Test
+    void tenThousandValuesWithDifferentSelectionsTakeFewRowsForADay() {
+        IntStream.range(0, 10_000)
+                .forEach(value -> report(value, nowMillis, "urn:best" + value / 200, "urn:next" + value % 200));
+
+        assertThat(rows()).hasSizeLessThanOrEqualTo(2 * ValueRows.ROWS_MAX + 50);
+        assertThat(reports().stream().map(each -> each.report().tags().get(0)).distinct())
+                .hasSize(50);
+        assertThat(log.droppedUntilMillis()).isEmpty();
+
+        nowMillis += Duration.ofHours(25).toMillis();
+        log.sweep(namespace -> true);
+        report(10_000, nowMillis, "urn:best");
+        assertThat(reports()).map(each -> each.report().question().values()).containsExactly("--bind days=10000");
     }
 
     @Test

@@ -34,6 +34,8 @@ import io.tagbahn.thrift.PageQuery;
 import io.tagbahn.thrift.PutOntologyQuery;
 import io.tagbahn.thrift.RegisterQuery;
 import io.tagbahn.thrift.Registry;
+import io.tagbahn.thrift.ReportSelectionQuery;
+import io.tagbahn.thrift.ReportedSelection;
 import io.tagbahn.thrift.Scope;
 import io.tagbahn.thrift.SemanticQuery;
 import io.tagbahn.thrift.ServiceNamesQuery;
@@ -108,6 +110,15 @@ final class AccessCaller implements AutoCloseable {
                         new Discovery.listCallers_args(new CallersQuery().setContext(caller.context())),
                         Discovery.listCallers_result::new,
                         Discovery.listCallers_result::getSuccess));
+        ReportedSelection selection = new ReportedSelection(1, 1, "svc", "", List.of(), List.of(), List.of());
+        all.put(
+                "reportSelection",
+                caller -> caller.calls.call(
+                        "reportSelection",
+                        new Discovery.reportSelection_args(
+                                new ReportSelectionQuery(selection, List.of()).setContext(caller.context())),
+                        Discovery.reportSelection_result::new,
+                        Discovery.reportSelection_result::getSuccess));
         all.put("findWithdrawn", caller -> caller.findWithdrawn("svc-1"));
         all.put("serviceNames", AccessCaller::names);
         all.put("semanticDiscover", caller -> caller.semantic(AccessTest.NS + "Book"));

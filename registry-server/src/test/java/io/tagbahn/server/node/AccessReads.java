@@ -193,6 +193,7 @@ final class AccessReads {
                     "setStatus",
                     "setWeight",
                     "changeInstances",
+                    "reportSelection",
                     "createToken",
                     "revokeToken",
                     "putNamespace",

@@ -252,6 +252,7 @@ class AccessTest {
                         "listOverrides",
                         "findWithdrawn",
                         "listCallers",
+                        "reportSelection",
                         "listPersistent",
                         "serviceNames",
                         "semanticDiscover",

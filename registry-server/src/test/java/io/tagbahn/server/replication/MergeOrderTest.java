@@ -8,6 +8,8 @@ import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Origin;
 import io.tagbahn.model.Where;
+import io.tagbahn.semantics.SelectionReport;
+import io.tagbahn.semantics.description.JudgedDescriptions;
 import io.tagbahn.server.callers.CallerIdentity;
 import io.tagbahn.server.callers.Ledger;
 import io.tagbahn.server.callers.LookupOutcome;
@@ -50,6 +52,17 @@ final class MergeOrderTest {
 
     @Test
     void recordedLookups() {
+        checkRows(() -> RecordedQuery.of(List.of("payment"), Where.NONE));
+    }
+
+    @Test
+    void reports() {
+        var question = new SelectionReport.Question(1, 1, "payment", "", Optional.empty());
+        checkRows(() -> new RecordedQuery.Inferred(
+                new SelectionReport(question, List.of(name()), List.of(), JudgedDescriptions.NOT_READ), number()));
+    }
+
+    private void checkRows(Supplier<RecordedQuery> queries) {
         CallerIdentity caller = new CallerIdentity(
                 "checkout", false, null, "open", Origin.Api.THRIFT, Namespace.DEFAULT, true, false, MeaningSince.EVER);
         check(
@@ -57,7 +70,7 @@ final class MergeOrderTest {
                     List<String> found = oneOf(List.of(List.of(), List.of("cards"), List.of("cards", "wallets")));
                     return new RecordedLookup(
                             caller,
-                            RecordedQuery.of(List.of("payment"), Where.NONE),
+                            queries.get(),
                             number(),
                             number(),
                             number(),

@@ -15,6 +15,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.ServicesPage;
 import io.tagbahn.model.ServicesQuery;
 import io.tagbahn.semantics.Lookup;
+import io.tagbahn.semantics.SelectionReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -34,6 +35,9 @@ public interface InventoryNode {
             Optional<ServiceName> service, Optional<String> cursor, CallContext context);
 
     CompletionStage<CallerList> callers(CallersQuery query, CallContext context);
+
+    /** Returns the node's time in milliseconds since the epoch. */
+    CompletionStage<Long> report(SelectionReport.Delivery delivery, CallContext context);
 
     CompletionStage<List<String>> explain(Lookup lookup, Optional<ServiceName> service, CallContext context);
 

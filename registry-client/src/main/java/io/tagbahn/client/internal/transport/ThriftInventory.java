@@ -15,6 +15,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.ServicesPage;
 import io.tagbahn.model.ServicesQuery;
 import io.tagbahn.semantics.Lookup;
+import io.tagbahn.semantics.SelectionReport;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.ListInstancesQuery;
 import io.tagbahn.thrift.ListOverridesQuery;
@@ -104,6 +105,17 @@ record ThriftInventory(ThriftNode node) implements InventoryNode {
                 Discovery.listCallers_result::new,
                 context,
                 result -> WireCallers.fromWire(ThriftNode.present(result.getSuccess())));
+    }
+
+    @Override
+    public CompletionStage<Long> report(SelectionReport.Delivery delivery, CallContext context) {
+        return node.call(
+                "reportSelection",
+                new Discovery.reportSelection_args(
+                        WireCallers.toWire(delivery).setContext(WireContext.toWire(context))),
+                Discovery.reportSelection_result::new,
+                context,
+                Discovery.reportSelection_result::getSuccess);
     }
 
     @Override

@@ -30,6 +30,7 @@ import io.tagbahn.model.ServicesQuery;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.Lookup;
+import io.tagbahn.semantics.SelectionReport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -186,6 +187,11 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
 
     @Override
     public CompletionStage<CallerList> callers(CallersQuery query, CallContext context) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletionStage<Long> report(SelectionReport.Delivery delivery, CallContext context) {
         throw new UnsupportedOperationException();
     }
 

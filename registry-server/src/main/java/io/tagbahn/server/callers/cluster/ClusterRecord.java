@@ -210,7 +210,7 @@ public final class ClusterRecord {
                 return false;
             }
             for (RecordedLookup lookup : page) {
-                Key key = new Key(lookup.caller(), lookup.query());
+                Key key = new Key(lookup.caller(), lookup.query().key());
                 bytes += rows.containsKey(key) ? 0 : Footprint.of(lookup);
                 rows.merge(key, lookup, RecordedLookup::merge);
             }

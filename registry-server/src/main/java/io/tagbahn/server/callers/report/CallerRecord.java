@@ -12,6 +12,7 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.SelectionReport;
 import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.CallerIdentity;
@@ -28,8 +29,13 @@ import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.namespace.Namespaces;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -206,6 +212,12 @@ public final class CallerRecord {
                 .orElse(() -> {});
     }
 
+    public void reported(Principal principal, CallContext context, SelectionReport.Delivery delivery) {
+        context.origin()
+                .ifPresent(origin -> lookups.reported(
+                        caller(principal, context, origin, MeaningSince.EVER), network(origin), delivery));
+    }
+
     public void found(Principal principal, CallContext context, RecordedQuery query, Supplier<Stream<Instance>> found) {
         lookups.found(principal.namespace(), context.fallback(), query, found);
     }
@@ -317,7 +329,39 @@ public final class CallerRecord {
         // A node starts the record before it serves its first request, so until then nobody has asked.
         return record == null
                 ? CompletableFuture.completedFuture(new ClusterLookups(List.of(), lookups.nowMillis(), List.of()))
-                : record.collect(selection, deadlineNanos);
+                : record.collect(selection, deadlineNanos).thenApply(this::withoutReplacedReports);
+    }
+
+    /**
+     * A caller stays the same when its address changes or its token ends. Two valid tokens keep their own reports, because they may
+     * see different providers, and because a name is only a claim.
+     */
+    private ClusterLookups withoutReplacedReports(ClusterLookups merged) {
+        record Asker(
+                String label, Namespace namespace, boolean fallback, boolean interactive, RecordedQuery question) {}
+        Map<Boolean, List<RecordedLookup>> byInfers = merged.lookups().stream()
+                .collect(Collectors.partitioningBy(row -> row.query() instanceof RecordedQuery.Inferred));
+        List<RecordedLookup> newestFirst = new ArrayList<>(byInfers.getOrDefault(true, List.of()));
+        newestFirst.sort(
+                Comparator.comparingLong(RecordedLookup::answeredMillis).reversed());
+        Map<Asker, Map<String, RecordedLookup>> reports = new HashMap<>();
+        for (RecordedLookup row : newestFirst) {
+            CallerIdentity caller = row.caller();
+            Asker asker = new Asker(
+                    caller.label(),
+                    caller.namespace(),
+                    caller.fallback(),
+                    caller.interactive(),
+                    row.query().key());
+            Map<String, RecordedLookup> byToken = reports.computeIfAbsent(asker, first -> new LinkedHashMap<>());
+            boolean hasSuccessor = !byToken.isEmpty()
+                    && sources.access().byId(caller.tokenId()).isEmpty();
+            byToken.merge(
+                    hasSuccessor ? byToken.keySet().iterator().next() : caller.tokenId(), row, RecordedLookup::merge);
+        }
+        List<RecordedLookup> rows = new ArrayList<>(byInfers.getOrDefault(false, List.of()));
+        reports.values().forEach(byToken -> rows.addAll(byToken.values()));
+        return new ClusterLookups(rows, merged.knownSinceMillis(), merged.incomplete());
     }
 
     /** @throws Overloaded if too many listings are in progress */

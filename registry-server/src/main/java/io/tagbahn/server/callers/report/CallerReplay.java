@@ -44,7 +44,11 @@ final class CallerReplay {
     static final Set<Standing> ALL = Set.of(Standing.values());
 
     /** A query with the namespaces that may answer it, in order. */
-    record Topic(RecordedQuery query, List<Namespace> namespaces) {}
+    record Topic(RecordedQuery query, List<Namespace> namespaces) {
+        Topic key() {
+            return new Topic(query.key(), namespaces);
+        }
+    }
 
     /**
      * All that a row's result depends on.

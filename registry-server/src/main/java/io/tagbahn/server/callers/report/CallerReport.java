@@ -173,7 +173,7 @@ final class CallerReport {
     private void take(ClusterLookups lookups) {
         recorded = lookups;
         for (RecordedLookup lookup : lookups.lookups()) {
-            lastFound.merge(replay.topic(lookup), Set.copyOf(lookup.lastFound()), CallerReport::union);
+            lastFound.merge(replay.topic(lookup).key(), Set.copyOf(lookup.lastFound()), CallerReport::union);
         }
     }
 
@@ -195,7 +195,7 @@ final class CallerReport {
     void expand(List<RecordedLookup> rows) {
         take(new ClusterLookups(
                 rows.stream()
-                        .filter(row -> lastFound.containsKey(replay.topic(row)))
+                        .filter(row -> lastFound.containsKey(replay.topic(row).key()))
                         .toList(),
                 recorded.knownSinceMillis(),
                 recorded.incomplete()));
@@ -270,7 +270,7 @@ final class CallerReport {
                 row -> !row.caller().interactive() && !record.isMonitor(names.caller(row));
         Set<RecordedLookup> demand = Collections.newSetFromMap(new IdentityHashMap<>());
         recorded.lookups().stream()
-                .collect(Collectors.groupingBy(replay::topic))
+                .collect(Collectors.groupingBy(row -> replay.topic(row).key()))
                 .values()
                 .forEach(rows -> demand.addAll(NewcomerDemand.among(rows, isProgram)));
         return demand;
@@ -338,7 +338,8 @@ final class CallerReport {
                 line.lookup().watching(),
                 line.isUnmet(),
                 line.key().interactive(),
-                line.key().monitor());
+                line.key().monitor(),
+                line.lookup().query() instanceof RecordedQuery.Inferred);
     }
 
     /** Shortens a sorted set, but keeps the service that the reader has asked about. */
@@ -367,7 +368,7 @@ final class CallerReport {
                 break;
             }
         }
-        Set<String> before = lastFound.getOrDefault(topic, Set.of());
+        Set<String> before = lastFound.getOrDefault(topic.key(), Set.of());
         // Other callers share the memory of earlier results, so what only this token's limits hide is not unmet.
         boolean unmet = found.isEmpty()
                 && !(query instanceof RecordedQuery.Everything)
@@ -393,7 +394,7 @@ final class CallerReport {
         Set<String> unavailable = new TreeSet<>();
         groups.forEach(group -> unavailable.add(group.service()));
         if (unmet && topic.namespaces().contains(reader.namespace())) {
-            lastFound.getOrDefault(topic, Set.of()).stream()
+            lastFound.getOrDefault(topic.key(), Set.of()).stream()
                     .filter(service -> showsService(there, service))
                     .forEach(unavailable::add);
         }
@@ -431,7 +432,9 @@ final class CallerReport {
         }
         boolean isExact = query instanceof RecordedQuery.Entries
                 || (query instanceof RecordedQuery.Service named && !named.anyCase());
-        return !(query instanceof RecordedQuery.Semantic || query instanceof RecordedQuery.DnsLabel)
+        return !(query instanceof RecordedQuery.Semantic
+                        || query instanceof RecordedQuery.Inferred
+                        || query instanceof RecordedQuery.DnsLabel)
                 && query.terms().stream().anyMatch(isExact ? service::equals : service::equalsIgnoreCase);
     }
 

@@ -91,9 +91,11 @@ final class ConcernedQueries {
 
     private boolean isPlainlyConcerned(RecordedLookup row) {
         RecordedQuery query = row.query();
+        // A service may have changed its description since a caller reported it.
+        Set<Integer> services = query instanceof RecordedQuery.Inferred ? nameDigests : serviceDigests;
         return query instanceof RecordedQuery.Everything
                 || query.terms().stream().map(RowSelection::digest).anyMatch(nameDigests::contains)
-                || row.lastFound().stream().map(RowSelection::digest).anyMatch(serviceDigests::contains);
+                || row.lastFound().stream().map(RowSelection::digest).anyMatch(services::contains);
     }
 
     private boolean finds(Replay replay, RecordedLookup row, MeaningSince since, Namespace namespace) {

@@ -78,6 +78,9 @@ final class FindableRecords {
             filter.addService(service.name());
         } else if (query instanceof RecordedQuery.Semantic semantic) {
             addSemantic(semantic.query());
+        } else if (query instanceof RecordedQuery.Inferred inferred) {
+            inferred.report().tags().forEach(filter::addEntry);
+            inferred.report().question().concept().ifPresent(this::addMatches);
         } else if (query instanceof RecordedQuery.Compound compound) {
             addCompound(compound.query(), row.lastFound());
         } else if (query instanceof RecordedQuery.DnsLabel dns) {

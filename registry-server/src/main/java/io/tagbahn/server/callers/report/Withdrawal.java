@@ -5,14 +5,18 @@ import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.ChangeVerdict;
 import io.tagbahn.model.ChangeVerdict.Doubt;
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Origin.Family;
 import io.tagbahn.model.Scope;
+import io.tagbahn.model.Statement;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.SelectionReport;
+import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.CallerIdentity;
@@ -121,6 +125,21 @@ public final class Withdrawal {
                         leaving.stream().map(RegistrationView::instance).toList());
     }
 
+    /** Returns the filters for the instances that may have a description, in the namespaces that answer a verdict's stranded callers that infer. */
+    public Map<Namespace, Optional<RecordFilter>> describedRecords(ChangeVerdict verdict) {
+        Map<Namespace, Optional<RecordFilter>> filters = new HashMap<>();
+        verdict.strandedCallers().stream()
+                .filter(CallerRow::infers)
+                .map(CallerRow::namespace)
+                .flatMap(own -> Stream.concat(Stream.of(own), record.sources().namespaces().fallback(own).stream()))
+                .forEach(namespace -> {
+                    RecordFilter.Builder filter = new RecordFilter.Builder(namespace);
+                    filter.addTerm(Statement.RDF_TYPE.value());
+                    filters.put(namespace, filter.build());
+                });
+        return filters;
+    }
+
     /**
      * @param registrations by store key; at least the {@link #neededRecords}
      * @param scanned the worst reason of the reads that supplied them
@@ -136,6 +155,9 @@ public final class Withdrawal {
         for (RecordedLookup row : rows) {
             checkDeadline.run();
             trial.replay.losses(row).forEach(loss -> trial.weigh(row, loss));
+            if (row.query() instanceof RecordedQuery.Inferred inferred) {
+                trial.checkOutdated(row, inferred.report());
+            }
         }
         Judgement judgement = trial.judgement();
         if (scanned == DegradedReason.INCOMPLETE
@@ -154,7 +176,7 @@ public final class Withdrawal {
         private final WithdrawalReplay replay = new WithdrawalReplay(record, closure, rows, action);
         private final CallerNames names;
         private final List<RecordedLookup> waived = new ArrayList<>();
-        private final Map<InstanceId, Service> remaining = new HashMap<>();
+        private final Map<InstanceId, RegistrationView> remaining = new HashMap<>();
         private final Set<Offer> lost =
                 leaving.stream().flatMap(Offer::allOf).collect(Collectors.toCollection(HashSet::new));
         private final Set<Service> reliedOn =
@@ -176,7 +198,7 @@ public final class Withdrawal {
 
         void add(InstanceId key, RegistrationView registration) {
             if (replay.add(registration, targets.contains(key))) {
-                remaining.put(key, Service.of(registration));
+                remaining.put(key, registration);
                 Offer.allOf(registration).forEach(lost::remove);
             }
         }
@@ -195,12 +217,15 @@ public final class Withdrawal {
                 return;
             }
             if (row.query() instanceof RecordedQuery.Everything) {
-                doubt(name, "reads the whole registry", used);
+                doubt(name, "reads the whole registry", used.stream().map(Service::of));
                 return;
             }
             List<Group> kept = loss.kept();
             if (kept.isEmpty()) {
                 stranded.add(shown(loss.row(), name, used));
+                if (row.query() instanceof RecordedQuery.Inferred inferred && !readers.containsKey(name)) {
+                    noteUnjudged(row, inferred.report(), name);
+                }
                 return;
             }
             // One service is enough, unless another may be the one that has the wanted family.
@@ -209,12 +234,43 @@ public final class Withdrawal {
                     .map(Service::of)
                     .forEach(reliedOn::add);
             if (row.query().hasUnrecordedFilter()) {
-                doubt(name, "has a filter that was not recorded", used);
+                doubt(name, "has a filter that was not recorded", used.stream().map(Service::of));
             }
         }
 
-        private void doubt(String name, String cause, List<Group> used) {
-            Set<Service> services = used.stream().map(Service::of).collect(Collectors.toSet());
+        /** Names a remaining instance that a stranded caller may yet select, preferably of a service that it has called. */
+        private void noteUnjudged(RecordedLookup row, SelectionReport report, String name) {
+            List<Namespace> namespaces = replay.namespaces(row);
+            remaining.values().stream()
+                    .filter(each -> namespaces.contains(each.instance().namespace())
+                            && report.judged().lacksAnyOf(each.tags()))
+                    .map(RegistrationView::instance)
+                    .filter(each ->
+                            showsService(each.namespace(), each.serviceName().value()))
+                    .min(Comparator.comparing((Instance each) ->
+                                    !row.lastFound().contains(each.serviceName().value()))
+                            .thenComparing(Instance::id))
+                    .map(each -> "The caller " + name + " has not yet judged the description of " + each.id()
+                            + (each.namespace().equals(row.caller().namespace())
+                                    ? ". Try again when it has."
+                                    : " in the fallback " + each.namespace() + "."))
+                    .ifPresent(summary -> readers.put(name, new Doubt(summary, Optional.of(name))));
+        }
+
+        /** If all reported providers have gone, the caller may depend on the new descriptions of their services. */
+        void checkOutdated(RecordedLookup row, SelectionReport report) {
+            CallerIdentity caller = names.caller(row);
+            if (rule.protects(caller) && !rule.ignores(shownName(caller)) && replay.findsNothing(row)) {
+                Stream<Service> redescribed = leaving.stream()
+                        .filter(each -> report.judged().lacksAnyOf(each.tags()))
+                        .map(Service::of)
+                        .filter(service -> row.lastFound().contains(service.name()));
+                doubt(shownName(caller), "has not yet judged a description that would leave", redescribed);
+            }
+        }
+
+        private void doubt(String name, String cause, Stream<Service> used) {
+            Set<Service> services = used.collect(Collectors.toSet());
             lost.stream()
                     .filter(offer -> services.contains(offer.service()))
                     .min(Comparator.comparing(Offer::kind))
@@ -233,8 +289,9 @@ public final class Withdrawal {
             int omitted = Math.max(0, stranded.size() - LISTED_MAX) + Math.max(0, readers.size() - LISTED_MAX);
             return new Judgement(
                     new ChangeVerdict(stranded.stream().limit(LISTED_MAX).toList(), doubts, omitted, List.of()),
-                    remaining.keySet().stream()
-                            .filter(key -> reliedOn.contains(remaining.get(key)))
+                    remaining.entrySet().stream()
+                            .filter(each -> reliedOn.contains(Service.of(each.getValue())))
+                            .map(Map.Entry::getKey)
                             .toList(),
                     waived);
         }
@@ -247,17 +304,25 @@ public final class Withdrawal {
         if (offer.name().isEmpty()) {
             return last;
         }
+        if (OwnedIri.subjectOf(offer.name()).isPresent()) {
+            return last + " with its description";
+        }
         return last
                 + (reader.isUnlimited(Scope.READ)
                         ? " with the " + offer.kind() + " " + offer.name()
                         : " with one of its " + offer.kind() + "s");
     }
 
+    private boolean showsService(Namespace namespace, String service) {
+        Principal there = reader.in(namespace);
+        return there.has(Scope.READ)
+                && Permissions.mayReadOn(there, service, closure).test(service);
+    }
+
     private String shownName(CallerIdentity caller) {
         Principal there = reader.in(caller.namespace());
-        boolean isShown = there.has(Scope.READ)
-                && (!caller.isInferred()
-                        || Permissions.mayReadOn(there, caller.name(), closure).test(caller.name()));
+        boolean isShown =
+                there.has(Scope.READ) && (!caller.isInferred() || showsService(caller.namespace(), caller.name()));
         return isShown ? caller.label() : HIDDEN;
     }
 
@@ -280,6 +345,8 @@ public final class Withdrawal {
                 row.lastSeenMillis(),
                 row.watching(),
                 false,
-                false);
+                false,
+                false,
+                row.query() instanceof RecordedQuery.Inferred);
     }
 }

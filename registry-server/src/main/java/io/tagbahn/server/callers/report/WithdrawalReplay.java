@@ -4,6 +4,7 @@ package io.tagbahn.server.callers.report;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Origin.Family;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.callers.RecordedLookup;
@@ -98,6 +99,16 @@ final class WithdrawalReplay {
                 .anyMatch(kept -> CallerReplay.mayBeHidden(row.query(), kept)
                         || !kept.get(0).namespace().equals(row.caller().namespace())
                         || (row.family() != Family.ANY && familiesOf(kept).isEmpty()));
+    }
+
+    /** Returns true if a query finds no instance to call even before the change. */
+    boolean findsNothing(RecordedLookup row) {
+        return before.called(row, WITH_LEAVING).isEmpty();
+    }
+
+    /** Returns the namespaces that may answer a query. */
+    List<Namespace> namespaces(RecordedLookup row) {
+        return before.topic(row).namespaces();
     }
 
     /** Returns nothing if the caller uses none of the leaving instances. */

@@ -24,6 +24,7 @@ import io.tagbahn.thrift.peer.LookupPart;
 import io.tagbahn.thrift.peer.LookupQuestion;
 import io.tagbahn.thrift.peer.LookupRow;
 import io.tagbahn.thrift.peer.LookupRows;
+import io.tagbahn.wire.WireCallers;
 import io.tagbahn.wire.WireQuery;
 import io.tagbahn.wire.WireSemantics;
 import java.io.IOException;
@@ -224,6 +225,11 @@ public final class WireCallerLog {
     }
 
     private static LookupQuestion toWire(RecordedQuery query) {
+        if (query instanceof RecordedQuery.Inferred inferred) {
+            return toWire(inferred.asLookup())
+                    .setSelection(WireCallers.toWire(inferred.report()))
+                    .setSelectedMillis(inferred.atMillis());
+        }
         if (query instanceof RecordedQuery.AtPort named) {
             return toWire(named.base()).setPort(named.port());
         }
@@ -265,6 +271,9 @@ public final class WireCallerLog {
     }
 
     private static RecordedQuery fromWire(LookupQuestion wire) {
+        if (wire.isSetSelection()) {
+            return new RecordedQuery.Inferred(WireCallers.fromWire(wire.getSelection()), wire.getSelectedMillis());
+        }
         return wire.isSetPort() ? new RecordedQuery.AtPort(base(wire), wire.getPort()) : base(wire);
     }
 

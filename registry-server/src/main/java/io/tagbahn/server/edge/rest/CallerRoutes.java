@@ -78,6 +78,7 @@ final class CallerRoutes {
         json.writeBooleanField("unmet", row.unmet());
         json.writeBooleanField("interactive", row.interactive());
         json.writeBooleanField("monitor", row.monitor());
+        json.writeBooleanField("infers", row.infers());
         json.writeEndObject();
     }
 }

@@ -79,6 +79,14 @@ final class InventoryEdge {
                                 WireCallers.fromWire(arguments.getQuery()),
                                 admission.admit(arguments.getQuery().getContext(), call))
                         .thenApply(WireCallers::toWire));
+        service.method(
+                "reportSelection",
+                Discovery.reportSelection_args::new,
+                Discovery.reportSelection_result::new,
+                Discovery.reportSelection_result::setSuccess,
+                (arguments, call) -> callers.report(
+                        WireCallers.fromWire(arguments.getQuery()),
+                        admission.admit(arguments.getQuery().getContext(), call)));
         return service.build();
     }
 

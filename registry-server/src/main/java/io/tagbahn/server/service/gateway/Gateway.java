@@ -6,6 +6,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.StoreKeys;
+import io.tagbahn.semantics.SelectionReport;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.RecordedQuery;
@@ -48,6 +49,12 @@ public final class Gateway {
     public <T> CompletionStage<T> lookUp(
             RecordedQuery query, Function<Lookups, CompletionStage<T>> lookup, Function<T, Stream<Instance>> found) {
         return guard.callers().lookUp(caller, context, query, () -> lookup.apply(lookups()), found);
+    }
+
+    /** Records what the caller's own reasoning selects, and returns this node's time in milliseconds. */
+    public long report(SelectionReport.Delivery delivery) {
+        guard.callers().reported(caller, context, delivery);
+        return guard.epochMillis();
     }
 
     /** Records that the caller reads everything from a copy that it shares with others. */

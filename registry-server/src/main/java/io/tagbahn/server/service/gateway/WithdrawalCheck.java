@@ -109,7 +109,7 @@ public final class WithdrawalCheck {
                             return scan(withdrawal.neededRecords())
                                     .thenCompose(done -> CallerNames.read(
                                             guard.callers(), recorded.lookups(), executor, deadlineNanos))
-                                    .thenComposeAsync(names -> confirmed(withdrawal, names), executor);
+                                    .thenComposeAsync(names -> judgeAndExplain(withdrawal, names), executor);
                         },
                         executor);
     }
@@ -129,6 +129,16 @@ public final class WithdrawalCheck {
                         leaving.stream().map(RegistrationView::asIfAvailable).toList(),
                         guard.closure(),
                         nowNanos + Math.min(CALLERS_PATIENCE.toNanos(), (deadlineNanos - nowNanos) / 2));
+    }
+
+    /** Only a refusal needs the descriptions of other services, to say which of them a caller has not judged. */
+    private CompletionStage<ChangeVerdict> judgeAndExplain(Withdrawal withdrawal, CallerNames names) {
+        return confirmed(withdrawal, names).thenCompose(verdict -> {
+            Map<Namespace, Optional<RecordFilter>> described = withdrawal.describedRecords(verdict);
+            return described.isEmpty()
+                    ? CompletableFuture.completedFuture(verdict)
+                    : scan(described).thenComposeAsync(done -> confirmed(withdrawal, names), executor);
+        });
     }
 
     /** A scan reads one replica, which may have missed the previous change. So the instances that the verdict relies on are read again. */

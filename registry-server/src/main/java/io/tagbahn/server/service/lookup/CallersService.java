@@ -5,10 +5,13 @@ import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CallerList;
 import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.CallersQuery;
+import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.SelectionReport;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.limits.ServiceLimits;
 import io.tagbahn.server.service.gateway.RequestGuard;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
@@ -21,6 +24,15 @@ public final class CallersService {
     public CallersService(RequestGuard guard, ServiceLimits limits) {
         this.guard = guard;
         this.limits = limits;
+    }
+
+    /** Records what a caller's own reasoning selects, and returns this node's time in milliseconds. */
+    public CompletionStage<Long> report(SelectionReport.Delivery delivery, CallContext context) {
+        return guard.read(context, Permissions.READ, (deadlineNanos, gateway) -> {
+            Tag.parseAll("tags", delivery.report().tags());
+
+            return CompletableFuture.completedFuture(gateway.report(delivery));
+        });
     }
 
     /** @return fails with {@link io.tagbahn.model.InvalidArgument} if the concept is unknown or ambiguous */

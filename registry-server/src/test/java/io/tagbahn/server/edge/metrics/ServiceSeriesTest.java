@@ -42,7 +42,19 @@ final class ServiceSeriesTest {
 
     private static CallerRow unmet(String caller, String query) {
         return new CallerRow(
-                caller, Namespace.DEFAULT, "http", query, List.of(), List.of("cards"), 0, 0, false, true, false);
+                caller,
+                Namespace.DEFAULT,
+                "http",
+                query,
+                List.of(),
+                List.of("cards"),
+                0,
+                0,
+                false,
+                true,
+                false,
+                false,
+                false);
     }
 
     @Test

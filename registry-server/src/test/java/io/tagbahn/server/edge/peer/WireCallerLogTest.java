@@ -12,6 +12,8 @@ import io.tagbahn.model.Selector;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Where;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.SelectionReport;
+import io.tagbahn.semantics.description.JudgedDescriptions;
 import io.tagbahn.server.callers.CallerIdentity;
 import io.tagbahn.server.callers.CallerLogPage;
 import io.tagbahn.server.callers.ConsulFilter;
@@ -47,7 +49,14 @@ final class WireCallerLogTest {
                 true,
                 false,
                 MeaningSince.EVER);
+        SelectionReport report = new SelectionReport(
+                new SelectionReport.Question(1, 2, "fast", "", Optional.of(MatchQuery.parse("fast"))),
+                List.of("urn:acme"),
+                List.of("urn:days"),
+                JudgedDescriptions.of(List.of("urn:acme")));
         List<RecordedLookup> rows = Stream.<RecordedQuery>of(
+                        new RecordedQuery.Inferred(report, 9),
+                        new RecordedQuery.Inferred(report, 9).key(),
                         RecordedQuery.Everything.INSTANCES,
                         RecordedQuery.Everything.WITH_CONCEPTS,
                         new RecordedQuery.Entries(List.of("cards", "tls"), where),
