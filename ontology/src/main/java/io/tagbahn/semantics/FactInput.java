@@ -40,6 +40,7 @@ final class FactInput {
     private final List<Axiom> types = new ArrayList<>();
     private final Predicate<String> readsPredicate;
     private List<String> incomplete = List.of();
+    private List<String> descriptions = List.of();
 
     FactInput(Collection<String> spellings, Predicate<String> readsPredicate) {
         this.spellings = spellings;
@@ -58,6 +59,7 @@ final class FactInput {
         WholeDescriptions whole =
                 new WholeDescriptions(spellings.stream().sorted().distinct().toList());
         incomplete = List.copyOf(whole.diagnostics());
+        descriptions = List.copyOf(whole.providers());
         Map<Iri, Node> nodes = new HashMap<>();
         Function<Iri, Node> shared = iri -> nodes.computeIfAbsent(iri, key -> Vocabulary.node(key.value()));
         for (String spelling : whole.facts()) {
@@ -121,6 +123,10 @@ final class FactInput {
 
     TagFacts accepted() {
         return new TagFacts(accepted, incomplete);
+    }
+
+    List<String> descriptions() {
+        return descriptions;
     }
 
     List<String> incomplete() {

@@ -27,6 +27,7 @@ public final class TagReasoner {
     /**
      * The result of a run. The closure adds the last two lists to the diagnostics of every query.
      *
+     * @param descriptions the generated IRIs of the providers whose descriptions were read
      * @param illTyped the plain tags that were left out, because their literals are not valid for their datatypes, or are NaN or infinite
      * @param incomplete messages about the descriptions that were left out
      * @param diagnostics other messages, such as those about builtins that failed on a value
@@ -34,6 +35,7 @@ public final class TagReasoner {
      */
     public record Conclusions(
             Closure closure,
+            List<String> descriptions,
             List<String> illTyped,
             List<String> incomplete,
             List<String> diagnostics,
@@ -104,6 +106,7 @@ public final class TagReasoner {
             Closure closure = Closure.withFacts(ontologies, stated.scope(), derived, input.types(), input.accepted());
             return new Conclusions(
                     closure,
+                    input.descriptions(),
                     input.illTyped(),
                     input.incomplete(),
                     derived.diagnostics(),

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -64,6 +65,9 @@ final class ClientRuntime implements ClientContext, AutoCloseable {
 
     /** What to stop when this client closes, including what was started on its views. */
     private final Set<Runnable> closeActions = ConcurrentHashMap.newKeySet();
+
+    /** What closing waits for, including the work of views. */
+    private final Set<CompletionStage<Void>> unfinished = ConcurrentHashMap.newKeySet();
 
     private volatile State state = State.OPEN;
     private final AtomicReference<@Nullable Thread> hook = new AtomicReference<>();
@@ -266,6 +270,16 @@ final class ClientRuntime implements ClientContext, AutoCloseable {
         parent.ifPresent(runtime -> runtime.removeCloseAction(action));
     }
 
+    @Override
+    public void finishOnClose(CompletionStage<Void> work, Runnable hurry) {
+        lineage().forEach(runtime -> runtime.unfinished.add(work));
+        addCloseAction(hurry);
+        work.thenRun(() -> {
+            removeCloseAction(hurry);
+            lineage().forEach(runtime -> runtime.unfinished.remove(work));
+        });
+    }
+
     LeaseKeeper keeper() {
         lineage().forEach(runtime -> runtime.keepers.add(keeper));
         if (isClosed()) {
@@ -347,7 +361,7 @@ final class ClientRuntime implements ClientContext, AutoCloseable {
 
     private void drainAndStop(Duration drain, Runnable stopService) {
         try {
-            deregisterAll();
+            deregisterAll(Set.of());
             TimeUnit.NANOSECONDS.sleep(drain.toNanos());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -362,10 +376,14 @@ final class ClientRuntime implements ClientContext, AutoCloseable {
     }
 
     /** Ignores interrupts, because a service is often stopped by one and must still leave the registry. */
-    private void deregisterAll() {
+    private void deregisterAll(Set<CompletionStage<Void>> alsoAwaited) {
         Duration timeout = config.lease().closeTimeout();
-        CompletableFuture<Void> done = CompletableFuture.allOf(
+        CompletableFuture<Void> deregistered = CompletableFuture.allOf(
                 keepers.stream().map(each -> each.close(timeout)).toArray(CompletableFuture<?>[]::new));
+        CompletableFuture<Void> done = deregistered;
+        for (CompletionStage<Void> work : alsoAwaited) {
+            done = done.thenCompose(before -> work);
+        }
         // Not orTimeout: it starts a thread of the JDK that never ends, and that keeps the application's class loader
         // alive.
         long deadlineNanos =
@@ -379,7 +397,11 @@ final class ClientRuntime implements ClientContext, AutoCloseable {
             } catch (InterruptedException e) {
                 interrupted = true;
             } catch (ExecutionException | TimeoutException e) {
-                log.warn("cannot deregister all instances within {} ms; their leases will expire", timeout.toMillis());
+                if (e instanceof ExecutionException || !deregistered.isDone()) {
+                    log.warn(
+                            "cannot deregister all instances within {} ms; their leases will expire",
+                            timeout.toMillis());
+                }
                 waiting = false;
             }
         }
@@ -397,7 +419,7 @@ final class ClientRuntime implements ClientContext, AutoCloseable {
         state = State.DEREGISTERING;
         unhook();
         closeActions.forEach(Runnable::run);
-        deregisterAll();
+        deregisterAll(unfinished);
         state = State.CLOSED;
         lineage().skip(1).forEach(runtime -> runtime.keepers.removeAll(keepers));
         if (parent.isEmpty()) {

@@ -629,7 +629,7 @@ public final class RegistryClient implements AutoCloseable {
     }
 
     /**
-     * Deregisters this client's instances, waiting up to {@code lease.closeTimeout}, and then closes the connections.
+     * Deregisters this client's instances and reports its last selections, waiting up to {@code lease.closeTimeout}, and then closes the connections.
      * Pending and later calls, lookups and watches fail with {@code Unreachable}, whatever is cached. Idempotent.
      */
     @Override

@@ -58,6 +58,7 @@ import org.slf4j.LoggerFactory;
  * result, marked stale, while the registry is unavailable.
  *
  * <p>The registry's record of callers lists the queries. For that, each query in use is sent to the registry once a minute, in the background.
+ * With a reasoner, each change of its selection is sent too.
  *
  * <p>If the registry's ontologies need more than a quarter of the heap, the registry runs the queries instead. A reasoner may
  * use half of the heap, and fails beyond that.
@@ -222,7 +223,9 @@ public final class SemanticCopy implements AutoCloseable {
         if (closed) {
             return CompletableFuture.failedFuture(closedFailure());
         }
-        return reports.reportIfDue(query, onceLoaded(liveQuery(query)));
+        LiveQuery live = liveQuery(query);
+        reports.used(query, live::selected);
+        return onceLoaded(live);
     }
 
     private CompletableFuture<SemanticAnswer> onceLoaded(LiveQuery live) {

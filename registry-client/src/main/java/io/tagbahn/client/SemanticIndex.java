@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.client.internal.inference.Lag;
 import io.tagbahn.client.internal.inference.NamespaceTags;
 import io.tagbahn.client.internal.inference.OntologyMirror;
 import io.tagbahn.client.internal.inference.OntologySource;
 import io.tagbahn.client.internal.inference.OwnerThread;
 import io.tagbahn.client.internal.inference.QueryReports;
+import io.tagbahn.client.internal.inference.QueryReports.Selected;
 import io.tagbahn.client.internal.inference.RegistryIndex;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.model.InvalidArgument;
@@ -38,6 +40,7 @@ import java.util.concurrent.CompletionStage;
  * result, marked stale, while the registry is unavailable. The index has a cache of its own for that.
  *
  * <p>The registry's record of callers lists the queries. For that, each query in use is sent to the registry once a minute, in the background.
+ * With a reasoner, each change of its selection is sent too.
  *
  * <p>If the registry's ontologies need more than a quarter of the heap, the registry runs the queries instead. A reasoner may
  * use half of the heap, and fails beyond that.
@@ -181,10 +184,14 @@ public final class SemanticIndex {
     }
 
     private CompletableFuture<SemanticAnswer> answer(HostQuery query) {
-        return reports.reportIfDue(query, client.whileOpen(() -> lookups.answer(query)))
-                .thenApply(answer -> {
-                    reports.selected(query, answer);
-                    return answer;
-                });
+        reports.used(query, Optional::empty);
+        Lag lag = new Lag();
+        return client.whileOpen(() -> lookups.answer(query, lag)).whenComplete((answer, error) -> {
+            Optional<Selected> selected =
+                    error == null ? Optional.of(new Selected(answer.matches(), lag)) : Selected.after(error);
+            if (selected.isPresent()) {
+                reports.answered(query, () -> selected);
+            }
+        });
     }
 }

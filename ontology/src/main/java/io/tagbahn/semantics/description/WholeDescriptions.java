@@ -25,6 +25,7 @@ public final class WholeDescriptions {
     private static final int DIAGNOSTICS_MAX = 5;
 
     private final List<String> facts = new ArrayList<>();
+    private final List<String> providers = new ArrayList<>();
     private final List<String> diagnostics = new ArrayList<>();
 
     /** @param sorted distinct canonical spellings of statements, sorted so that those with the same subject are adjacent */
@@ -48,6 +49,7 @@ public final class WholeDescriptions {
         for (Map.Entry<OwnedIri, List<String>> description : descriptions.entrySet()) {
             if (isWhole.test(description.getKey())) {
                 facts.addAll(description.getValue());
+                providers.add(description.getKey().description());
             } else if (++incomplete <= DIAGNOSTICS_MAX) {
                 diagnostics.add(
                         diagnostic(description.getKey(), description.getValue().size()));
@@ -87,6 +89,11 @@ public final class WholeDescriptions {
     /** Returns the facts that a reasoner may read, sorted. */
     public List<String> facts() {
         return facts;
+    }
+
+    /** Returns the generated IRIs of the providers whose descriptions are whole. */
+    public List<String> providers() {
+        return providers;
     }
 
     /** Names the descriptions that are held back. */

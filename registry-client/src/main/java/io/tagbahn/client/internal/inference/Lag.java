@@ -8,10 +8,12 @@ import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.InvalidArgument;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
-/** Collects the reasons why an answer of the client's inference may be out of date. Written by one thread at a time. */
+/** Collects the reasons why an answer of the client's inference may be out of date, and what it was selected from. Written by one thread at a time. */
 public final class Lag {
 
     /** How long an answer waits for a change to be processed. After that, the previous state is served as stale. */
@@ -19,12 +21,24 @@ public final class Lag {
 
     private OptionalLong sinceNanos = OptionalLong.empty();
     private Optional<InvalidArgument> failure = Optional.empty();
+    private volatile List<Candidates> candidates = List.of();
 
     /** Notes that the answer lacks a change of which the client learned at this time. */
     void lacksChange(long learnedNanos) {
         if (sinceNanos.isEmpty() || learnedNanos - sinceNanos.getAsLong() < 0) {
             sinceNanos = OptionalLong.of(learnedNanos);
         }
+    }
+
+    /** Notes the last search in a namespace. */
+    void consulted(Candidates latest) {
+        candidates = Stream.concat(
+                        candidates.stream().filter(each -> !each.source().equals(latest.source())), Stream.of(latest))
+                .toList();
+    }
+
+    List<Candidates> candidates() {
+        return candidates;
     }
 
     void reasoningFailed(InvalidArgument reason) {

@@ -4,6 +4,7 @@ package io.tagbahn.client.internal.inference;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.internal.cache.DiscoveryCache;
+import io.tagbahn.client.internal.inference.QueryReports.Selected;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.LookupQuery;
@@ -61,6 +62,7 @@ public final class LiveQuery {
     private volatile State state = State.LOADING;
     private volatile long usedNanos;
     private volatile Lag lag = new Lag();
+    private volatile Optional<Selected> selected = Optional.empty();
 
     /** Since when the previous result has been served because data is on its way. */
     private OptionalLong waitingSinceNanos = OptionalLong.empty();
@@ -150,6 +152,7 @@ public final class LiveQuery {
         try {
             Lag next = new Lag();
             Optional<SemanticAnswer> answer = data.answer(query(), next);
+            answer.map(found -> new Selected(found.matches(), next)).ifPresent(this::report);
             answer.ifPresent(this::publish);
             waitingSinceNanos = answer.isPresent() || state == State.LOADING
                     ? OptionalLong.empty()
@@ -158,6 +161,7 @@ public final class LiveQuery {
             lag = next;
         } catch (RuntimeException e) {
             log.debug("cannot update the result of a semantic query", e);
+            Selected.after(e).ifPresent(this::report);
             failedNanos = OptionalLong.of(runtime.nanos().getAsLong());
             state = followed.failed(Failures.of(e)) && followed.isStale() ? State.SERVING : State.FAILED;
             followers.replaceAll((follower, isCurrent) -> {
@@ -169,6 +173,16 @@ public final class LiveQuery {
         if (state != State.LOADING) {
             loaded.complete(null);
         }
+    }
+
+    private void report(Selected latest) {
+        selected = Optional.of(latest);
+        reports.answered(query, this::selected);
+    }
+
+    /** Returns the last result before a selector's limit, and without the hosts that are only retained. */
+    public Optional<Selected> selected() {
+        return selected;
     }
 
     private void publish(SemanticAnswer candidates) {
@@ -183,9 +197,6 @@ public final class LiveQuery {
             }
             return true;
         });
-        if (hasChanged && runtime.nanos().getAsLong() - usedNanos < QueryReports.INTERVAL.toNanos()) {
-            reports.selected(query(), answer);
-        }
     }
 
     private Optional<Update> update() {

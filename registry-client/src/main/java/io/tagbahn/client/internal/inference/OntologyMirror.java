@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -57,6 +58,7 @@ public final class OntologyMirror implements OntologySource {
 
     private final Optional<Reasoning> reasoning;
     private final String identity;
+    private final Set<String> ruleTerms;
 
     /** Parses documents and waits for the reasoner. Its queue holds one task, because updates run one at a time. */
     private final ThreadPoolExecutor compiler = new ThreadPoolExecutor(
@@ -88,6 +90,11 @@ public final class OntologyMirror implements OntologySource {
 
         this.reasoning = reasoning;
         this.identity = "registry " + reasoning.map(Reasoning::fingerprint).orElse("");
+        this.ruleTerms = reasoning.map(Reasoning::ruleTerms).orElse(Set.of());
+    }
+
+    Set<String> ruleTerms() {
+        return ruleTerms;
     }
 
     @Override

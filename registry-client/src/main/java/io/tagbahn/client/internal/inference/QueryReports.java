@@ -1,226 +1,313 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import io.tagbahn.client.SemanticAnswer;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.SemanticMatch;
+import io.tagbahn.client.internal.inference.ReportWriter.Content;
+import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.LookupQuery;
-import io.tagbahn.client.internal.transport.RegistryCalls;
-import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.model.InstanceQuery;
-import io.tagbahn.model.MatchMode;
+import io.tagbahn.model.RegistryFault;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.SelectionReport;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tells the registry which queries the client answers itself, so that the record of callers has the application's question. A query that
- * is in use is sent once per interval, and nobody waits for the result. If a reasoner reads the tags, the query is also sent when it selects
- * other tags. Thread-safe.
+ * is in use is sent once per interval. With a reasoner, it is sent as a {@link SelectionReport}, and again whenever that changes.
+ * Reports go out in rounds, one round at a time, and only closing the client waits for them. Thread-safe.
  */
 public final class QueryReports {
 
-    static final Duration INTERVAL = Duration.ofMinutes(1);
-    private static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
+    private static final Logger log = LoggerFactory.getLogger(QueryReports.class);
+
+    private static final Duration INTERVAL = Duration.ofMinutes(1);
+
+    /** Shortens each interval at random, so that callers that start together drift apart. */
+    private static final Duration JITTER = Duration.ofSeconds(10);
+
+    /** The pause after an outage, and between two reports that differ only in the judged descriptions. */
+    private static final Duration PAUSE = Duration.ofSeconds(5);
 
     /** The changes of a selection within this time share one report. */
     private static final Duration CHANGE_DELAY = Duration.ofMillis(500);
 
-    /**
-     * The most derived tags in a report, which leaves one term for the query's own pattern. If tags are left out, the
-     * registry sees fewer alternatives, so at worst it refuses a drain that would be safe.
-     */
-    private static final int DERIVED_MAX = InstanceQuery.TERMS_MAX - 1;
-    /** Beyond this number of queries, all are forgotten, and are thus sent again at their next use. */
-    private static final int QUERIES_MAX = 10_000;
+    /** Beyond this number of queries, those that have been sent are forgotten, and are thus sent again at their next use. */
+    private static final int QUERIES_MAX = 2_000;
 
-    /**
-     * What the registry was last told about a query.
-     *
-     * @param derived the tags that only the client's reasoner matched when the query last found instances
-     * @param includesQuery false if the registry's own matches do not count, or the token may not ask for them
-     * @param tagsHash identifies all tags that the query selected
-     */
-    private record Selected(List<String> derived, boolean includesQuery, int tagsHash) {}
+    private static final int CALLS_MAX = 16;
 
-    private record Report(long dueNanos, Selected selected) {}
+    /** The matches of an answer, and what was consulted for it. */
+    public record Selected(List<SemanticMatch> matches, Lag lag) {
+
+        /** An invalid query selects nothing. Any other failure says nothing about the selection. */
+        public static Optional<Selected> after(Throwable failure) {
+            return Failures.isInvalidRequest(Failures.of(failure))
+                    ? Optional.of(new Selected(List.of(), new Lag()))
+                    : Optional.empty();
+        }
+    }
+
+    /** Returns the newest answer to a query, or empty if there is none yet. */
+    public interface Source extends Supplier<Optional<Selected>> {}
+
+    /** What is known about one query. */
+    private static final class Usage {
+        volatile long usedNanos;
+        volatile long dueNanos;
+        volatile long sentNanos;
+        final AtomicLong reportMillis = new AtomicLong();
+
+        /** What the registry has; empty if a report is due even without a change. */
+        volatile Optional<Content> sent = Optional.empty();
+
+        /** The last report with providers that a node of an earlier release has got. */
+        volatile Optional<SelectionReport> lookedUp = Optional.empty();
+    }
+
+    private record Pending(HostQuery query, Usage usage, Source source) {}
 
     private final ClientContext runtime;
     private final ClientContext reader;
     private final OntologySource ontologies;
-    private final Map<MatchQuery, Report> reports = new ConcurrentHashMap<>();
+    private final ReportWriter writer;
+    private final CoalescingTask sendTask;
+    private final Map<HostQuery, Usage> usages = new ConcurrentHashMap<>();
 
-    /** The newest answers that have yet to be compared with their reports. */
-    private final Map<MatchQuery, SemanticAnswer> changes = new ConcurrentHashMap<>();
+    /** How far the foremost clock of any node is ahead of the client's ticker. It keeps the client's reports in order on all nodes. */
+    private final AtomicLong clockOffsetMillis = new AtomicLong(Long.MIN_VALUE);
+
+    @GuardedBy("this")
+    private final Map<HostQuery, Pending> pending = new LinkedHashMap<>();
+
+    /** Completes when nothing is pending or on its way. */
+    @GuardedBy("this")
+    private CompletableFuture<Void> flushed = CompletableFuture.completedFuture(null);
+
+    /** Starts the next round, which otherwise waits for its delay. */
+    @GuardedBy("this")
+    private CompletableFuture<Void> nextRound = new CompletableFuture<>();
+
+    @GuardedBy("this")
+    private boolean isInOutage;
 
     public QueryReports(ClientContext runtime, OntologySource ontologies) {
         this.runtime = runtime;
         this.ontologies = ontologies;
         this.reader = reportsQueries() ? runtime.unrecorded() : runtime;
-    }
-
-    private boolean hasOwnOntologies() {
-        return ontologies instanceof OntologySource.Fixed;
+        this.writer = new ReportWriter(ontologies);
+        this.sendTask = new CoalescingTask(runtime.inference(), runtime.timer(), this::runRound);
     }
 
     private boolean reportsQueries() {
-        return !hasOwnOntologies() || ontologies.readsTags();
+        return ontologies instanceof OntologyMirror || ontologies.readsTags();
     }
 
-    /** Returns the view that reads tags and hosts. Its reads of hosts are recorded only if the queries cannot be. */
+    /** Returns the view that reads tags and hosts. Its reads of hosts are recorded only if the queries are not. */
     public ClientContext reader() {
         return reader;
     }
 
-    /** Reports a query if that is due, and returns its answer unchanged. */
-    public CompletableFuture<SemanticAnswer> reportIfDue(HostQuery asked, CompletableFuture<SemanticAnswer> answer) {
-        if (!reportsQueries() || !(asked instanceof MatchQuery query)) {
-            return answer; // the query's names are not the registry's
-        }
+    /** Notes that the application asks a query. */
+    public void used(HostQuery query, Source source) {
         long nowNanos = runtime.nanos().getAsLong();
-        Report last = reports.get(query);
-        if (last != null && nowNanos - last.dueNanos() < 0) {
-            return answer;
-        }
-        if (last == null && reports.size() >= QUERIES_MAX) {
-            reports.clear();
-        }
-        Report next = new Report(
-                nowNanos + INTERVAL.toNanos(),
-                last == null ? new Selected(List.of(), !hasOwnOntologies(), 0) : last.selected());
-        if (Objects.equals(last, reports.put(query, next))) {
-            report(query, answer, next);
-        }
-        return answer;
-    }
-
-    /** Notes a new answer to a query that is in use. The registry cannot run the client's rules, so it needs the tags that they select. */
-    public void selected(HostQuery asked, SemanticAnswer answer) {
-        if (ontologies.readsTags() && asked instanceof MatchQuery query && changes.put(query, answer) == null) {
-            runtime.polling().after(CHANGE_DELAY, () -> reportChange(query));
+        Usage usage = usages.get(query);
+        if (usage != null && nowNanos - usage.dueNanos < 0) {
+            usage.usedNanos = nowNanos;
+        } else if (reportsQueries() && !runtime.isClosed()) {
+            renew(query, source, nowNanos);
         }
     }
 
-    private void reportChange(MatchQuery query) {
-        SemanticAnswer answer = changes.remove(query);
-        Report last = reports.get(query);
-        if (answer != null
-                && last != null
-                && tags(answer).hashCode() != last.selected().tagsHash()) {
-            report(query, CompletableFuture.completedFuture(answer), last);
+    private synchronized void renew(HostQuery query, Source source, long nowNanos) {
+        if (usages.size() >= QUERIES_MAX) {
+            usages.keySet().retainAll(pending.keySet());
+        }
+        if (usages.size() < QUERIES_MAX) {
+            Usage usage = usages.computeIfAbsent(query, first -> new Usage());
+            usage.usedNanos = nowNanos;
+            usage.dueNanos =
+                    nowNanos + INTERVAL.toNanos() - runtime.polling().random().nextLong(JITTER.toNanos());
+            usage.sent = Optional.empty();
+            enqueue(pending.getOrDefault(query, new Pending(query, usage, source)));
         }
     }
 
-    private void report(MatchQuery query, CompletionStage<SemanticAnswer> answer, Report report) {
-        CompletionStage<Selected> selection = ontologies.infersLikeTheRegistry()
-                ? CompletableFuture.completedFuture(report.selected())
-                : answer.thenApply(QueryReports::tags)
-                        .exceptionally(error -> List.of())
-                        .thenCompose(matched -> compare(matched, query, report.selected()));
-        selection
-                .thenCompose(selected -> {
-                    reports.replace(query, new Report(report.dueNanos(), selected));
-                    return send(query, selected);
-                })
-                .whenComplete((sent, error) -> {
-                    if (error != null && !isInvalid(error) && !Failures.isNotAllowed(Failures.of(error))) {
-                        retrySoon(query);
-                    }
-                });
+    /** Notes a new answer to a query. Call it before the application gets the answer, because it may then close the client. */
+    public void answered(HostQuery query, Source source) {
+        Usage usage = usages.get(query);
+        if (usage != null && !ontologies.infersLikeTheRegistry() && !runtime.isClosed()) {
+            enqueue(new Pending(query, usage, source));
+        }
     }
 
-    private void retrySoon(MatchQuery query) {
-        long dueNanos = runtime.nanos().getAsLong() + RETRY_PAUSE.toNanos();
-        reports.computeIfPresent(query, (same, report) -> new Report(dueNanos, report.selected()));
+    private synchronized void enqueue(Pending report) {
+        pending.put(report.query(), report);
+        if (flushed.isDone()) {
+            flushed = new CompletableFuture<>();
+            runtime.finishOnClose(flushed, this::hurry);
+            schedule(CHANGE_DELAY);
+        }
+        if (report.usage().sent.isEmpty() && !isInOutage) {
+            hurry();
+        }
     }
 
-    /**
-     * Finds the tags that the client matches and the registry does not. If the client matches nothing, the tags of the
-     * last report are kept, so that the registry records a failure of the same query.
-     */
-    private CompletionStage<Selected> compare(List<String> matched, MatchQuery query, Selected last) {
-        if (matched.isEmpty()) {
-            return CompletableFuture.completedFuture(
-                    new Selected(last.derived(), last.includesQuery(), matched.hashCode()));
+    private synchronized void hurry() {
+        nextRound.complete(null);
+    }
+
+    private synchronized void schedule(Duration delay) {
+        CompletableFuture<Void> start = nextRound;
+        runtime.polling().after(delay, () -> start.complete(null));
+        CompletionStage<Void> due = start;
+        due.thenRun(sendTask::request);
+    }
+
+    private void runRound() {
+        Deque<Pending> round;
+        synchronized (this) {
+            round = new ArrayDeque<>(pending.values());
+            pending.clear();
+            nextRound = new CompletableFuture<>();
         }
-        if (hasOwnOntologies()) {
-            return CompletableFuture.completedFuture(select(matched, Optional.empty(), last));
+        sendAll(round).whenComplete((done, error) -> endRound(round, error != null));
+    }
+
+    /** Removes the reports from the queue as they are sent, and fails at the first outage. */
+    private CompletionStage<Void> sendAll(Deque<Pending> round) {
+        CompletableFuture<?>[] calls =
+                round.stream().limit(CALLS_MAX).map(this::sendUnlessRefused).toArray(CompletableFuture<?>[]::new);
+        return CompletableFuture.allOf(calls)
+                .thenComposeAsync(
+                        done -> {
+                            Stream.of(calls).forEach(call -> round.remove());
+                            return round.isEmpty() ? CompletableFuture.completedFuture(null) : sendAll(round);
+                        },
+                        runtime.inference());
+    }
+
+    private synchronized void endRound(Deque<Pending> unsent, boolean hasFailed) {
+        isInOutage = hasFailed;
+        unsent.forEach(this::postpone);
+        if (pending.isEmpty() || (hasFailed && runtime.isClosed())) {
+            flushed.complete(null);
+        } else if (runtime.isClosed()) {
+            sendTask.request();
+        } else {
+            schedule(hasFailed ? PAUSE : CHANGE_DELAY);
         }
-        return reader.calls().read(unexplained(query)::send).handle((answer, error) -> {
-            if (error == null || isInvalid(error)) {
-                return select(matched, Optional.of(new HashSet<>(error == null ? tags(answer) : List.of())), last);
+    }
+
+    private synchronized void postpone(Pending report) {
+        if (pending.size() < QUERIES_MAX) {
+            pending.putIfAbsent(report.query(), report);
+        }
+    }
+
+    private CompletableFuture<?> sendUnlessRefused(Pending report) {
+        CompletableFuture<?> call;
+        try {
+            call = send(report);
+        } catch (RuntimeException e) {
+            log.debug(
+                    "cannot write the report of {}", report.query(), e); // for example, its name has just been removed
+            return CompletableFuture.completedFuture(null);
+        }
+        return call.exceptionally(error -> {
+            if (Failures.isOutage(Failures.of(error))) {
+                report.usage().sent = Optional.empty();
+                throw Failures.of(error);
             }
-            if (Failures.isNotAllowed(Failures.of(error))) {
-                return select(matched, Optional.empty(), last);
-            }
-            throw Failures.of(error);
+            log.debug("the registry has refused the report of {}", report.query(), error);
+            return null;
         });
     }
 
-    /**
-     * Chooses the derived tags to report. It prefers those of the last report, because each different list takes a row
-     * in the registry's record of callers.
-     *
-     * @param registryTags empty if the query itself is not reported
-     */
-    private static Selected select(List<String> matched, Optional<Set<String>> registryTags, Selected last) {
-        Set<String> known = registryTags.orElse(Set.of());
-        List<String> derived = Stream.concat(last.derived().stream().filter(matched::contains), matched.stream())
-                .filter(tag -> !known.contains(tag))
-                .distinct()
-                .limit(DERIVED_MAX)
-                .sorted()
-                .toList();
-        return new Selected(derived, registryTags.isPresent(), matched.hashCode());
-    }
-
-    /**
-     * Sends a report as a lookup, which the registry records. If a rule makes {@code wallet} a {@code payment}, the
-     * report is "any of payment and wallet", so that either can replace the other.
-     */
-    private CompletionStage<?> send(MatchQuery query, Selected selected) {
-        RegistryCalls calls = runtime.calls();
-        if (!selected.derived().isEmpty() && query.mode() == MatchMode.SPECIALISE && !query.subjects()) {
-            InstanceQuery any = InstanceQuery.builder()
-                    .any(selected.includesQuery() ? List.of(query.pattern().spelling()) : List.of())
-                    .any(selected.derived())
-                    .build();
-            return calls.read(new LookupQuery.Ranked(any)::send);
+    private CompletableFuture<?> send(Pending report) {
+        if (ontologies.infersLikeTheRegistry() && report.query() instanceof MatchQuery query) {
+            MatchQuery unexplained =
+                    new MatchQuery(query.pattern(), query.mode(), query.subjects(), false, query.limit());
+            return runtime.calls().read(new LookupQuery.Semantic(unexplained, Optional.empty())::send);
         }
-        CompletionStage<?> own = selected.includesQuery()
-                ? calls.read(unexplained(query)::send)
-                : CompletableFuture.completedFuture(null);
-        // Each of these tags counts as needed.
-        return selected.derived().isEmpty()
-                ? own
-                : calls.read(new LookupQuery.Tagged(selected.derived())::send).runAfterBoth(own, () -> {});
+        Usage usage = report.usage();
+        long nowNanos = runtime.nanos().getAsLong();
+        Optional<Content> content = report.source()
+                .get()
+                .map(selected -> writer.write(
+                        report.query(), selected.matches(), selected.lag().candidates()));
+        if (content.isEmpty() || content.equals(usage.sent)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (usage.sent.filter(content.get()::selectsLike).isPresent()
+                && nowNanos - usage.sentNanos < PAUSE.toNanos()
+                && !runtime.isClosed()) {
+            postpone(report);
+            return CompletableFuture.completedFuture(null);
+        }
+        usage.sent = content;
+        usage.sentNanos = nowNanos;
+        Duration idle = Duration.ofNanos(Math.max(0, nowNanos - usage.usedNanos));
+        return deliver(
+                new SelectionReport.Delivery(
+                        content.get().report(), content.get().services(), idle, nextReportMillis(usage)),
+                usage);
     }
 
-    private static LookupQuery.Semantic unexplained(MatchQuery query) {
-        return new LookupQuery.Semantic(
-                new MatchQuery(query.pattern(), query.mode(), query.subjects(), false, query.limit()),
-                Optional.empty());
+    private OptionalLong nextReportMillis(Usage usage) {
+        long offsetMillis = clockOffsetMillis.get();
+        return offsetMillis == Long.MIN_VALUE
+                ? OptionalLong.empty()
+                : OptionalLong.of(
+                        usage.reportMillis.updateAndGet(last -> Math.max(last, tickerMillis() + offsetMillis) + 1));
     }
 
-    private static List<String> tags(SemanticAnswer answer) {
-        return answer.matches().stream()
-                .filter(SemanticAnswers::canTakeCalls)
-                .map(SemanticMatch::tag)
-                .toList();
+    private long tickerMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(runtime.nanos().getAsLong());
     }
 
-    private static boolean isInvalid(Throwable error) {
-        return Failures.isInvalidRequest(Failures.of(error));
+    private CompletableFuture<Void> deliver(SelectionReport.Delivery delivery, Usage usage) {
+        return runtime.calls()
+                .read((node, context) -> node.inventory().report(delivery, context))
+                .thenAccept(nodeMillis -> clockOffsetMillis.accumulateAndGet(nodeMillis - tickerMillis(), Math::max))
+                .exceptionallyCompose(
+                        error -> Failures.of(error) instanceof RegistryFault fault && fault.isUnknownMethod()
+                                ? sendAsLookup(delivery.report(), usage)
+                                : CompletableFuture.failedFuture(error));
+    }
+
+    /** A node of an earlier release records only lookups. It notices an empty selection if the last lookup is repeated. */
+    private CompletableFuture<Void> sendAsLookup(SelectionReport current, Usage usage) {
+        SelectionReport report = current.tags().isEmpty() ? usage.lookedUp.orElse(current) : current;
+        usage.lookedUp = Optional.of(report);
+        return lookUp(report.asLookup(/* withConcept= */ true))
+                .exceptionallyCompose(error -> Failures.isOutage(Failures.of(error))
+                        ? CompletableFuture.failedFuture(error)
+                        : lookUp(report.asLookup(/* withConcept= */ false)));
+    }
+
+    private CompletableFuture<Void> lookUp(Optional<InstanceQuery> query) {
+        return query.map(any ->
+                        runtime.calls().read(new LookupQuery.Ranked(any)::send).thenRun(() -> {}))
+                .orElse(CompletableFuture.completedFuture(null));
     }
 }

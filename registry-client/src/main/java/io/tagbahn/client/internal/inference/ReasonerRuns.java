@@ -78,6 +78,7 @@ final class ReasonerRuns {
     private @Nullable Run running;
     private @Nullable Run queued;
     private long ended;
+    private List<String> descriptions = List.of();
     private boolean keepsGraph;
     private Optional<Graph> graph = Optional.empty();
     private volatile Optional<InvalidArgument> failure = Optional.empty();
@@ -158,6 +159,12 @@ final class ReasonerRuns {
     /** Returns why the last run failed, if it did. Thread-safe. */
     Optional<InvalidArgument> failure() {
         return failure;
+    }
+
+    /** Returns the descriptions that the last successful run has read. */
+    List<String> descriptions() {
+        thread.assertCurrent();
+        return descriptions;
     }
 
     /** Returns the number of runs that have ended. */
@@ -265,6 +272,7 @@ final class ReasonerRuns {
             failure = Optional.empty();
             client.calls().counters().failingReasoners.remove(this);
             warnings.update(result.conclusions());
+            descriptions = result.conclusions().descriptions();
             graph = result.conclusions()
                     .graph()
                     .filter(built -> keepsGraph)

@@ -48,7 +48,10 @@ public final class RegistryIndex {
     }
 
     public CompletableFuture<SemanticAnswer> answer(HostQuery query) {
-        Lag lag = new Lag();
+        return answer(query, new Lag());
+    }
+
+    public CompletableFuture<SemanticAnswer> answer(HostQuery query, Lag lag) {
         LookupQuery.Semantic key = ontologies.cacheKey(query);
         runtime.cached(key)
                 .ifPresent(saved ->

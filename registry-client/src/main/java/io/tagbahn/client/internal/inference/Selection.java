@@ -47,6 +47,7 @@ final class Selection implements HostWatches.Subscriber {
 
     private final HostQuery query;
     private final Optional<SelectorRuns.Result> selectorResult;
+    private final NamespaceTags tags;
     private final OwnerThread thread;
     private final LongSupplier nanos;
     private final HostWatches watches;
@@ -74,6 +75,7 @@ final class Selection implements HostWatches.Subscriber {
     Selection(HostQuery query, NamespaceTags tags, HostWatches watches, Runnable listener) {
         this.query = query;
         this.selectorResult = tags.selectors().follow(query);
+        this.tags = tags;
         this.thread = tags.thread();
         this.nanos = tags.client().nanos();
         this.watches = watches;
@@ -98,6 +100,7 @@ final class Selection implements HostWatches.Subscriber {
         }
         providers = latest.get();
         Matches matches = currentMatches(index);
+        lag.consulted(new Candidates(tags, matches));
         DegradedReason reason = catalogReason.worst(reasonOfWatches());
         pendingSinceNanos.values().stream().findFirst().ifPresent(lag::lacksChange);
         if (!awaited.isEmpty() && (lastAnswer == null || (hosts.departed().isEmpty() && !hosts.canTakeCalls()))) {

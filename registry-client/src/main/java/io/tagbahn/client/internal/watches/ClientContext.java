@@ -11,6 +11,7 @@ import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Namespace;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
@@ -53,6 +54,9 @@ public interface ClientContext {
     void addCloseAction(Runnable action);
 
     void removeCloseAction(Runnable action);
+
+    /** If the client closes before some work is done, it runs {@code hurry} and waits briefly for the work, which may still make calls. */
+    void finishOnClose(CompletionStage<Void> work, Runnable hurry);
 
     boolean isClosed();
 }

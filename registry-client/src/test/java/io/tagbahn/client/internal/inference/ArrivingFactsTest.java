@@ -95,7 +95,7 @@ class ArrivingFactsTest {
 
         for (List<String> incomplete : List.of(List.of("arriving", "hidden"), List.of("hidden"), List.of("hidden"))) {
             warnings.update(new TagReasoner.Conclusions(
-                    Closure.empty(), List.of(), incomplete, List.of("divisor 0"), Optional.empty()));
+                    Closure.empty(), List.of(), List.of(), incomplete, List.of("divisor 0"), Optional.empty()));
             client.timer.run(FactWarnings.INCOMPLETE_DELAY.minusSeconds(1));
         }
 

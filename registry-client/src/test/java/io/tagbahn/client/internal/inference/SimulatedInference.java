@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
@@ -193,6 +194,11 @@ final class SimulatedInference implements ClientContext {
 
     @Override
     public void addCloseAction(Runnable action) {}
+
+    @Override
+    public void finishOnClose(CompletionStage<Void> work, Runnable hurry) {
+        // A simulated client never closes.
+    }
 
     @Override
     public void removeCloseAction(Runnable action) {}

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference;
+
+import io.tagbahn.semantics.HostQuery;
+import io.tagbahn.semantics.Providers;
+import io.tagbahn.semantics.SelectionReport;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * What an answer has found in one namespace before any limit, for {@link QueryReports}.
+ *
+ * @param tagsMax how many of the best tags the answer has examined
+ * @param judged the descriptions that the reasoner had read
+ */
+record Candidates(NamespaceTags source, Providers providers, int tagsMax, List<String> judged) {
+
+    /** Call on the tags' thread. */
+    Candidates(NamespaceTags source, Matches matches) {
+        this(source, matches.providers(), matches.tagsMax(), source.runs().descriptions());
+    }
+
+    /** Returns the matching tags. Those that the answer has passed over come last, because they have no host to call. Thread-safe. */
+    List<String> tags(HostQuery query, Set<String> called) {
+        int count = (int) Math.min(Integer.MAX_VALUE, (long) tagsMax + SelectionReport.ENTRIES_MAX);
+        List<String> tags = new ArrayList<>(Matches.of(source.index().orElseThrow(), query, providers, count)
+                .tags());
+        int passed = IntStream.range(0, tags.size())
+                .filter(i -> called.contains(tags.get(i)))
+                .max()
+                .orElse(0);
+        Collections.rotate(tags, -passed);
+        return tags;
+    }
+}

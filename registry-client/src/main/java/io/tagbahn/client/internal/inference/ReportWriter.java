@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference;
+
+import io.tagbahn.client.SemanticMatch;
+import io.tagbahn.client.internal.transport.SemanticAnswers;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.semantics.HostQuery;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.SelectionReport;
+import io.tagbahn.semantics.SelectionReport.Question;
+import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.semantics.description.Facts;
+import io.tagbahn.semantics.description.JudgedDescriptions;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Turns the answers of one reasoning into reports. Used by one thread at a time. */
+final class ReportWriter {
+
+    private static final Pattern SPACE = Pattern.compile("[\\s\\p{Cc}]+");
+
+    /** @param services some of those that get the calls */
+    record Content(SelectionReport report, List<ServiceName> services) {
+        boolean selectsLike(Content other) {
+            return report.tags().equals(other.report.tags()) && services.equals(other.services);
+        }
+    }
+
+    private final OntologySource ontologies;
+
+    // All questions share the filter until the reasoner runs again.
+    private List<List<String>> descriptions = List.of();
+    private JudgedDescriptions judged = JudgedDescriptions.NOT_READ;
+
+    ReportWriter(OntologySource ontologies) {
+        this.ontologies = ontologies;
+    }
+
+    Content write(HostQuery asked, List<SemanticMatch> matches, List<Candidates> candidates) {
+        HostQuery query = asked instanceof MatchQuery match
+                ? new MatchQuery(match.pattern(), match.mode(), match.subjects(), false, MatchQuery.LIMIT_DEFAULT)
+                : asked;
+        Set<String> tags = new LinkedHashSet<>();
+        matches.stream()
+                .filter(SemanticAnswers::canTakeCalls)
+                .limit(SelectionReport.ENTRIES_MAX)
+                .map(SemanticMatch::tag)
+                .forEachOrdered(tags::add);
+        // A later namespace is consulted only if the earlier ones have no host to call.
+        for (int i = candidates.size() - 1; i >= 0 && tags.size() < SelectionReport.ENTRIES_MAX; i--) {
+            tags.addAll(candidates.get(i).tags(query, tags));
+        }
+        List<ServiceName> services = matches.stream()
+                .flatMap(match -> match.instances().stream())
+                .filter(Instance::canTakeCalls)
+                .map(Instance::serviceName)
+                .distinct()
+                .limit(SelectionReport.SERVICES_MAX)
+                .toList();
+        return new Content(
+                new SelectionReport(
+                        question(query), SelectionReport.cut(List.copyOf(tags)), terms(query), judged(candidates)),
+                services);
+    }
+
+    private Question question(HostQuery query) {
+        if (query instanceof SparqlSelector selector) {
+            String values = selector.values().entrySet().stream()
+                    .map(value -> "--bind " + value.getKey() + "=" + value.getValue())
+                    .collect(Collectors.joining(" "));
+            return question(selector.text(), "--sparql " + selector.name(), values, Optional.empty());
+        }
+        MatchQuery match = (MatchQuery) query;
+        String pattern = match.pattern().spelling();
+        return question(
+                pattern + " " + match.mode() + " " + match.subjects(),
+                pattern,
+                "",
+                ontologies instanceof OntologyMirror ? Optional.of(match) : Optional.empty());
+    }
+
+    private Question question(String source, String text, String values, Optional<MatchQuery> concept) {
+        return new Question(
+                SelectionReport.digest(ontologies.identity() + " " + source),
+                SelectionReport.digest(values),
+                line(text),
+                line(values),
+                concept);
+    }
+
+    private static String line(String text) {
+        String line = SPACE.matcher(text).replaceAll(" ");
+        return line.length() <= SelectionReport.TEXT_CHARS_MAX
+                ? line
+                : line.substring(0, line.offsetByCodePoints(SelectionReport.TEXT_CHARS_MAX, -1)) + "…";
+    }
+
+    private List<String> terms(HostQuery query) {
+        if (!(ontologies instanceof OntologyMirror mirror)) {
+            return List.of(); // no upload reaches this reasoning
+        }
+        Set<String> terms = new TreeSet<>(mirror.ruleTerms());
+        if (query instanceof SparqlSelector selector) {
+            selector.terms().stream().filter(term -> !Facts.isSchemaTerm(term)).forEach(terms::add);
+        }
+        List<String> listed = SelectionReport.cut(List.copyOf(terms));
+        return listed.size() < terms.size() ? SelectionReport.ALL_TERMS : listed;
+    }
+
+    private JudgedDescriptions judged(List<Candidates> candidates) {
+        List<List<String>> read = candidates.stream().map(Candidates::judged).toList();
+        if (ontologies.readsTags() && !read.equals(descriptions)) {
+            judged = JudgedDescriptions.of(read.stream().flatMap(List::stream).toList());
+        }
+        descriptions = read;
+        return judged;
+    }
+}

@@ -1,0 +1,264 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client;
+
+import static io.tagbahn.client.TestShop.NS;
+import static io.tagbahn.client.TestShop.ontology;
+import static io.tagbahn.client.TestShop.utf8;
+import static io.tagbahn.testsupport.Timeouts.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.tagbahn.client.calls.Caller;
+import io.tagbahn.model.CallerRow;
+import io.tagbahn.model.CallersQuery;
+import io.tagbahn.model.ChangeOptions;
+import io.tagbahn.model.ChangeVerdict;
+import io.tagbahn.model.InstanceChange;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NamespaceInfo;
+import io.tagbahn.semantics.Description;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.Reasoning;
+import io.tagbahn.semantics.SparqlSelector;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the registry knows about callers that infer. Each test has a namespace of its own on two shared nodes. */
+final class SelectionReportsTest {
+
+    private static final Reasoning FAST = TestShop.rules("").withTags();
+    private static final MatchQuery FAST_PAYMENT = MatchQuery.parse("fast-payment");
+    private static final SparqlSelector FASTEST = SparqlSelector.parse(
+            "fastest.rq",
+            ("PREFIX : <" + NS + ">"
+                            + " SELECT ?provider { ?provider :settlementDays ?d FILTER (?d <= ?days) } ORDER BY ?d LIMIT 1")
+                    .getBytes(StandardCharsets.UTF_8));
+    private static final ChangeOptions DRY_RUN = new ChangeOptions(true, true, Optional.empty(), Set.of(), false);
+
+    private static TestCluster cluster;
+    private static RegistryClient admin;
+    private static int namespaces;
+
+    private Namespace namespace;
+    private RegistryClient operator;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws IOException {
+        cluster = new TestCluster(folder, 2, Map.of());
+        admin = RegistryClient.connect(cluster.direct());
+        admin.ontologies().put(ontology(""));
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        admin.close();
+        cluster.close();
+    }
+
+    @BeforeEach
+    void useNewNamespace() {
+        useNewNamespace(List.of());
+    }
+
+    private void useNewNamespace(List<Namespace> fallback) {
+        namespace = new Namespace("team-" + namespaces++);
+        admin.namespaces().put(new NamespaceInfo(namespace, fallback, OptionalInt.empty()));
+        operator = admin.inNamespace(namespace);
+    }
+
+    @Test
+    void shortJobCountsAndItsNextRunReplacesItsReportOnAnyNode() {
+        Registration first = deploy("acme", 1, 1);
+        Registration slow = deploy("slow", 2, 9);
+        runJob(0, index -> index.discover(FAST_PAYMENT));
+
+        assertThat(drain(slow).isSafe()).isTrue();
+        assertThat(drain(first).strandedCallers()).extracting(CallerRow::query).containsExactly("fast-payment");
+        assertThat(doubts(first)).isEmpty();
+
+        Registration second = deploy("debit", 3, 2);
+        assertThat(doubts(first)).contains("checkout has not yet judged the description of " + second.id());
+
+        runJob(1, index -> index.discover(FAST_PAYMENT.limitedTo(1)));
+        assertThat(drain(first).isSafe()).isTrue();
+        assertThat(drain(first, second).isSafe()).isFalse();
+        assertThat(callers())
+                .singleElement()
+                .matches(CallerRow::infers)
+                .extracting(CallerRow::services)
+                .isEqualTo(List.of("acme", "debit"));
+    }
+
+    @Test
+    void lastHostThatChangedItsDescriptionSinceTheReportIsADoubt() {
+        Registration first = deploy("acme", 1, 1);
+        runJob(0, index -> index.discover(FAST_PAYMENT));
+        first.close();
+        Registration second = deploy("acme", 2, 2);
+        Registration replica = deploy("acme", 3, 2);
+
+        assertThat(drain(second).isSafe()).isTrue();
+        assertThat(doubts(second, replica)).contains("has not yet judged", "the last instance of acme");
+        assertThat(callers()).noneMatch(CallerRow::unmet);
+    }
+
+    @Test
+    void selectorReportsTheProvidersBeyondItsLimitAndIsUnmetWithoutAny() {
+        Registration[] hosts =
+                IntStream.rangeClosed(1, 12).mapToObj(i -> deploy("acme", i, i)).toArray(Registration[]::new);
+        runJob(0, index -> index.select(FASTEST.with("days", 20)));
+
+        assertThat(drain(Arrays.copyOf(hosts, 11)).isSafe()).isTrue();
+        assertThat(drain(hosts).strandedCallers())
+                .extracting(CallerRow::query)
+                .containsExactly("--sparql fastest.rq --bind days=20");
+
+        Stream.of(hosts).forEach(Registration::close);
+        runJob(1, index -> index.select(FASTEST.with("days", 20)));
+        assertThat(unmet())
+                .singleElement()
+                .extracting(CallerRow::unavailableServices)
+                .isEqualTo(List.of("acme"));
+
+        deploy("debit", 13, 1);
+        runJob(0, index -> index.select(FASTEST.with("days", 20)));
+        assertThat(unmet()).isEmpty();
+    }
+
+    @Tag("slow")
+    @Test
+    void fallbackCountsOnceTheCallerHasJudgedItsDescription() {
+        Registration shared = deploy("debit", 1, 2);
+        RegistryClient base = operator;
+        useNewNamespace(List.of(namespace));
+        Registration own = deploy("acme", 2, 1);
+        runJob(0, index -> index.discover(FAST_PAYMENT));
+        assertThat(doubts(own)).contains(shared.id() + " in the fallback");
+
+        operator = base;
+        assertThat(drain(shared).isSafe()).isTrue();
+        own.close();
+        runJob(1, index -> index.discover(FAST_PAYMENT));
+        assertThat(drain(shared).isSafe()).isFalse();
+    }
+
+    @Tag("slow")
+    @Test
+    void replicasOfACallerLetEveryStepOfRollingDeploysPass() {
+        Deque<Registration> hosts = new ArrayDeque<>();
+        IntStream.rangeClosed(1, 3).forEach(port -> hosts.add(deploy("acme-" + port, port, 1)));
+        try (RegistryClient one = connect(0);
+                RegistryClient other = connect(1);
+                Caller first = Caller.of(SemanticCopy.of(one, FAST), FAST_PAYMENT);
+                Caller second = Caller.of(SemanticCopy.of(other, FAST), FAST_PAYMENT)) {
+            for (int port = 4; port <= 9; port++) {
+                String service = "acme-" + port;
+                hosts.add(deploy(service, port, 1));
+                await().until(() -> first.hosts().size() == 4
+                        && second.hosts().size() == 4
+                        && callers().stream().anyMatch(row -> row.services().contains(service)));
+                assertThat(drain(hosts.element()).isSafe())
+                        .as("the drain after %s", service)
+                        .isTrue();
+                hosts.remove().close();
+                assertThat(unmet()).isEmpty();
+            }
+            assertThat(callers()).hasSize(1);
+            hosts.forEach(Registration::close);
+            await().until(() -> unmet().size() == 1);
+        }
+    }
+
+    @Tag("slow")
+    @Test
+    void reportThatIsCutKeepsTheProvidersThatCanTakeCalls() {
+        String[] idle = IntStream.range(0, 300)
+                .boxed()
+                .flatMap(i -> Stream.of(TestShop.provider("idle" + i, 1)))
+                .toArray(String[]::new);
+        operator.register(
+                SimulatedClient.instance("idle", 1).withWeight(0),
+                io.tagbahn.model.Tag.parseAll("tags", List.of(idle)));
+        Registration best = deploy("acme", 2, 2);
+        Registration next = deploy("debit", 3, 3);
+        runJob(0, index -> index.select(FASTEST.with("days", 5)));
+
+        assertThat(drain(best).isSafe()).isTrue();
+        assertThat(drain(best, next).isSafe()).isFalse();
+    }
+
+    @Tag("slow")
+    @Test
+    void valuesBeyondTheLimitsShareARowThatStillProtectsTheCaller() {
+        Registration host = deploy("acme", 1, 2_100);
+        runJob(0, index -> IntStream.rangeClosed(1, 2_100).forEach(days -> index.select(FASTEST.with("days", days))));
+
+        assertThat(callers()).hasSizeLessThan(120);
+        assertThat(drain(host).strandedCallers())
+                .extracting(CallerRow::query)
+                .containsExactly("--sparql fastest.rq (other values)");
+    }
+
+    private RegistryClient connect(int node) {
+        return RegistryClient.connect(
+                TestClients.patient(cluster.node(node)).withNamespace(namespace).withCaller("checkout"));
+    }
+
+    private void runJob(int node, Consumer<SemanticIndex> job) {
+        try (RegistryClient client = connect(node)) {
+            job.accept(SemanticIndex.over(client, FAST));
+        }
+    }
+
+    private Registration deploy(String service, int port, int settlementDays) {
+        byte[] turtle = utf8(":" + service + " a :card ; :settlementDays " + settlementDays + " .");
+        return operator.register(
+                SimulatedClient.instance(service, port),
+                Description.read("provider.ttl", turtle).tags());
+    }
+
+    private ChangeVerdict drain(Registration... hosts) {
+        var action = new InstanceChange.SetStatus(InstanceStatus.DRAINING, Optional.empty());
+        return operator.inventory()
+                .change(
+                        new InstanceChange(
+                                Stream.of(hosts).map(Registration::id).toList(), action, DRY_RUN),
+                        PATIENCE);
+    }
+
+    private String doubts(Registration... hosts) {
+        return drain(hosts).doubts().stream().map(ChangeVerdict.Doubt::summary).collect(Collectors.joining());
+    }
+
+    private List<CallerRow> callers() {
+        return operator.inventory().callers(CallersQuery.ALL).callers();
+    }
+
+    private List<CallerRow> unmet() {
+        return operator.inventory()
+                .callers(
+                        new CallersQuery(Optional.empty(), Optional.empty(), OptionalLong.empty(), true, List.of(), 10))
+                .callers();
+    }
+}
