@@ -341,7 +341,11 @@ public final class Closure {
 
     /** Returns whether a term is the concept, equivalent to it, narrower than it, or an instance of one of these. */
     public boolean isUnder(Iri term, Iri concept) {
-        if (term.value().equals(concept.value())) {
+        return isUnder(term.value(), concept.value());
+    }
+
+    boolean isUnder(String term, String concept) {
+        if (term.equals(concept)) {
             return true;
         }
         int lower = node(term);

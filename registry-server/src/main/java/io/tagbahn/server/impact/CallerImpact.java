@@ -62,6 +62,7 @@ final class CallerImpact {
     private final Map<Key, Callers> watches = new LinkedHashMap<>();
     private final Map<Key, Callers> lookups = new LinkedHashMap<>();
     private final List<OpenWatch> countedWatches = new ArrayList<>();
+    private final List<RecordedLookup> inferring = new ArrayList<>();
 
     CallerImpact(List<OpenWatch> open, List<RecordedLookup> recorded, Reviewer reviewer) {
         Map<Watched, List<CallerIdentity>> watchers = recorded.stream()
@@ -104,10 +105,15 @@ final class CallerImpact {
                 Principal holder = reviewer.holders().apply(caller.tokenId()).orElse(Principal.OPEN);
                 List<Namespace> namespaces =
                         caller.fallback() ? reviewer.lookupOrder(caller.namespace()) : List.of(caller.namespace());
+                RecordedQuery query = lookup.query();
+                if (query instanceof RecordedQuery.Inferred inferred) {
+                    inferring.add(lookup);
+                    // The reported tags would hide that the concept no longer finds them.
+                    query = inferred.concept().isPresent() ? inferred.concept().get() : query;
+                }
                 add(
                         lookups,
-                        new Comparison.Request(
-                                lookup.query(), namespaces, holder.in(caller.namespace()), MeaningSince.NOW),
+                        new Comparison.Request(query, namespaces, holder.in(caller.namespace()), MeaningSince.NOW),
                         caller.api().toString(),
                         List.of(caller.label()));
             }
@@ -139,6 +145,11 @@ final class CallerImpact {
                         .filter(caller -> caller.name().isEmpty() || caller.isInferred())
                         .toList()
                 : named;
+    }
+
+    /** Returns the reports of the callers who count. */
+    List<RecordedLookup> inferring() {
+        return inferring;
     }
 
     /** Returns the open watches that have a caller who counts. */

@@ -53,7 +53,7 @@ final class ChangedTerms {
     }
 
     /** Returns the terms through which the ontologies give a tag its meaning, for lookups or for a token's limits. */
-    private static List<Iri> terms(Tag tag, Closure closure) {
+    static List<Iri> terms(Tag tag, Closure closure) {
         String text = tag.spelling();
         List<Iri> terms = new ArrayList<>(closure.plainNames().terms(text));
         terms.addAll(closure.concepts().namedByTag(text));

@@ -8,12 +8,14 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Scope;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.ConceptHistory;
+import io.tagbahn.semantics.DefinitionChange;
 import io.tagbahn.server.callers.ClusterLookups;
 import io.tagbahn.server.callers.Replay;
 import io.tagbahn.server.watch.ClusterWatches;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Builds one impact report: pass it every registration, and then ask for the report. Not thread-safe. */
@@ -70,7 +72,8 @@ public final class ImpactAnalysis {
         findings.addGap(gap);
     }
 
-    public OntologyImpact report() {
+    /** @param documents adds the triples of the ontologies, if a caller that infers needs them */
+    public OntologyImpact report(Consumer<DefinitionChange> documents) {
         try {
             Set<String> entries = new HashSet<>();
             replay.groups().stream()
@@ -84,6 +87,7 @@ public final class ImpactAnalysis {
             ChangedTerms changed = new ChangedTerms(comparison, entries);
             new ServiceImpact(comparison, changed, users, reviewer, findings).report();
             new RegistrationImpact(comparison, changed, reviewer).report(findings);
+            new InferenceImpact(comparison, entries, documents).report(lookups.inferring(), findings);
             reviewer.rule()
                     .doubts(callerGaps, findings.hasLosses() || changed.losesAnswers())
                     .forEach(gap -> findings.addGap(gap + " To accept this gap, pass --allow-incomplete."));

@@ -11,6 +11,8 @@ import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Signal;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.ConceptHistory;
+import io.tagbahn.semantics.DefinitionChange;
+import io.tagbahn.semantics.DefinitionChange.Side;
 import io.tagbahn.semantics.Jena;
 import io.tagbahn.semantics.MemoryBudget;
 import io.tagbahn.semantics.Ontology;
@@ -444,10 +446,33 @@ public final class OntologyRepository {
     public CompletionStage<Ontology> withTriples(OntologyHead head) {
         return submit(() -> {
             HeapBudget memory = HeapBudget.forCopy();
-            Ontology ontology = parser.parse(
-                    new Iri(head.iri()), RdfFormat.ofMediaType(head.mediaType()), stored(head, memory), memory);
+            Ontology ontology = parseStored(head, memory);
             keepRoomForNextClosure(active.ontologies().values(), List.of(), memory);
             return ontology;
+        });
+    }
+
+    private Ontology parseStored(OntologyHead head, HeapBudget memory) {
+        return parser.parse(new Iri(head.iri()), RdfFormat.ofMediaType(head.mediaType()), stored(head, memory), memory);
+    }
+
+    /**
+     * Parses all documents again, one at a time, for the review of a change. Call it on the repository's executor.
+     *
+     * @param draft empty if the changed ontology is removed
+     * @throws Overloaded if the heap has no room
+     */
+    public void readDefinitions(Iri changed, Optional<OntologyDraft> draft, DefinitionChange into) {
+        for (OntologyHead head : active.present()) {
+            HeapBudget memory = HeapBudget.forCopy();
+            into.add(
+                    parseStored(head, memory),
+                    head.iri().equals(changed.value()) ? Set.of(Side.BEFORE) : Set.of(Side.values()),
+                    memory);
+        }
+        draft.ifPresent(next -> {
+            HeapBudget memory = HeapBudget.forCopy();
+            into.add(parser.parse(changed, next.format(), next.document(), memory), Set.of(Side.AFTER), memory);
         });
     }
 

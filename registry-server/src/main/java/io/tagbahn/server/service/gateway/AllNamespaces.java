@@ -9,6 +9,7 @@ import io.tagbahn.model.OntologyImpact;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.DefinitionChange;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.ClusterLookups;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,11 +93,17 @@ public final class AllNamespaces {
      * Reports the impact of replacing the active closure, as the caller may see it. What cannot be read by the deadline
      * makes the report incomplete.
      *
+     * @param documents adds the ontologies' triples; it runs on the executor, and only if a recorded caller infers
      * @param options say which callers and gaps count
      * @param executor does the analysis, which must not run on an event loop
      */
     public CompletionStage<OntologyImpact> impact(
-            Closure before, Closure after, ChangeOptions options, Executor executor, long deadlineNanos) {
+            Closure before,
+            Closure after,
+            Consumer<DefinitionChange> documents,
+            ChangeOptions options,
+            Executor executor,
+            long deadlineNanos) {
         if (before.version().equals(after.version())) {
             return CompletableFuture.completedFuture(OntologyImpact.NONE);
         }
@@ -136,8 +144,8 @@ public final class AllNamespaces {
                             return analysis;
                         },
                         executor)
-                .thenCompose(analysis ->
-                        scan(analysis, executor, deadlineNanos).thenApplyAsync(ImpactAnalysis::report, executor))
+                .thenCompose(analysis -> scan(analysis, executor, deadlineNanos)
+                        .thenApplyAsync(complete -> complete.report(documents), executor))
                 .exceptionally(error -> {
                     log.warn("cannot compute the impact of an ontology change: {}", Causes.describe(error));
                     return new OntologyImpact(

@@ -240,18 +240,19 @@ public final class OntologyService {
                 .thenCompose(draft -> new OntologyReview(
                                 allNamespaces, repository, draft, guard, change.deadlineNanos())
                         .review(change.options().dryRun())
-                        .thenCompose(review ->
-                                change.inTurn(locked -> impact(locked, draft.before(), draft.after(), allNamespaces)
-                                        .thenCompose(impact -> conclude(locked, draft, review, impact)))));
+                        .thenCompose(review -> change.inTurn(locked -> impact(
+                                        locked, draft.before(), draft.after(), Optional.of(draft), allNamespaces)
+                                .thenCompose(impact -> conclude(locked, draft, review, impact)))));
     }
 
     /** The report gets half of the remaining time, so that a slow one is incomplete and does not fail the change. */
     private CompletionStage<OntologyImpact> impact(
-            Change change, Closure before, Closure after, AllNamespaces allNamespaces) {
+            Change change, Closure before, Closure after, Optional<OntologyDraft> draft, AllNamespaces allNamespaces) {
         long nowNanos = guard.nanoTime();
         return allNamespaces.impact(
                 before,
                 after,
+                definitions -> change.repository().readDefinitions(change.iri(), draft, definitions),
                 change.options(),
                 change.repository()::execute,
                 nowNanos + (change.deadlineNanos() - nowNanos) / 2);
@@ -460,12 +461,13 @@ public final class OntologyService {
                 .orElseGet(() -> new OntologyInfo(change.iri(), "", known, 0, 0, 0));
         return change.repository().draftRemoval(change.iri()).thenCompose(draft -> {
             String reviewed = draft.before().version(); // so that the draft is garbage when the removal is applied
-            return impact(change, draft.before(), draft.after(), allNamespaces).thenCompose(impact -> {
-                CompletionStage<List<String>> outcome = change.isApplied(impact)
-                        ? remove(change, reviewed)
-                        : CompletableFuture.completedFuture(List.of());
-                return outcome.thenApply(warnings -> receipt(change, info, warnings, Optional.empty(), impact));
-            });
+            return impact(change, draft.before(), draft.after(), Optional.empty(), allNamespaces)
+                    .thenCompose(impact -> {
+                        CompletionStage<List<String>> outcome = change.isApplied(impact)
+                                ? remove(change, reviewed)
+                                : CompletableFuture.completedFuture(List.of());
+                        return outcome.thenApply(warnings -> receipt(change, info, warnings, Optional.empty(), impact));
+                    });
         });
     }
 

@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.impact;
+
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.OntologyImpact.Change;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.DefinitionChange;
+import io.tagbahn.semantics.DefinitionChange.Side;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.SelectionReport;
+import io.tagbahn.server.callers.QueryText;
+import io.tagbahn.server.callers.RecordedLookup;
+import io.tagbahn.server.callers.RecordedQuery;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reports the callers that infer from a definition that changes. The registry cannot tell what they would select afterwards. */
+final class InferenceImpact {
+
+    /** What a verdict depends on. */
+    private record Terms(Optional<MatchQuery> concept, List<String> ofRules) {}
+
+    private record Asked(Namespace namespace, String text) {}
+
+    private final Comparison comparison;
+    private final Set<String> entries;
+    private final Consumer<DefinitionChange> documents;
+
+    /** @param entries the registered tags and service names of all namespaces */
+    InferenceImpact(Comparison comparison, Set<String> entries, Consumer<DefinitionChange> documents) {
+        this.comparison = comparison;
+        this.entries = entries;
+        this.documents = documents;
+    }
+
+    void report(List<RecordedLookup> rows, Findings findings) {
+        Map<Terms, List<RecordedLookup>> byTerms =
+                new HashMap<>(rows.stream().collect(Collectors.groupingBy(InferenceImpact::termsOf)));
+        byTerms.remove(new Terms(Optional.empty(), List.of())); // these callers have their own ontologies
+        if (byTerms.isEmpty()) {
+            return;
+        }
+        Function<Terms, Optional<String>> judge = readDefinitions();
+        QueryText texts = new QueryText(comparison.before().concepts());
+        List<Change> changes = new ArrayList<>();
+        byTerms.forEach((terms, callers) -> judge.apply(terms)
+                .ifPresent(cause -> callers.stream()
+                        .collect(Collectors.groupingBy(
+                                row -> new Asked(row.caller().namespace(), texts.of(row.query()))))
+                        .forEach((asked, alike) -> changes.add(change(asked, alike, cause)))));
+        changes.stream()
+                .distinct()
+                .sorted(Comparator.comparing(Change::summary))
+                .forEach(findings::add);
+    }
+
+    private static Terms termsOf(RecordedLookup row) {
+        SelectionReport report = ((RecordedQuery.Inferred) row.query()).report();
+        return new Terms(report.question().concept(), report.terms());
+    }
+
+    /** Returns a function that says on which change some terms depend, if on any. */
+    private Function<Terms, Optional<String>> readDefinitions() {
+        DefinitionChange definitions =
+                new DefinitionChange(comparison.before(), comparison.after(), comparison::checkDeadline);
+        try {
+            documents.accept(definitions);
+        } catch (RegistryException e) {
+            return terms -> Optional.of("definitions that could not be compared (" + e.getMessage() + ")");
+        }
+        Set<String> registered = new HashSet<>();
+        for (String entry : entries) {
+            comparison.checkDeadline();
+            Tag tag = Tag.parse(entry);
+            for (Closure closure : List.of(comparison.before(), comparison.after())) {
+                ChangedTerms.terms(tag, closure).stream()
+                        .filter(closure::knows)
+                        .map(Iri::value)
+                        .forEach(registered::add);
+            }
+        }
+        return terms -> cause(terms, definitions, registered);
+    }
+
+    /** Rules and SPARQL can test for absence, so an addition can harm them too. A concept only gains from one. */
+    private Optional<String> cause(Terms terms, DefinitionChange definitions, Set<String> registered) {
+        if (terms.ofRules().equals(SelectionReport.ALL_TERMS)) {
+            return Optional.of("too many terms to report");
+        }
+        Set<String> inUse = new HashSet<>(registered);
+        inUse.addAll(terms.ofRules());
+        Stream<String> ofConcept = terms.concept().stream()
+                .flatMap(query -> comparison.before().concepts().resolveOrNothing(query.pattern()).stream())
+                .flatMap(pattern -> Stream.of(pattern.spelling().split("[<> ]+", -1)))
+                .filter(word -> !word.isEmpty());
+        return definitions
+                .changedTerm(Stream.concat(ofConcept, terms.ofRules().stream()).toList(), inUse, Side.BEFORE)
+                .or(() -> definitions.changedTerm(terms.ofRules(), inUse, Side.AFTER))
+                .map(term -> "the definition of <" + term + ">, which changes");
+    }
+
+    private static Change change(Asked asked, List<RecordedLookup> rows, String cause) {
+        Names callers = Names.of(rows.stream().map(row -> row.caller().label()).toList());
+        Names services =
+                Names.of(rows.stream().flatMap(row -> row.lastFound().stream()).toList());
+        return new Change(
+                Change.LOOKUP_CHANGED,
+                true,
+                Optional.of(asked.namespace().name()),
+                Optional.empty(),
+                Optional.of(asked.text()),
+                new Dependents(services, new Names(), new Names(), new Names(), callers).affected(),
+                "The selection " + asked.text() + " of " + callers.phrase("caller", "callers") + " depends on " + cause
+                        + ".",
+                Optional.of(
+                        "The registry cannot run a caller's reasoning. Test each caller with the new ontology, and then pass its name to --ignore-caller."),
+                Optional.empty());
+    }
+}
