@@ -13,7 +13,10 @@ import io.tagbahn.client.calls.Caller;
 import io.tagbahn.client.calls.CallerConfig;
 import io.tagbahn.client.calls.Idempotency;
 import io.tagbahn.client.calls.SpreadConfig;
+import io.tagbahn.model.ChangeOptions;
+import io.tagbahn.model.ChangeVerdict;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.RegisterMode;
@@ -29,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -172,6 +176,9 @@ class DescriptionAgreementTest {
                     steps.forEach(Runnable::run);
                     selections.forEach(Selection::awaitAgreement);
                 });
+                if (round % 2 == 1) {
+                    checkDrains(seed);
+                }
             }
         } finally {
             selections.forEach(selection -> selection.caller.close());
@@ -230,6 +237,53 @@ class DescriptionAgreementTest {
         return ModelFactory.createDefaultModel()
                 .read(new ByteArrayInputStream(SHOP.document()), NS, "TTL")
                 .read(new ByteArrayInputStream(utf8(turtle)), NS, "TTL");
+    }
+
+    /**
+     * Asks to drain all hosts of each selection, and all but one of them. Once the reports have arrived, the registry must name as many
+     * stranded callers as the reference does. A conditional drain is then applied, and the callers must follow it.
+     */
+    private void checkDrains(long seed) {
+        // A node that crashes loses its last reports. This change makes every caller report again without waiting for a
+        // minute.
+        changeBetweenQualifyingDescriptions();
+        selections.forEach(Selection::awaitAgreement);
+        Set<List<Integer>> drains = new LinkedHashSet<>();
+        for (Selection selection : selections) {
+            List<Integer> hosts = selection.qualifying();
+            int spared = hosts.get(random.nextInt(hosts.size()));
+            drains.add(hosts);
+            drains.add(hosts.stream().filter(port -> port != spared).toList());
+        }
+        drains.remove(List.<Integer>of());
+        retry(() -> drains.forEach(ports -> {
+            long stranded = selections.stream()
+                    .filter(selection -> ports.containsAll(selection.qualifying()))
+                    .count();
+            ChangeVerdict verdict = drainIfSafe(ports, /* isDryRun= */ true);
+            assertThat(verdict.strandedCallers())
+                    .as("seed %d, drain of %s", seed, ports)
+                    .hasSize((int) stranded);
+            assertThat(verdict.isSafe())
+                    .as("seed %d, drain of %s: %s", seed, ports, verdict)
+                    .isEqualTo(stranded == 0);
+        }));
+
+        int port = List.copyOf(running).get(random.nextInt(running.size()));
+        retire(port);
+        drained.add(port);
+        retry(() ->
+                assertThat(drainIfSafe(List.of(port), /* isDryRun= */ false)).matches(ChangeVerdict::isSafe));
+        selections.forEach(Selection::awaitAgreement);
+    }
+
+    /** Accepts the gaps that the crashes leave in the record of callers. */
+    private ChangeVerdict drainIfSafe(List<Integer> ports, boolean isDryRun) {
+        InstanceChange change = new InstanceChange(
+                ports.stream().map(port -> instance(port).id()).toList(),
+                new InstanceChange.SetStatus(InstanceStatus.DRAINING, Optional.empty()),
+                new ChangeOptions(isDryRun, true, Optional.empty(), Set.of(), true));
+        return writer.inventory().change(change, PATIENCE);
     }
 
     private void whileCalling(Runnable changes) {
