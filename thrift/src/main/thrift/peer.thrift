@@ -277,6 +277,23 @@ struct Place {
   2: optional string afterId
   /** For `copies`: a ring on which the caller has every entry and its records. The response may omit those. */
   3: optional i64 heldRing
+  /** Like `heldRing`, but the caller has only its share of that ring. */
+  4: optional i64 heldShare
+  /**
+   * For `copies`: false asks for the instances whose first home, not counting the caller, the receiver is. True asks for digests of
+   * the others. If it is absent, the response has copies of both kinds and no digests.
+   */
+  5: optional bool digestPass
+}
+
+/** Stands in for a copy that the receiver probably has. */
+struct CopyHash {
+  1: required string instanceId
+  2: required i64 version
+  /** Java's `String.hashCode` of each entry, in the order of the entries. */
+  3: required list<i32> entries
+  /** The remaining lease time of a record; absent for postings. */
+  4: optional i64 leftMillis
 }
 
 struct Copies {
@@ -286,6 +303,9 @@ struct Copies {
   3: optional Place next
   /** Repeats the `ns` of `selectRegistrations`. A release without namespaces ignores that argument. */
   4: optional string ns
+  5: optional list<CopyHash> digests
+  /** Whether instances were left to the digest pass. */
+  6: optional bool needsDigestPass
 }
 
 /** What the instances of a group share besides their service. */
@@ -611,6 +631,11 @@ service Peer {
 
   /** Stores expiries and deregistrations that the receiver lacks, and returns how many of them were new to it. */
   i32 storeLeaseEvents(1: required Caller caller, 2: required LeaseEvents events)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
+  /** Returns the ids of the instances whose copies the receiver lacks, and extends the leases of the others. */
+  list<string> offer(1: required Caller caller, 2: required list<CopyHash> digests)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 

@@ -23,6 +23,7 @@ import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.ClockReading;
 import io.tagbahn.server.protocol.CompareResponse;
+import io.tagbahn.server.protocol.CopyDigest;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
@@ -43,14 +44,15 @@ import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.RestoredLeases;
 import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.protocol.TransferScope;
 import io.tagbahn.server.protocol.VoterOffer;
 import io.tagbahn.server.protocol.VoterSet;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.protocol.WriteResponse;
 import io.tagbahn.server.replication.BatchLimits;
+import io.tagbahn.server.replication.CopyDigests;
 import io.tagbahn.server.replication.Digests;
 import io.tagbahn.server.replication.ExpectedCopies;
-import io.tagbahn.server.ring.Placement;
 import io.tagbahn.server.store.Buckets;
 import io.tagbahn.server.store.DeregisterResult;
 import io.tagbahn.server.store.InstanceSnapshot;
@@ -338,15 +340,18 @@ final class InProcessReplica implements Replica {
 
     @Override
     public CompletionStage<CopyPage> copies(
-            String requester, ScanCursor cursor, OptionalLong held, long deadlineNanos) {
+            String requester, ScanCursor cursor, TransferScope scope, long deadlineNanos) {
         Optional<InvalidArgument> error = invalid(cursor);
         if (error.isPresent()) {
             return CompletableFuture.failedFuture(error.get());
         }
         CopyPages.Request pageRequest = copyRequest(requester);
-        Optional<Placement> heldHomes =
-                held.isPresent() ? Optional.of(pageRequest.view().homesOn(held.getAsLong())) : Optional.empty();
-        return local.write(deadlineNanos, (store, now) -> CopyPages.page(pageRequest, cursor, heldHomes, store, now));
+        return local.write(deadlineNanos, (store, now) -> CopyPages.page(pageRequest, cursor, scope, store, now));
+    }
+
+    @Override
+    public CompletionStage<List<InstanceId>> offer(List<CopyDigest> digests, long deadlineNanos) {
+        return local.write(deadlineNanos, (store, now) -> CopyDigests.merge(digests, instance -> false, store, now));
     }
 
     private CopyPages.Request copyRequest(String requester) {

@@ -4,6 +4,7 @@ package io.tagbahn.server.replication;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CheckResult;
+import io.tagbahn.server.protocol.CopyDigest;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.InstanceDigest;
 import io.tagbahn.server.protocol.OperatorOverride;
@@ -111,6 +112,13 @@ public final class BatchLimits {
     /** Returns an upper bound on the encoded size of an instance digest. */
     public static long bytesOf(InstanceDigest digest) {
         return DIGEST_BYTES + Utf8.length(digest.id().value());
+    }
+
+    /** Returns an upper bound on the encoded size of the digest of a copy. */
+    public static long bytesOf(CopyDigest digest) {
+        return DIGEST_BYTES
+                + bytesOf(digest.id())
+                + (Integer.BYTES + 1L) * digest.entries().size();
     }
 
     /** Returns the longest prefix that fits into one message; at least one element unless the list is empty. */

@@ -135,7 +135,7 @@ public final class ExpectedCopies {
     }
 
     /** Hashes what all copies of an instance have in common. */
-    private static long hashOfVersion(InstanceSnapshot stored) {
+    static long hashOfVersion(InstanceSnapshot stored) {
         long hash = ContentHash.mixed(stored.generation(), ContentHash.of(stored.instance()));
         hash = ContentHash.mixed(hash, stored.origin());
         hash = ContentHash.mixed(hash, stored.statusOverride().version());

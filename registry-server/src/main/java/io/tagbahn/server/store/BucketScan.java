@@ -40,9 +40,16 @@ public final class BucketScan {
         return instances.in(namespace, bucket).size();
     }
 
-    /** Visits snapshots of a bucket's instances, sorted by id, until the visitor returns false. */
-    public void visitSnapshots(int bucket, Optional<InstanceId> after, Now now, Predicate<InstanceSnapshot> visitor) {
-        visit(instances.sorted(namespace, bucket), after, now, visitor);
+    /** Visits snapshots of a bucket's wanted instances, sorted by id, until the visitor returns false. */
+    public void visitSnapshots(
+            int bucket,
+            Optional<InstanceId> after,
+            Predicate<InstanceId> isWanted,
+            Now now,
+            Predicate<InstanceSnapshot> visitor) {
+        List<StoredInstance> wanted = new ArrayList<>(instances.in(namespace, bucket));
+        wanted.removeIf(stored -> !isWanted.test(stored.id()));
+        visit(wanted, after, now, visitor);
     }
 
     /** Visits snapshots of a bucket's records in no particular order. */
@@ -57,14 +64,13 @@ public final class BucketScan {
             RecordPredicate isWanted,
             Now now,
             Predicate<InstanceSnapshot> visitor) {
-        List<StoredInstance> records = records(bucket, isWanted);
-        records.sort(Comparator.comparing(StoredInstance::id));
-        visit(records, after, now, visitor);
+        visit(records(bucket, isWanted), after, now, visitor);
     }
 
     private void visit(
-            List<StoredInstance> sorted, Optional<InstanceId> after, Now now, Predicate<InstanceSnapshot> visitor) {
-        for (StoredInstance stored : sorted) {
+            List<StoredInstance> selected, Optional<InstanceId> after, Now now, Predicate<InstanceSnapshot> visitor) {
+        selected.sort(Comparator.comparing(StoredInstance::id));
+        for (StoredInstance stored : selected) {
             if ((after.isEmpty() || stored.id().compareTo(after.get()) > 0)
                     && !visitor.test(state.snapshot(stored, now))) {
                 return;

@@ -434,11 +434,16 @@ public final class RegistrationStore {
     /** Merges a change from another node and marks the instance as confirmed. Idempotent and commutative. */
     public ApplyOutcome apply(Change change, Now now) {
         ApplyOutcome outcome = persistent.apply(change, now);
-        StoredInstance stored = state.find(change.id());
+        confirm(change.id());
+        return outcome;
+    }
+
+    /** Marks an instance as confirmed, if it is stored. Writer only. */
+    public void confirm(InstanceId id) {
+        StoredInstance stored = state.find(id);
         if (stored != null) {
             state.confirm(stored);
         }
-        return outcome;
     }
 
     /**
@@ -481,11 +486,7 @@ public final class RegistrationStore {
     /** Returns snapshots of a bucket's instances, sorted by id. Writer only. */
     public List<InstanceSnapshot> snapshots(int bucket, Optional<InstanceId> after, Now now) {
         List<InstanceSnapshot> snapshots = new ArrayList<>();
-        for (StoredInstance stored : state.sorted(bucket)) {
-            if (after.isEmpty() || stored.id().compareTo(after.get()) > 0) {
-                snapshots.add(state.snapshot(stored, now));
-            }
-        }
+        scan(Optional.empty()).visitSnapshots(bucket, after, id -> true, now, snapshots::add);
         return snapshots;
     }
 

@@ -106,7 +106,7 @@ final class ReplicaMerge {
         return new ApplyOutcome(ApplyOutcome.Kind.TAKEN, copy.generation(), removed);
     }
 
-    /** Returns true if a copy of the stored version can only extend the lease. A state transfer gets one from each home. */
+    /** Returns true if a copy of the stored version can only extend the lease. */
     private static boolean isDuplicate(Change.RecordCopy copy, StoredInstance known) {
         return known.isHome()
                 && !known.isRestored()
@@ -155,7 +155,7 @@ final class ReplicaMerge {
                 && diff.isEmpty()
                 && fingerprint.equals(known.fingerprint())
                 && !copy.verdict().supersedes(known.verdict())) {
-            state.confirm(known); // a state transfer gets the same postings from their homes and their owners
+            state.confirm(known);
             return applied(copy.generation());
         }
         if (known != null && order == Order.NEWER) {

@@ -132,7 +132,7 @@ public final class SimulatedCluster {
     /** The number of first-page requests: one per source in each state transfer. */
     int firstPages;
 
-    /** The number of copies in all pages of state transfers, by receiving node. */
+    /** The number of copies that nodes have sent or fetched, by receiving node. */
     final Map<String, Integer> copiesTransferred = new HashMap<>();
 
     /** The setting of nodes started later. */

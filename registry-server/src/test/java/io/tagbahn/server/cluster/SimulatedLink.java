@@ -19,6 +19,7 @@ import io.tagbahn.server.edge.peer.WirePeer;
 import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CompareResponse;
+import io.tagbahn.server.protocol.CopyDigest;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
@@ -36,6 +37,7 @@ import io.tagbahn.server.protocol.RecordFilter;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.protocol.TransferScope;
 import io.tagbahn.server.protocol.VoterOffer;
 import io.tagbahn.server.protocol.VoterSet;
 import io.tagbahn.server.protocol.WriteRequest;
@@ -194,6 +196,7 @@ final class SimulatedLink implements RemoteReplica {
                 new CopyPage(from.cluster.self().hello(0).toCompletableFuture().join(), changes, Optional.empty()))) {
             return CompletableFuture.failedFuture(new RegistryFault("the message is too long"));
         }
+        cluster.copiesTransferred.merge(to, changes.size(), Integer::sum);
         if (cluster.random.nextDouble() < cluster.echoes) {
             // A duplicate, as from a connection presumed lost. No connection outlives the receiving process.
             SimulatedNode receiver = cluster.nodes.get(to);
@@ -301,20 +304,33 @@ final class SimulatedLink implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<CopyPage> copies(String asker, ScanCursor place, OptionalLong held, long deadlineNanos) {
-        cluster.firstPages += place.equals(ScanCursor.START) ? 1 : 0;
-        return call(
-                deadlineNanos,
-                node -> fitting(node.copies(asker, place, held, deadlineNanos)).thenApply(page -> {
-                    cluster.copiesTransferred.merge(asker, page.changes().size(), Integer::sum);
-                    return page;
-                }));
+    public CompletionStage<CopyPage> copies(String asker, ScanCursor place, TransferScope scope, long deadlineNanos) {
+        cluster.firstPages += place.equals(ScanCursor.START) && scope.pass() == TransferScope.Pass.COPIES ? 1 : 0;
+        TransferScope understood = cluster.newMethodFaults.containsKey(to)
+                ? new TransferScope(
+                        TransferScope.Pass.ALL,
+                        scope.holdsEveryEntry() ? scope.heldRing() : OptionalLong.empty(),
+                        scope.holdsEveryEntry())
+                : scope;
+        return call(deadlineNanos, node -> counted(node.copies(asker, place, understood, deadlineNanos)));
+    }
+
+    @Override
+    public CompletionStage<List<InstanceId>> offer(List<CopyDigest> digests, long deadlineNanos) {
+        return callNewMethod(deadlineNanos, node -> node.offer(digests, deadlineNanos));
+    }
+
+    private CompletionStage<CopyPage> counted(CompletionStage<CopyPage> response) {
+        return fitting(response).thenApply(page -> {
+            cluster.copiesTransferred.merge(from.id, page.changes().size(), Integer::sum);
+            return page;
+        });
     }
 
     @Override
     public CompletionStage<CopyPage> copiesOf(String asker, List<InstanceId> ids, long deadlineNanos) {
         cluster.recordReads++;
-        return call(deadlineNanos, node -> fitting(node.copiesOf(asker, ids, deadlineNanos)));
+        return call(deadlineNanos, node -> counted(node.copiesOf(asker, ids, deadlineNanos)));
     }
 
     @Override

@@ -97,8 +97,7 @@ class TakeoverTest {
                         () -> cluster.running().size() == NODES - 1 && cluster.allReady(), Duration.ofSeconds(60)))
                 .isTrue();
 
-        // The new home gets a record from each node that has it.
-        assertThat(copiesTransferred(cluster)).isBetween(departedRecords, ClusterView.HOMES * departedRecords);
+        assertThat(copiesTransferred(cluster)).isEqualTo(departedRecords);
         assertThat(records(cluster, cluster.running())).isEqualTo(ClusterView.HOMES * INSTANCES);
     }
 

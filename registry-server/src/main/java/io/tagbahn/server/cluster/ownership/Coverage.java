@@ -5,7 +5,6 @@ import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.ring.Placement;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -71,14 +70,9 @@ public final class Coverage {
         return hashes;
     }
 
-    /**
-     * Returns a complete ring on which this node owns every entry. Whichever members have left or joined since, it then
-     * lacks nothing but the records of which it has become a home.
-     */
-    Optional<Placement> ringWithEveryEntry() {
-        return rings.stream()
-                .filter(ring -> ring.replicas() == Placement.ALL && ring.ring().contains(self))
-                .min(Comparator.comparingInt(ring -> ring.ring().size()));
+    /** Returns a complete ring whose share no other contains. A state transfer copies only what this node gains beyond it. */
+    Optional<Placement> widestRing() {
+        return widest.stream().findFirst();
     }
 
     /** Adds the rings of a view for which state transfer has finished. */

@@ -19,7 +19,7 @@ sealed interface OwnershipEffect {
 
     /**
      * @param sweep whether to drop the data that is still unconfirmed at the end
-     * @param held a ring on which this node has every entry, and the records of which it is a home
+     * @param held a ring whose share this node already has
      */
     record StartTransfer(long id, ClusterView view, boolean sweep, Optional<Placement> held)
             implements OwnershipEffect {}

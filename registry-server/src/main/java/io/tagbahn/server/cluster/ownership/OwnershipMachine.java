@@ -236,7 +236,7 @@ final class OwnershipMachine {
                 nextRetransferNanos = nowNanos + RETRANSFER_INTERVAL_MIN.toNanos();
             }
             phase = new Phase.Transferring(++lastId, view);
-            Optional<Placement> held = sweep ? Optional.empty() : coverage.ringWithEveryEntry();
+            Optional<Placement> held = sweep ? Optional.empty() : coverage.widestRing();
             effects.add(new OwnershipEffect.StartTransfer(lastId, view, sweep, held));
         } else if (phase instanceof Phase.Complete) {
             announce();

@@ -10,6 +10,7 @@ import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.cluster.view.HeldShare;
 import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
@@ -17,6 +18,8 @@ import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.RecoveryStatus;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.protocol.TransferScope;
+import io.tagbahn.server.replication.CopyDigests;
 import io.tagbahn.server.ring.Placement;
 import io.tagbahn.text.Plural;
 import java.time.Duration;
@@ -24,7 +27,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,6 +35,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -45,15 +48,16 @@ import org.slf4j.LoggerFactory;
  * so it misses nothing during the copy. A write that began earlier has either reached the source by then, or is sent to
  * the owners on the new ring before it completes (see {@code WriteFanOut}).
  *
+ * <p>It then reads the sources in two passes. In the first, one home sends each copy. In the second, the other nodes send digests
+ * of theirs, and this node fetches those that it still lacks. A write that only one node has therefore arrives too. If this
+ * node is complete for an earlier ring, both passes cover just what its share has gained.
+ *
  * <p>Meanwhile it pulls the persistent registrations of all nodes. Even a node that is still joining has them on disk.
  *
  * <p>Last, it asks the homes about every local copy that the transfer has not confirmed. If this node may have missed
  * deletions, it drops those that a quorum of their homes does not know.
  *
- * <p>If it already has every entry, it copies just the records of which it has become a home.
- *
- * <p>A failed page is retried with jittered backoff until the transfer is cancelled. The node
- * receives a record from every node that has it, so up to three times.
+ * <p>A failed page is retried with jittered backoff until the transfer is cancelled.
  */
 public final class StateTransfer {
 
@@ -131,7 +135,7 @@ public final class StateTransfer {
         timer.after(
                 others.isEmpty() ? Duration.ZERO : BEGIN_AFTER.plus(BEGIN_AFTER_EACH.multipliedBy(others.size())),
                 () -> timeToBegin.complete(null));
-        begun.thenCompose(done -> run.markUnconfirmed())
+        begun.thenCompose(done -> run.retried(() -> run.unconfirmed.markAll(walkDeadlineNanos())))
                 .thenCompose(done ->
                         forEach(others, (other, agreed) -> run.awaitSameRings(other, 0, ticker.getAsLong(), agreed)))
                 .thenCompose(done -> {
@@ -184,9 +188,7 @@ public final class StateTransfer {
     /** One transfer for one view. Once it is cancelled, its steps stop and never report back. */
     final class Run {
         private final ClusterView view;
-        /** The hash of a ring whose data the sources may omit. */
-        private final OptionalLong held;
-
+        private final Optional<HeldShare> held;
         private final BiConsumer<String, RecoveryStatus> recoveries;
         private final UnconfirmedCopies unconfirmed;
         private final DeferredPostings deferred = new DeferredPostings(local);
@@ -195,6 +197,8 @@ public final class StateTransfer {
 
         /** The nodes that have data to copy. */
         private final Set<String> sources = ConcurrentHashMap.newKeySet();
+        /** The sources that have left instances to the second pass. Those of an earlier release never do. */
+        private final Set<String> withDigests = ConcurrentHashMap.newKeySet();
         /** The sources whose own data may be incomplete for the ring. */
         private final Set<String> incomplete = ConcurrentHashMap.newKeySet();
 
@@ -204,19 +208,12 @@ public final class StateTransfer {
         private Run(ClusterView view, Optional<Placement> held, BiConsumer<String, RecoveryStatus> recoveries) {
             this.recoveries = recoveries;
             this.view = view;
-            this.held = held.stream().mapToLong(ClusterView::hashOf).findFirst();
+            this.held = held.map(ring -> HeldShare.of(view.self(), ring, view));
             this.unconfirmed = new UnconfirmedCopies(local, view);
         }
 
         void cancel() {
             cancelled = true;
-        }
-
-        /** What the sources omit needs no confirmation, because this node has received every write to it. */
-        private CompletionStage<Void> markUnconfirmed() {
-            return held.isPresent()
-                    ? CompletableFuture.completedFuture(null)
-                    : retried(() -> unconfirmed.markAll(walkDeadlineNanos()));
         }
 
         /** A member that has left the view needs no handling, because that cancels the transfer. */
@@ -258,11 +255,18 @@ public final class StateTransfer {
         }
 
         private CompletionStage<Void> copyAndVerify(List<String> from) {
-            return forEach(from, (source, copied) -> copy(source, ScanCursor.START, copied))
+            return copy(from, TransferScope.Pass.COPIES)
+                    .thenCompose(done ->
+                            copy(from.stream().filter(withDigests::contains).toList(), TransferScope.Pass.DIGESTS))
                     .thenCompose(done -> retried(() -> deferred.merge(walkDeadlineNanos())))
-                    .thenCompose(done -> retried(() -> unconfirmed.byHome(walkDeadlineNanos())))
+                    .thenCompose(done -> retried(() -> unconfirmed.byHome(held, walkDeadlineNanos())))
                     .thenCompose(byHome -> forEach(
-                            from, (home, verified) -> verify(home, byHome.getOrDefault(home, List.of()), verified)));
+                            from,
+                            (home, verified) -> fetchAll(
+                                    home,
+                                    byHome.getOrDefault(home, List.of()),
+                                    CompletableFuture::completedFuture,
+                                    verified)));
         }
 
         private void pull(String source, Runnable pulled) {
@@ -270,27 +274,57 @@ public final class StateTransfer {
                     .thenRun(pulled);
         }
 
-        private void copy(String source, ScanCursor cursor, Runnable copied) {
-            fetch(
-                            source,
-                            peer -> peer.copies(view.self(), cursor, held, deadlineNanos()),
-                            changes -> deferred.takeFrom(changes, deadlineNanos()))
-                    .thenAccept(page -> page.next().ifPresentOrElse(next -> copy(source, next, copied), copied));
+        private CompletionStage<Void> copy(List<String> from, TransferScope.Pass pass) {
+            Optional<Placement> ring = held.map(HeldShare::owners);
+            TransferScope scope = new TransferScope(
+                    pass,
+                    ring.stream().mapToLong(ClusterView::hashOf).findFirst(),
+                    ring.isPresent() && ring.get().replicas() == Placement.ALL);
+            return forEach(from, (source, copied) -> copy(source, scope, ScanCursor.START, copied));
         }
 
-        private void verify(String home, List<InstanceId> ids, Runnable verified) {
+        private void copy(String source, TransferScope scope, ScanCursor cursor, Runnable copied) {
+            fetch(source, peer -> peer.copies(view.self(), cursor, scope, deadlineNanos()), this::defer)
+                    .thenAccept(page -> {
+                        if (page.needsDigestPass()) {
+                            withDigests.add(source);
+                        }
+                        Runnable proceed =
+                                () -> page.next().ifPresentOrElse(next -> copy(source, scope, next, copied), copied);
+                        mergeDigests(source, page)
+                                .thenAccept(missing -> fetchAll(source, missing, this::defer, proceed));
+                    });
+        }
+
+        private CompletionStage<List<Change>> defer(List<Change> changes) {
+            return deferred.takeFrom(changes, deadlineNanos());
+        }
+
+        private CompletionStage<List<InstanceId>> mergeDigests(String source, CopyPage page) {
+            Predicate<InstanceId> confirms = confirmedBy(source, page.node());
+            return page.digests().isEmpty()
+                    ? CompletableFuture.completedFuture(List.of())
+                    : retried(() -> local.write(
+                            deadlineNanos(), (store, now) -> CopyDigests.merge(page.digests(), confirms, store, now)));
+        }
+
+        private void fetchAll(
+                String source,
+                List<InstanceId> ids,
+                Function<List<Change>, CompletionStage<List<Change>>> select,
+                Runnable fetched) {
             if (ids.isEmpty()) {
-                verified.run();
+                fetched.run();
                 return;
             }
             List<InstanceId> batch = List.copyOf(ids.subList(0, Math.min(IDS_MAX, ids.size())));
-            fetch(home, peer -> peer.copiesOf(view.self(), batch, deadlineNanos()), CompletableFuture::completedFuture)
+            fetch(source, peer -> peer.copiesOf(view.self(), batch, deadlineNanos()), select)
                     .thenAccept(page -> {
                         int covered = page.next()
                                 .flatMap(ScanCursor::after)
                                 .map(last -> batch.indexOf(last) + 1)
                                 .orElse(batch.size());
-                        verify(home, ids.subList(Math.max(1, covered), ids.size()), verified);
+                        fetchAll(source, ids.subList(Math.max(1, covered), ids.size()), select, fetched);
                     });
         }
 
@@ -335,19 +369,32 @@ public final class StateTransfer {
         }
 
         private CompletionStage<List<ApplyOutcome>> merge(String source, ReplicaStatus node, List<Change> changes) {
-            boolean isComplete = node.completeRings().contains(view.hash());
-            if (!isComplete) {
+            if (!node.completeRings().contains(view.hash())) {
                 incomplete.add(source);
             }
             if (node.hasLostData()) {
                 sourceLostData = true;
             }
-            return local.merge(
-                    changes,
-                    change -> isComplete && view.homes(change.id()).contains(source)
-                            ? LocalStore.Source.HOME
-                            : LocalStore.Source.UNCONFIRMED,
-                    deadlineNanos());
+            Predicate<InstanceId> confirms = confirmedBy(source, node);
+            return changes.isEmpty()
+                    ? CompletableFuture.completedFuture(List.of())
+                    : local.merge(
+                            changes,
+                            change ->
+                                    confirms.test(change.id()) ? LocalStore.Source.HOME : LocalStore.Source.UNCONFIRMED,
+                            deadlineNanos());
+        }
+
+        /** Returns the instances whose latest state a source knows, because it is their home on a ring for which it is complete. */
+        private Predicate<InstanceId> confirmedBy(String source, ReplicaStatus node) {
+            if (node.completeRings().contains(view.hash())) {
+                return id -> view.homes(id).contains(source);
+            }
+            // After a leave or a crash, the source is still copying its own new share.
+            Placement ring = held.map(HeldShare::owners).orElse(view.current());
+            return node.completeRings().contains(ClusterView.hashOf(ring))
+                    ? HeldShare.of(source, ring, view)::hasRecord
+                    : id -> false;
         }
 
         private CompletionStage<Void> sweep() {

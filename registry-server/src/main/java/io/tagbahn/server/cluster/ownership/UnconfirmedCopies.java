@@ -4,12 +4,14 @@ package io.tagbahn.server.cluster.ownership;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.cluster.view.HeldShare;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.store.InstanceSnapshot;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -39,13 +41,17 @@ final class UnconfirmedCopies {
     /**
      * Returns, by home, the instances to ask about. A transfer does not mention an instance that has lost all the entries
      * that this node owns, unless this node is its home.
+     *
+     * @param held needs no confirmation, because this node has received every write to it
      */
-    CompletionStage<Map<String, List<InstanceId>>> byHome(long deadlineNanos) {
+    CompletionStage<Map<String, List<InstanceId>>> byHome(Optional<HeldShare> held, long deadlineNanos) {
         Map<String, List<InstanceId>> byHome = new LinkedHashMap<>();
         return local.walk(deadlineNanos, (store, bucket, now) -> {
                     for (InstanceSnapshot stored : store.unconfirmed(bucket, now)) {
                         if (!stored.posted().isEmpty()
-                                && !view.pendingHomes(stored.id()).contains(view.self())) {
+                                && !view.pendingHomes(stored.id()).contains(view.self())
+                                && held.map(share -> !share.hasRecord(stored.id()) && share.gainsAny(stored.posted()))
+                                        .orElse(true)) {
                             view.homes(stored.id())
                                     .forEach(home -> byHome.computeIfAbsent(home, node -> new ArrayList<>())
                                             .add(stored.id()));

@@ -12,10 +12,12 @@ import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CompareResponse;
+import io.tagbahn.server.protocol.CopyDigest;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.InstanceDigest;
 import io.tagbahn.server.protocol.RecordFingerprint;
 import io.tagbahn.server.replication.BatchLimits;
+import io.tagbahn.server.replication.CopyDigests;
 import io.tagbahn.server.replication.Digests;
 import io.tagbahn.server.replication.ExpectedCopies;
 import io.tagbahn.server.replication.RepairPlan;
@@ -37,7 +39,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * <p>It compares hashes of 1,024 buckets with each other node (8 kB per node), and gets per-instance digests for the
  * buckets that differ. It sends what the other node lacks and fetches what is newer there. For an instance unknown here
  * it asks the other homes, and deletes it only if a quorum responds and none has it. Records whose home this node no
- * longer is are sent to their homes and then dropped.
+ * longer is are offered to their homes by digest, sent to those that lack them, and then dropped.
  */
 public final class AntiEntropy {
 
@@ -395,44 +399,56 @@ public final class AntiEntropy {
 
     // ------------------------------------------------------------ misplaced records
 
-    private static void count(List<Change> delivered, ApplyResponse applied, Map<InstanceId, Integer> taken) {
-        synchronized (taken) {
-            for (int i = 0; i < applied.outcomes().size(); i++) {
-                if (applied.outcomes().get(i).kind() != ApplyOutcome.Kind.REFUSED) {
-                    taken.merge(delivered.get(i).id(), 1, Integer::sum);
-                }
-            }
-        }
-    }
-
     private CompletionStage<Integer> moveHome(ClusterView view, List<InstanceSnapshot> misplaced, long deadlineNanos) {
-        Map<String, List<Change>> byHome = new LinkedHashMap<>();
+        Map<String, List<InstanceSnapshot>> byHome = new LinkedHashMap<>();
         for (InstanceSnapshot stored : misplaced) {
             for (String home : view.pendingHomes(stored.id())) {
-                byHome.computeIfAbsent(home, node -> new ArrayList<>()).add(ExpectedCopies.record(stored));
+                byHome.computeIfAbsent(home, node -> new ArrayList<>()).add(stored);
             }
         }
-        Map<InstanceId, Integer> taken = new HashMap<>();
+        Map<InstanceId, Integer> taken = new ConcurrentHashMap<>();
         List<CompletionStage<?>> sent = new ArrayList<>();
-        byHome.forEach((home, changes) -> context.peers()
+        byHome.forEach((home, records) -> context.peers()
                 .get(home, view)
-                .ifPresent(peer -> sent.add(transfer.send(peer, changes, deadlineNanos, (delivered, applied) -> {
-                    count(delivered, applied, taken);
-                    return CompletableFuture.completedFuture(null);
-                }))));
+                .ifPresent(peer ->
+                        sent.add(handOver(peer, records, id -> taken.merge(id, 1, Integer::sum), deadlineNanos))));
         return Futures.all(sent)
                 .thenCompose(done -> context.local().write(deadlineNanos, (store, now) -> {
                     int moved = 0;
-                    synchronized (taken) {
-                        for (InstanceSnapshot stored : misplaced) {
-                            if (taken.getOrDefault(stored.id(), 0)
-                                    > view.pendingHomes(stored.id()).size() / 2) {
-                                store.releaseHome(new LeaseRef(stored.id(), stored.generation()), now);
-                                moved++;
-                            }
+                    for (InstanceSnapshot stored : misplaced) {
+                        if (taken.getOrDefault(stored.id(), 0)
+                                > view.pendingHomes(stored.id()).size() / 2) {
+                            store.releaseHome(new LeaseRef(stored.id(), stored.generation()), now);
+                            moved++;
                         }
                     }
                     return moved;
                 }));
+    }
+
+    /** @param taken gets each instance whose record the home has, or has accepted */
+    private CompletionStage<Integer> handOver(
+            Replica home, List<InstanceSnapshot> records, Consumer<InstanceId> taken, long deadlineNanos) {
+        List<CopyDigest> digests = records.stream()
+                .map(stored -> CopyDigests.of(stored, ExpectedCopies.record(stored)))
+                .toList();
+        return transfer.offer(home, digests, deadlineNanos).thenCompose(missing -> {
+            List<Change> changes = new ArrayList<>();
+            for (InstanceSnapshot stored : records) {
+                if (missing.contains(stored.id())) {
+                    changes.add(ExpectedCopies.record(stored));
+                } else {
+                    taken.accept(stored.id());
+                }
+            }
+            return transfer.send(home, changes, deadlineNanos, (delivered, applied) -> {
+                for (int i = 0; i < applied.outcomes().size(); i++) {
+                    if (applied.outcomes().get(i).kind() != ApplyOutcome.Kind.REFUSED) {
+                        taken.accept(delivered.get(i).id());
+                    }
+                }
+                return CompletableFuture.completedFuture(null);
+            });
+        });
     }
 }

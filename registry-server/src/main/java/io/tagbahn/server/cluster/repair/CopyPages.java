@@ -3,11 +3,15 @@ package io.tagbahn.server.cluster.repair;
 
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.cluster.view.HeldShare;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.CopyDigest;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.protocol.TransferScope;
 import io.tagbahn.server.replication.BatchLimits;
+import io.tagbahn.server.replication.CopyDigests;
 import io.tagbahn.server.replication.ExpectedCopies;
 import io.tagbahn.server.ring.Placement;
 import io.tagbahn.server.store.Buckets;
@@ -32,10 +36,13 @@ public final class CopyPages {
     private static final int SCANNED_MAX = 10_000;
 
     private final Request request;
-    private final Optional<Placement> heldHomes;
+    private final TransferScope.Pass pass;
+    private final Optional<HeldShare> held;
     private final RegistrationStore store;
     private final Now now;
     private final List<Change> changes = new ArrayList<>();
+    private final List<CopyDigest> digests = new ArrayList<>();
+    private boolean needsDigestPass;
     private long bytes;
     private int scanned;
 
@@ -64,28 +71,30 @@ public final class CopyPages {
         }
     }
 
-    private CopyPages(Request request, Optional<Placement> heldHomes, RegistrationStore store, Now now) {
+    private CopyPages(
+            Request request, TransferScope.Pass pass, Optional<HeldShare> held, RegistrationStore store, Now now) {
         this.request = request;
-        this.heldHomes = heldHomes;
+        this.pass = pass;
+        this.held = held;
         this.store = store;
         this.now = now;
     }
 
-    /**
-     * Returns a page of everything the requester should have, from a cursor.
-     *
-     * @param heldHomes if present, the requester has every entry, and the records of which these make it a home
-     */
+    /** Returns a page of a state transfer, from a cursor. */
     public static CopyPage page(
-            Request request, ScanCursor from, Optional<Placement> heldHomes, RegistrationStore store, Now now) {
-        return new CopyPages(request, heldHomes, store, now).from(from);
+            Request request, ScanCursor from, TransferScope scope, RegistrationStore store, Now now) {
+        Optional<Placement> ring = scope.heldRing().isPresent()
+                ? request.view().ringOf(scope.heldRing().getAsLong())
+                : Optional.empty();
+        Optional<HeldShare> held = ring.map(known -> HeldShare.of(request.requester(), known, request.view()));
+        return new CopyPages(request, scope.pass(), held, store, now).from(from);
     }
 
     /**
      * Returns the requester's share of these instances. If the page ends early, its cursor names the last one covered.
      */
     public static CopyPage of(Request request, List<InstanceId> ids, RegistrationStore store, Now now) {
-        return new CopyPages(request, Optional.empty(), store, now).of(ids);
+        return new CopyPages(request, TransferScope.Pass.ALL, Optional.empty(), store, now).of(ids);
     }
 
     private CopyPage from(ScanCursor cursor) {
@@ -106,8 +115,9 @@ public final class CopyPages {
     /** Adds a bucket's copies. Returns the cursor at which the page became full, if it did. */
     private Optional<ScanCursor> bucket(int bucket, Optional<InstanceId> after) {
         int before = changes.size();
+        boolean wasEmpty = bytes == 0;
         scanned++;
-        if (after.isEmpty()) {
+        if (after.isEmpty() && pass != TransferScope.Pass.DIGESTS) {
             for (Tombstone gone : store.tombstones(bucket, now)) {
                 if (!gone.ended() && request.shares().isHome(request.self(), gone.id())) {
                     take(Optional.of(gone.removal()), true);
@@ -116,9 +126,9 @@ public final class CopyPages {
         }
         List<InstanceId> taken = new ArrayList<>();
         boolean[] stopped = new boolean[1];
-        store.scan(Optional.empty()).visitSnapshots(bucket, after, now, stored -> {
-            boolean first = before == 0 && taken.isEmpty();
-            stopped[0] = !(first || !isFull()) || !take(missingCopy(stored), first);
+        store.scan(Optional.empty()).visitSnapshots(bucket, after, this::isInPass, now, stored -> {
+            boolean first = wasEmpty && taken.isEmpty();
+            stopped[0] = !(first || !isFull()) || !offer(stored, first);
             if (!stopped[0]) {
                 taken.add(stored.id());
                 scanned += 1 + Math.max(stored.entries().size(), stored.posted().size());
@@ -135,14 +145,31 @@ public final class CopyPages {
         return Optional.of(new ScanCursor(bucket, taken.isEmpty() ? after : Optional.of(taken.get(taken.size() - 1))));
     }
 
-    /** Returns the requester's copy of an instance, unless it is known to have it. */
-    private Optional<Change> missingCopy(InstanceSnapshot stored) {
-        String requester = request.requester();
-        boolean isHeld = heldHomes.isPresent()
-                && (!stored.home()
-                        || !request.shares().isHome(requester, stored.id())
-                        || heldHomes.get().owns(requester, stored.id().value()));
-        return isHeld ? Optional.empty() : request.copy(stored);
+    private boolean isInPass(InstanceId id) {
+        if (pass == TransferScope.Pass.ALL
+                || request.view().isSender(id, request.requester()) == (pass == TransferScope.Pass.COPIES)) {
+            return true;
+        }
+        needsDigestPass = pass == TransferScope.Pass.COPIES;
+        scanned++;
+        return false;
+    }
+
+    /** Adds the requester's copy of an instance, its digest, or nothing. Returns false if that does not fit. */
+    private boolean offer(InstanceSnapshot stored, boolean force) {
+        boolean hasRecord = held.isPresent() && held.get().hasRecord(stored.id());
+        boolean gains = held.isEmpty()
+                || (!hasRecord && stored.home() && request.shares().isHome(request.requester(), stored.id()))
+                || held.get().gainsAny(stored.home() ? stored.entries() : stored.posted());
+        if (gains && !hasRecord && pass != TransferScope.Pass.DIGESTS) {
+            return take(request.copy(stored), force);
+        }
+        // Anti-entropy would come too late for a write that only a leaving node has.
+        boolean confirms =
+                pass != TransferScope.Pass.ALL && (gains || request.view().isLeaving(request.self()));
+        Optional<CopyDigest> digest =
+                confirms ? request.copy(stored).map(copy -> CopyDigests.of(stored, copy)) : Optional.empty();
+        return digest.isEmpty() || add(digests, digest.get(), BatchLimits.bytesOf(digest.get()), force);
     }
 
     private CopyPage of(List<InstanceId> ids) {
@@ -173,19 +200,19 @@ public final class CopyPages {
 
     /** Adds the copy, if any. Returns false if it does not fit. */
     private boolean take(Optional<Change> copy, boolean force) {
-        if (copy.isEmpty()) {
-            return true;
-        }
-        long bytesWithCopy = bytes + BatchLimits.bytesOf(copy.get());
-        boolean fits = force || bytesWithCopy <= request.bytesMax();
+        return copy.isEmpty() || add(changes, copy.get(), BatchLimits.bytesOf(copy.get()), force);
+    }
+
+    private <T> boolean add(List<T> items, T item, long itemBytes, boolean force) {
+        boolean fits = force || bytes + itemBytes <= request.bytesMax();
         if (fits) {
-            changes.add(copy.get());
-            bytes = bytesWithCopy;
+            items.add(item);
+            bytes += itemBytes;
         }
         return fits;
     }
 
     private CopyPage toPage(Optional<ScanCursor> next) {
-        return new CopyPage(request.node(), changes, next);
+        return new CopyPage(request.node(), changes, next, digests, needsDigestPass);
     }
 }

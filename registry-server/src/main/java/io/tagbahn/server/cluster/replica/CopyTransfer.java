@@ -5,9 +5,12 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.CopyDigest;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.replication.BatchLimits;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -65,6 +68,21 @@ public final class CopyTransfer {
             throw new RegistryFault("node " + from.id() + " returned a cursor for an instance that was not requested");
         }
         return last + 1;
+    }
+
+    /** Returns the instances whose copies a node lacks. A node of an earlier release cannot tell, so it gets them all. */
+    public CompletionStage<Set<InstanceId>> offer(Replica to, List<CopyDigest> digests, long deadlineNanos) {
+        if (digests.isEmpty()) {
+            return CompletableFuture.completedFuture(new HashSet<>());
+        }
+        List<CopyDigest> batch = BatchLimits.first(digests, IDS_MAX, bytesMax, BatchLimits::bytesOf);
+        List<InstanceId> ids = batch.stream().map(CopyDigest::id).toList();
+        return FeatureSupport.orElse(to.offer(batch, deadlineNanos), () -> CompletableFuture.completedFuture(ids))
+                .thenCompose(missing -> offer(to, digests.subList(batch.size(), digests.size()), deadlineNanos)
+                        .thenApply(all -> {
+                            all.addAll(missing);
+                            return all;
+                        }));
     }
 
     /**

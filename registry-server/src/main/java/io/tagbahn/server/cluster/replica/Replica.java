@@ -9,6 +9,7 @@ import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CompareResponse;
+import io.tagbahn.server.protocol.CopyDigest;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
@@ -25,6 +26,7 @@ import io.tagbahn.server.protocol.RecordFilter;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.protocol.TransferScope;
 import io.tagbahn.server.protocol.VoterOffer;
 import io.tagbahn.server.protocol.VoterSet;
 import io.tagbahn.server.protocol.WriteRequest;
@@ -110,13 +112,11 @@ public interface Replica {
     /** Stores lease events that other nodes have seen, and returns how many of them were new to the node. */
     CompletionStage<Integer> storeLeaseEvents(List<LeaseEvent> events, long deadlineNanos);
 
-    /**
-     * Returns a page of the data that the requesting node should have, for state transfer.
-     *
-     * @param held the hash of a ring on which the requester has every entry, and the records of which it is a home; the
-     *     node may omit those
-     */
-    CompletionStage<CopyPage> copies(String requester, ScanCursor cursor, OptionalLong held, long deadlineNanos);
+    /** Returns a page of the data that the requesting node should have, for state transfer. */
+    CompletionStage<CopyPage> copies(String requester, ScanCursor cursor, TransferScope scope, long deadlineNanos);
+
+    /** Returns the instances whose copies the node lacks, and extends the leases of the others. */
+    CompletionStage<List<InstanceId>> offer(List<CopyDigest> digests, long deadlineNanos);
 
     /** Returns the share that {@code node} should have of these instances. */
     CompletionStage<CopyPage> copiesOf(String node, List<InstanceId> ids, long deadlineNanos);

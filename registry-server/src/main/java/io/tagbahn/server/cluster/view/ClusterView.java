@@ -429,6 +429,12 @@ public final class ClusterView {
         return currentHomes.owns(node, id.value());
     }
 
+    /** Returns true if this node is the instance's first home on the current ring, not counting the receiver. */
+    public boolean isSender(InstanceId id, String receiver) {
+        List<String> homes = currentHomes.owners(id.value());
+        return homes.indexOf(self) == (homes.indexOf(receiver) == 0 ? 1 : 0);
+    }
+
     /** Returns true if this node is the instance's first home on the current ring. */
     public boolean isFirstHome(InstanceId id) {
         List<String> homes = currentHomes.owners(id.value());
@@ -503,16 +509,13 @@ public final class ClusterView {
     }
 
     /**
-     * Returns the homes on a ring that is or was recently in use, by its {@linkplain #hashOf(Placement) hash}. A ring that
-     * this node does not know, such as one from before it joined, has no homes.
+     * Returns a ring that is or was recently in use, by its {@linkplain #hashOf(Placement) hash}. This node does not know the
+     * rings from before it joined.
      */
-    public Placement homesOn(long ringHash) {
-        Ring ring = Stream.concat(writeRings.stream(), listableRings.stream().map(listable -> listable.placement))
+    public Optional<Placement> ringOf(long ringHash) {
+        return Stream.concat(writeRings.stream(), listableRings.stream().map(listable -> listable.placement))
                 .filter(placement -> hashOf(placement) == ringHash)
-                .findFirst()
-                .map(Placement::ring)
-                .orElseGet(Ring::empty);
-        return new Placement(ring, HOMES);
+                .findFirst();
     }
 
     /**

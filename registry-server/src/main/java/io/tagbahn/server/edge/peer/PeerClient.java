@@ -19,6 +19,7 @@ import io.tagbahn.server.cluster.replica.StallDetector;
 import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CompareResponse;
+import io.tagbahn.server.protocol.CopyDigest;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
@@ -35,6 +36,7 @@ import io.tagbahn.server.protocol.RecordFilter;
 import io.tagbahn.server.protocol.RenewResponse;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.protocol.TransferScope;
 import io.tagbahn.server.protocol.VoterOffer;
 import io.tagbahn.server.protocol.VoterSet;
 import io.tagbahn.server.protocol.WriteRequest;
@@ -331,13 +333,24 @@ public final class PeerClient implements RemoteReplica {
 
     @Override
     public CompletionStage<CopyPage> copies(
-            String requester, ScanCursor cursor, OptionalLong held, long deadlineNanos) {
+            String requester, ScanCursor cursor, TransferScope scope, long deadlineNanos) {
         return call(
                 "copies",
                 deadlineNanos,
-                from -> new Peer.copies_args(from, WirePeer.toWire(cursor, held)),
+                from -> new Peer.copies_args(from, WirePeer.toWire(cursor, scope)),
                 Peer.copies_result::new,
                 result -> WirePeer.fromWire(result.getSuccess()));
+    }
+
+    @Override
+    public CompletionStage<List<InstanceId>> offer(List<CopyDigest> digests, long deadlineNanos) {
+        return call(
+                "offer",
+                deadlineNanos,
+                from -> new Peer.offer_args(
+                        from, digests.stream().map(WirePeer::toWire).toList()),
+                Peer.offer_result::new,
+                result -> result.getSuccess().stream().map(InstanceId::new).toList());
     }
 
     @Override

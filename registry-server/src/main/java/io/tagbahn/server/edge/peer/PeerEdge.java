@@ -305,9 +305,18 @@ public final class PeerEdge {
                         .copies(
                                 arguments.getCaller().getNode(),
                                 WirePeer.fromWire(arguments.getPlace()),
-                                WirePeer.heldRing(arguments.getPlace()),
+                                WirePeer.scope(arguments.getPlace()),
                                 deadline)
                         .thenApply(WirePeer::toWire));
+        method(
+                "offer",
+                Peer.offer_args::new,
+                Peer.offer_args::getCaller,
+                Peer.offer_result::new,
+                Peer.offer_result::setSuccess,
+                (local, arguments, deadline) -> local.replica()
+                        .offer(WirePeer.digests(arguments.getDigests()), deadline)
+                        .thenApply(ids -> ids.stream().map(InstanceId::value).toList()));
         method(
                 "copiesOf",
                 Peer.copiesOf_args::new,

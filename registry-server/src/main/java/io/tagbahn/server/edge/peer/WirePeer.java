@@ -10,6 +10,7 @@ import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.CheckResponse;
 import io.tagbahn.server.protocol.CompareResponse;
+import io.tagbahn.server.protocol.CopyDigest;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.EntryList;
 import io.tagbahn.server.protocol.InstanceDigest;
@@ -21,11 +22,13 @@ import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.RestoredLeases;
 import io.tagbahn.server.protocol.ScanCursor;
 import io.tagbahn.server.protocol.TokenPage;
+import io.tagbahn.server.protocol.TransferScope;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.protocol.WriteResponse;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.thrift.StatusQuery;
 import io.tagbahn.thrift.peer.CheckOutcome;
+import io.tagbahn.thrift.peer.CopyHash;
 import io.tagbahn.thrift.peer.HoldingKind;
 import io.tagbahn.thrift.peer.OutcomeKind;
 import io.tagbahn.wire.WireInstance;
@@ -268,14 +271,37 @@ public final class WirePeer {
         return wire;
     }
 
-    static io.tagbahn.thrift.peer.Place toWire(ScanCursor place, OptionalLong heldRing) {
+    static io.tagbahn.thrift.peer.Place toWire(ScanCursor place, TransferScope scope) {
         io.tagbahn.thrift.peer.Place wire = toWire(place);
-        heldRing.ifPresent(wire::setHeldRing);
+        scope.heldRing().ifPresent(scope.holdsEveryEntry() ? wire::setHeldRing : wire::setHeldShare);
+        return scope.pass() == TransferScope.Pass.ALL
+                ? wire
+                : wire.setDigestPass(scope.pass() == TransferScope.Pass.DIGESTS);
+    }
+
+    static TransferScope scope(io.tagbahn.thrift.peer.Place wire) {
+        TransferScope.Pass pass = wire.isDigestPass() ? TransferScope.Pass.DIGESTS : TransferScope.Pass.COPIES;
+        OptionalLong share = wire.isSetHeldShare() ? OptionalLong.of(wire.getHeldShare()) : OptionalLong.empty();
+        return new TransferScope(
+                wire.isSetDigestPass() ? pass : TransferScope.Pass.ALL,
+                wire.isSetHeldRing() ? OptionalLong.of(wire.getHeldRing()) : share,
+                wire.isSetHeldRing());
+    }
+
+    static CopyHash toWire(CopyDigest digest) {
+        CopyHash wire = new CopyHash(digest.id().value(), digest.version(), digest.entries());
+        digest.leftMillis().ifPresent(wire::setLeftMillis);
         return wire;
     }
 
-    static OptionalLong heldRing(io.tagbahn.thrift.peer.Place wire) {
-        return wire.isSetHeldRing() ? OptionalLong.of(wire.getHeldRing()) : OptionalLong.empty();
+    static List<CopyDigest> digests(List<CopyHash> wire) {
+        return wire.stream()
+                .map(digest -> new CopyDigest(
+                        new InstanceId(digest.getInstanceId()),
+                        digest.getVersion(),
+                        digest.getEntries(),
+                        digest.isSetLeftMillis() ? OptionalLong.of(digest.getLeftMillis()) : OptionalLong.empty()))
+                .toList();
     }
 
     public static ScanCursor fromWire(io.tagbahn.thrift.peer.Place wire) {
@@ -287,14 +313,17 @@ public final class WirePeer {
         io.tagbahn.thrift.peer.Copies wire =
                 new io.tagbahn.thrift.peer.Copies(toWire(copies.node()), WireChange.toWire(copies.changes()));
         copies.next().ifPresent(next -> wire.setNext(toWire(next)));
-        return wire;
+        copies.digests().forEach(digest -> wire.addToDigests(toWire(digest)));
+        return copies.needsDigestPass() ? wire.setNeedsDigestPass(true) : wire;
     }
 
     public static CopyPage fromWire(io.tagbahn.thrift.peer.Copies wire) {
         return new CopyPage(
                 fromWire(wire.getNode()),
                 WireChange.fromWire(wire.getChanges()),
-                wire.isSetNext() ? Optional.of(fromWire(wire.getNext())) : Optional.empty());
+                wire.isSetNext() ? Optional.of(fromWire(wire.getNext())) : Optional.empty(),
+                wire.isSetDigests() ? digests(wire.getDigests()) : List.of(),
+                wire.isNeedsDigestPass());
     }
 
     public static io.tagbahn.thrift.peer.Compared toWire(CompareResponse compared) {

@@ -96,7 +96,7 @@ class CoverageTest {
         Coverage coverage =
                 Coverage.nothing("a").afterTransfer(before).afterViewChange(before, after, after.writeRings());
 
-        assertThat(coverage.ringWithEveryEntry()).contains(before.current());
+        assertThat(coverage.widestRing()).contains(before.current());
     }
 
     /** It received no data for the small ring, because it was not a member of it. */

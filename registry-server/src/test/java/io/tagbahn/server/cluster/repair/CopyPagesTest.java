@@ -14,6 +14,7 @@ import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.protocol.TransferScope;
 import io.tagbahn.server.store.InstanceSnapshot;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,7 +66,11 @@ class CopyPagesTest {
         return cluster.node("n0")
                 .cluster
                 .self()
-                .copies("n1", place, OptionalLong.empty(), cluster.deadline())
+                .copies(
+                        "n1",
+                        place,
+                        new TransferScope(TransferScope.Pass.ALL, OptionalLong.empty(), false),
+                        cluster.deadline())
                 .toCompletableFuture()
                 .join();
     }

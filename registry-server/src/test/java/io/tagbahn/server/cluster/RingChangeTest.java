@@ -1,0 +1,281 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.RegistryFault;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
+import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.OperatorOverride;
+import io.tagbahn.server.protocol.RecordFingerprint;
+import io.tagbahn.server.store.ContentHash;
+import io.tagbahn.server.store.InstanceSnapshot;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A change of the ring moves each copy once, and loses nothing. {@code -Dring.instances=N} counts the copies of more instances. */
+class RingChangeTest {
+
+    private static final int INSTANCES = Integer.getInteger("ring.instances", 200);
+    private static final int TAGS = 10;
+    private static final int LEASE_MILLIS = 3_600_000;
+
+    private final SimulatedCluster cluster = new SimulatedCluster(1, 3);
+    private final List<Change.RecordCopy> records = new ArrayList<>();
+
+    enum Event {
+        JOIN,
+        LEAVE,
+        CRASH
+    }
+
+    /** What only one home of an instance has received. */
+    enum Write {
+        REGISTRATION,
+        REPLACEMENT,
+        ADDED_TAG,
+        HEARTBEAT
+    }
+
+    private static Change.RecordCopy record(int number, long generation, int tags, long leftMillis) {
+        Instance instance = Instance.of(new ServiceName("cards"), HostPort.parse("10.0.0.1:80"))
+                .withId(new InstanceId("cards-" + number));
+        Set<String> entries = new TreeSet<>(Set.of("cards"));
+        IntStream.range(0, tags).forEach(tag -> entries.add("urn:shop:" + number + "-" + tag));
+        return new Change.RecordCopy(
+                instance, List.copyOf(entries), generation, LEASE_MILLIS, leftMillis, OperatorOverride.NONE, 0);
+    }
+
+    private void start(int nodes) {
+        cluster.startAll(nodes);
+        for (int i = 0; i < INSTANCES; i++) {
+            Change.RecordCopy record = record(i, 1, TAGS, LEASE_MILLIS / 4);
+            records.add(record);
+            RecordFingerprint fingerprint = ContentHash.fingerprint(record.instance(), record.entries());
+            for (SimulatedNode node : cluster.running()) {
+                boolean isHome = isHome(view(), node, record);
+                node.store.apply(
+                        isHome ? record : record.posted(owned(view(), node, record), fingerprint), cluster.now());
+            }
+        }
+    }
+
+    private ClusterView view() {
+        return cluster.node("n0").cluster.view();
+    }
+
+    private static boolean isHome(ClusterView view, SimulatedNode node, Change.RecordCopy record) {
+        return view.pendingHomes(record.id()).contains(node.id);
+    }
+
+    private static List<String> owned(ClusterView view, SimulatedNode node, Change.RecordCopy record) {
+        return record.entries().stream()
+                .filter(entry -> view.pendingOwners(entry).contains(node.id))
+                .toList();
+    }
+
+    private boolean gains(ClusterView before, SimulatedNode node, Change.RecordCopy record) {
+        return (isHome(view(), node, record) && !isHome(before, node, record))
+                || !owned(before, node, record).containsAll(owned(view(), node, record));
+    }
+
+    /** Returns the number of nodes after the event. */
+    private int begin(Event event) {
+        int nodes = cluster.running().size();
+        switch (event) {
+            case JOIN -> cluster.start(nodes);
+            case LEAVE -> cluster.leave("n1");
+            case CRASH -> cluster.kill("n1");
+        }
+        return event == Event.JOIN ? nodes + 1 : nodes - 1;
+    }
+
+    private void awaitReady(int nodes) {
+        assertThat(cluster.runUntil(
+                        () -> cluster.running().size() == nodes && cluster.allReady(), Duration.ofMinutes(1)))
+                .isTrue();
+    }
+
+    private int copiesSent() {
+        return cluster.copiesTransferred.values().stream()
+                .mapToInt(Integer::intValue)
+                .sum();
+    }
+
+    private void assertHasShare(SimulatedNode node, Change.RecordCopy record) {
+        Optional<InstanceSnapshot> stored = node.store.snapshot(record.id(), cluster.now());
+        assertThat(stored.map(InstanceSnapshot::posted).orElse(List.of()))
+                .as("%s on %s", record.id(), node.id)
+                .containsAll(owned(view(), node, record));
+        if (isHome(view(), node, record)) {
+            assertThat(stored.map(InstanceSnapshot::entries)).contains(record.entries());
+            assertThat(stored.orElseThrow().generation()).isEqualTo(record.generation());
+            assertThat(stored.orElseThrow().leftMillis()).isGreaterThan(record.leftMillis() / 2);
+        }
+    }
+
+    private void assertAllHaveTheirShares() {
+        cluster.running().forEach(node -> records.forEach(record -> assertHasShare(node, record)));
+    }
+
+    /** Counts until anti-entropy has released the records of the former homes. */
+    private void assertMovesTheMinimum(Event event) {
+        ClusterView before = view();
+        cluster.copiesTransferred.clear();
+
+        awaitReady(begin(event));
+        assertAllHaveTheirShares();
+        cluster.run(cluster.repairInterval.multipliedBy(2));
+
+        int minimum = 0;
+        for (SimulatedNode node : cluster.running()) {
+            for (Change.RecordCopy record : records) {
+                // A home posts its new entries from its own record.
+                minimum += gains(before, node, record) && !isHome(before, node, record) ? 1 : 0;
+            }
+        }
+        assertThat(copiesSent()).as("copies of a %s", event).isPositive().isEqualTo(minimum);
+        assertThat(cluster.running().stream()
+                        .mapToInt(node -> node.store.leaseCount())
+                        .sum())
+                .isEqualTo(ClusterView.HOMES * INSTANCES);
+    }
+
+    @Test
+    void joinAndLeaveSendEachMissingCopyOnce() {
+        start(4);
+        assertMovesTheMinimum(Event.JOIN);
+        assertMovesTheMinimum(Event.LEAVE);
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @CsvSource({"JOIN,3,3", "JOIN,6,2", "LEAVE,4,3", "LEAVE,7,1", "CRASH,6,3"})
+    void eachMissingCopyIsSentOnceInOtherClusters(Event event, int nodes, int replicas) {
+        cluster.replicas = replicas;
+        cluster.frameBytesMax = 8_000;
+        start(nodes);
+        assertMovesTheMinimum(event);
+    }
+
+    private Change.RecordCopy writeToOneHome(int number, Function<InstanceId, String> home) {
+        Change.RecordCopy record = switch (Write.values()[number % Write.values().length]) {
+            case REGISTRATION -> record(INSTANCES + number, 1, TAGS, LEASE_MILLIS);
+            case REPLACEMENT -> record(number, 2, TAGS, LEASE_MILLIS);
+            case ADDED_TAG -> record(number, 1, TAGS + 1, LEASE_MILLIS);
+            case HEARTBEAT -> record(number, 1, TAGS, LEASE_MILLIS);
+        };
+        cluster.node(home.apply(record.id())).store.apply(record, cluster.now());
+        return record;
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @EnumSource(names = {"JOIN", "LEAVE"})
+    void writeThatOnlyOneHomeHasReachesTheNewOwners(Event event) {
+        cluster.repairInterval = Duration.ofDays(1);
+        start(5);
+        ClusterView before = view();
+        for (int i = 0; i < INSTANCES; i++) {
+            int rank = i % ClusterView.HOMES;
+            records.set(i, writeToOneHome(i, id -> before.pendingHomes(id).get(rank)));
+        }
+
+        awaitReady(begin(event));
+
+        for (SimulatedNode node : cluster.running()) {
+            records.stream()
+                    .filter(record -> gains(before, node, record))
+                    .forEach(record -> assertHasShare(node, record));
+        }
+    }
+
+    @Test
+    void writeThatOnlyTheLeavingNodeHasSurvivesAlthoughNoShareGrows() {
+        cluster.repairInterval = Duration.ofDays(1);
+        start(3);
+        for (int i = 0; i < INSTANCES; i++) {
+            records.set(i, writeToOneHome(i, id -> "n1"));
+        }
+
+        awaitReady(begin(Event.LEAVE));
+
+        assertAllHaveTheirShares();
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void writeThatOnlyAFormerHomeHasReachesTheHomes(boolean isEarlierRelease) {
+        start(4);
+        if (isEarlierRelease) {
+            cluster.running().forEach(node -> actAsEarlierRelease(node.id));
+        }
+        for (int i = 0; i < INSTANCES; i++) {
+            records.set(
+                    i,
+                    writeToOneHome(
+                            i,
+                            id -> cluster.nodes.keySet().stream()
+                                    .filter(node -> !view().pendingHomes(id).contains(node))
+                                    .findFirst()
+                                    .orElseThrow()));
+        }
+
+        cluster.run(cluster.repairInterval.multipliedBy(3));
+
+        assertAllHaveTheirShares();
+    }
+
+    private void actAsEarlierRelease(String node) {
+        cluster.newMethodFaults.put(node, RegistryFault.unknownMethod("unknown method", new IllegalStateException()));
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @EnumSource(names = {"JOIN", "LEAVE"})
+    void sourceOfAnEarlierReleaseLosesNothing(Event event) {
+        cluster.repairInterval = Duration.ofDays(1);
+        start(5);
+        actAsEarlierRelease("n2");
+
+        awaitReady(begin(event));
+
+        assertAllHaveTheirShares();
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
+    @CsvSource({"JOIN,n2", "LEAVE,n2", "LEAVE,n1"})
+    void sourceThatFailsInTheMiddleLosesNothing(Event event, String source) {
+        cluster.repairInterval = Duration.ofDays(1);
+        cluster.frameBytesMax = 4_000;
+        start(5);
+
+        int nodes = begin(event);
+        assertThat(cluster.runUntil(() -> copiesSent() > INSTANCES / 3, Duration.ofMinutes(1)))
+                .isTrue();
+        assertThat(copiesSent()).isLessThan(INSTANCES / 2);
+        cluster.kill(source);
+        awaitReady(source.equals("n1") ? nodes : nodes - 1);
+
+        assertAllHaveTheirShares();
+    }
+}
