@@ -593,7 +593,9 @@ service Peer {
   Looked lookup(1: required Caller caller, 2: required list<string> entries)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded)
 
-  EntryList entries(1: required Caller caller, 2: required string prefix, 3: string after, 4: required i32 limit)
+  /** @param namesOnly asks for the plain names of all namespaces, with an empty prefix; an earlier release lists tags too */
+  EntryList entries(1: required Caller caller, 2: required string prefix, 3: string after, 4: required i32 limit,
+                    5: bool namesOnly)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded)
 
   /**
@@ -756,9 +758,10 @@ service Peer {
    *
    * @param touches true for every change that affects lookups, false for added and removed entries only
    * @param since the position to read from; if absent, only the current position is returned
+   * @param namesOnly narrows the added and removed entries to plain names; an earlier release ignores it
    */
   LoggedChanges changes(1: required Caller caller, 2: required bool touches, 3: LogPosition since,
-                        4: required i32 limit, 5: required i64 waitMillis)
+                        4: required i32 limit, 5: required i64 waitMillis, 6: bool namesOnly)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded)
 
   /** Like `changes`, for the log of changed records. Its entries are instance ids. */

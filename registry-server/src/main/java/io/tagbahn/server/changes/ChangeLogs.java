@@ -8,6 +8,7 @@ import io.tagbahn.model.Signal;
 import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChange;
 import io.tagbahn.server.store.EntryListener;
+import io.tagbahn.server.store.NameEntries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,8 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 /**
- * The change logs of a node's store: of added and removed entries, of all changes that affect lookups, and of changed
- * records. Each is recorded only while it has readers.
+ * The {@linkplain Log change logs} of a node's store. Each is recorded only while it has readers.
  *
  * <p>The writer thread does not wake readers itself. It requests a call of {@link #wake} soon, which batches changes
  * that come in quick succession.
@@ -31,6 +31,7 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
     static final int WAITING_MAX = 10_000;
 
     private final ChangeLog entries;
+    private final ChangeLog names;
     private final ChangeLog touches;
     private final ChangeLog records;
     private final int readCharsMax;
@@ -41,12 +42,17 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
     /** Whether {@link Log#RECORDS} was ever read. In most clusters it is not, and writes skip it. */
     private volatile boolean recordsFollowed;
 
+    /** Whether {@link Log#NAMES} was ever read. */
+    private volatile boolean namesFollowed;
+
     private boolean closed;
 
     /** Selects a log. */
     public enum Log {
         /** Added and removed entries. */
         ENTRIES,
+        /** Added and removed entries that are plain names. An earlier release serves {@link #ENTRIES} instead. */
+        NAMES,
         /** All changes that affect lookup results. */
         TOUCHES,
         /** Changed records, whatever the instance's status. The entries are instance ids. */
@@ -72,6 +78,7 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
     public ChangeLogs(long epoch, Retention entries, LongSupplier ticker) {
         this.entries = new ChangeLog(epoch, entries, ticker);
         Retention others = new Retention(TOUCHES_MAX, entries.bytesMax(), entries.readCharsMax());
+        this.names = new ChangeLog(epoch, others, ticker);
         this.touches = new ChangeLog(epoch, others, ticker);
         this.records = new ChangeLog(epoch, others, ticker);
         this.readCharsMax = entries.readCharsMax();
@@ -87,14 +94,12 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
 
     @Override
     public void added(List<String> added) {
-        append(entries, added, LoggedChange.Kind.ADDED);
-        append(touches, added, LoggedChange.Kind.ADDED);
+        appendEntries(added, LoggedChange.Kind.ADDED);
     }
 
     @Override
     public void removed(List<String> removed) {
-        append(entries, removed, LoggedChange.Kind.REMOVED);
-        append(touches, removed, LoggedChange.Kind.REMOVED);
+        appendEntries(removed, LoggedChange.Kind.REMOVED);
     }
 
     @Override
@@ -109,6 +114,16 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
         }
     }
 
+    private void appendEntries(List<String> changed, LoggedChange.Kind kind) {
+        append(entries, changed, kind);
+        append(touches, changed, kind);
+        List<String> changedNames =
+                namesFollowed ? changed.stream().filter(NameEntries::isName).toList() : List.of();
+        if (!changedNames.isEmpty()) {
+            append(names, changedNames, kind);
+        }
+    }
+
     private void append(ChangeLog log, List<String> changed, LoggedChange.Kind kind) {
         if (log.append(changed, kind) && anyWaiting) {
             wakeSoon.run();
@@ -119,9 +134,12 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
     public Read read(Log log, Optional<LogPosition> since, int limit) {
         if (log == Log.RECORDS) {
             recordsFollowed = true;
+        } else if (log == Log.NAMES) {
+            namesFollowed = true;
         }
         ChangeLog of = switch (log) {
             case ENTRIES -> entries;
+            case NAMES -> names;
             case TOUCHES -> touches;
             case RECORDS -> records;
         };

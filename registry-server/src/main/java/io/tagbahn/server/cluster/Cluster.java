@@ -64,6 +64,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -81,6 +82,7 @@ public final class Cluster implements AutoCloseable {
     private final Membership membership;
     private final LocalStore local;
     private final Scheduler timer;
+    private final Executor listings;
     private final LongSupplier ticker;
     private final RandomGenerator random;
     private final Ownership ownership;
@@ -107,6 +109,7 @@ public final class Cluster implements AutoCloseable {
      *
      * @param changeLogs of the store; closed with the cluster
      * @param connections to the other members; closed with the cluster
+     * @param listings scans and merges pages of entries, which takes too long for an event loop
      * @param random jitters anti-entropy rounds and retries
      */
     public Cluster(
@@ -118,6 +121,7 @@ public final class Cluster implements AutoCloseable {
             ChangeLogs changeLogs,
             PeerConnections<?> connections,
             Scheduler timer,
+            Executor listings,
             LongSupplier ticker,
             InstantSource clock,
             RandomGenerator random) {
@@ -125,6 +129,7 @@ public final class Cluster implements AutoCloseable {
         this.membership = membership;
         this.local = local;
         this.timer = timer;
+        this.listings = listings;
         this.ticker = ticker;
         this.random = random;
         this.hotKeys = new HotKeys(config.hotPerSecond());
@@ -134,7 +139,7 @@ public final class Cluster implements AutoCloseable {
         changeLogs.onWakeNeeded(logServer::wakeSoon);
         Supplier<Now> now = () -> new Now(ticker.getAsLong(), clock.millis());
         this.hybridClock = () -> Instant.ofEpochMilli(local.clock().millis(now.get()));
-        this.replica = new InProcessReplica(self, local, ownership, logServer, config.copyBytesMax());
+        this.replica = new InProcessReplica(self, local, ownership, logServer, listings, config.copyBytesMax());
         this.peers = new Replicas(replica, connections);
         this.context = new ClusterContext(ownership, local, peers, config, timer, ticker);
         CopyTransfer transfer = new CopyTransfer(config.copyBytesMax());
@@ -335,7 +340,12 @@ public final class Cluster implements AutoCloseable {
 
     /** Lists up to {@code limit} entries with a prefix, in order, starting after a given entry. */
     public CompletionStage<EntryPage> list(String prefix, Optional<String> after, int limit, long deadlineNanos) {
-        return new EntryListing(view(), peers, prefix, after, limit, deadlineNanos).page();
+        return new EntryListing(view(), peers, prefix, after, limit, deadlineNanos).page(listings);
+    }
+
+    /** Returns the executor for listings of entries. */
+    public Executor listings() {
+        return listings;
     }
 
     /** Lists up to {@code limit} selected records of a namespace from a cursor, ordered by bucket and instance id. */
@@ -442,7 +452,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Returns a reader of the additions and removals of entries in the whole cluster. */
     public CatalogReader catalog() {
-        return new CatalogReader(ownership, peers, changeLogs.readCharsMax());
+        return new CatalogReader(ownership, peers, listings, changeLogs.readCharsMax());
     }
 
     /** Returns a feed of one log from the whole cluster. It is idle until it is requested. */

@@ -67,7 +67,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** This node's replica. It serves the local coordinator and the calls of other nodes from the local store. */
 final class InProcessReplica implements Replica {
@@ -81,16 +84,24 @@ final class InProcessReplica implements Replica {
     private final LocalStore local;
     private final Ownership ownership;
     private final ChangeLogServer changeLogs;
+    private final Executor listings;
     private final int copyBytesMax;
     private final PersistentReplica persistent;
     private final LongAdder recordsListed = new LongAdder();
 
     /** @param copyBytesMax bytes of copies in one response; a single copy may be larger */
-    InProcessReplica(String id, LocalStore local, Ownership ownership, ChangeLogServer changeLogs, int copyBytesMax) {
+    InProcessReplica(
+            String id,
+            LocalStore local,
+            Ownership ownership,
+            ChangeLogServer changeLogs,
+            Executor listings,
+            int copyBytesMax) {
         this.id = id;
         this.local = local;
         this.ownership = ownership;
         this.changeLogs = changeLogs;
+        this.listings = listings;
         this.copyBytesMax = copyBytesMax;
         this.persistent = new InProcessPersistentReplica(local, copyBytesMax);
     }
@@ -222,10 +233,22 @@ final class InProcessReplica implements Replica {
 
     @Override
     public CompletionStage<EntryList> entries(String prefix, Optional<String> after, int limit, long deadlineNanos) {
-        ScanScope scope = ownership.scanScope(StoreKeys.namespace(prefix));
+        return CompletableFuture.supplyAsync(
+                () -> list(StoreKeys.namespace(prefix), limit, visitor -> local.visitEntries(prefix, after, visitor)),
+                listings);
+    }
+
+    @Override
+    public CompletionStage<EntryList> names(Optional<String> after, int limit, long deadlineNanos) {
+        return CompletableFuture.supplyAsync(
+                () -> list(Namespace.DEFAULT, limit, visitor -> local.visitNames(after, visitor)), listings);
+    }
+
+    private EntryList list(Namespace namespace, int limit, Consumer<Predicate<String>> scan) {
+        ScanScope scope = ownership.scanScope(namespace);
         List<String> entries = new ArrayList<>();
         boolean[] more = new boolean[1];
-        local.visitEntries(prefix, after, entry -> {
+        scan.accept(entry -> {
             if (!scope.reportable().test(entry)) {
                 return true;
             }
@@ -235,7 +258,7 @@ final class InProcessReplica implements Replica {
             }
             return !more[0];
         });
-        return CompletableFuture.completedFuture(new EntryList(scope.status(), entries, more[0]));
+        return new EntryList(scope.status(), entries, more[0]);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.tagbahn.model.CatalogPage;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.Tag;
+import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.CatalogReader;
 import io.tagbahn.server.cluster.read.ReadGap;
@@ -25,7 +26,7 @@ import java.util.function.LongSupplier;
  * Reads one page of the catalog: a part of the snapshot, or the changes since the last page.
  *
  * @param guarded may fail a wait, to end the poll
- * @param scope the namespace whose entries are read; if empty, the pages hold the store keys of all namespaces
+ * @param scope the namespace whose entries are read; if empty, the pages hold the store keys of the names of all namespaces
  */
 public record CatalogPages(
         Cluster cluster,
@@ -56,9 +57,10 @@ public record CatalogPages(
 
     /** The keys of all namespaces are for this node's index of names, which lookups also need while results are marked. */
     private CatalogReader reader() {
-        return scope.isPresent() && !view.allowsPartial()
-                ? cluster.catalog()
-                : cluster.catalog().bestKnown();
+        if (scope.isEmpty()) {
+            return cluster.catalog().bestKnown().names();
+        }
+        return view.allowsPartial() ? cluster.catalog().bestKnown() : cluster.catalog();
     }
 
     private String entry(String key) {
@@ -157,7 +159,8 @@ public record CatalogPages(
     private CompletionStage<CatalogPage> changes(CatalogReader.Position position, int limit, Duration wait) {
         long untilNanos = ticker.getAsLong() + wait.toNanos();
         int pageSize = Math.min(limit, CHANGES_PER_PAGE);
-        long version = hub.entriesVersion();
+        ChangeLogs.Log log = scope.isPresent() ? ChangeLogs.Log.ENTRIES : ChangeLogs.Log.NAMES;
+        long version = hub.entriesVersion(log);
         return reader().since(position, pageSize, deadlineNanos).thenCompose(part -> {
             // A reader that relies on the mark must not follow a node that has fallen behind.
             if (part.isEmpty() || (view.allowsPartial() && part.get().coverage() == CatalogReader.Coverage.PARTIAL)) {
@@ -169,7 +172,7 @@ public record CatalogPages(
                     && page.removed().isEmpty()
                     && !page.more()
                     && left.compareTo(Duration.ZERO) > 0) {
-                return guarded.apply(hub.awaitEntries(scope.orElse(Namespace.DEFAULT), version, left))
+                return guarded.apply(hub.awaitEntries(log, scope.orElse(Namespace.DEFAULT), version, left))
                         .thenCompose(woken ->
                                 changes(part.get().next(), limit, woken ? remaining(untilNanos) : Duration.ZERO));
             }

@@ -56,6 +56,7 @@ import io.tagbahn.server.watch.WatchPeer;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -131,6 +132,8 @@ record ClusterStartup(
                 changeLogs,
                 connections,
                 timer,
+                // Given the pool itself, CompletableFuture would start a thread for each task on two cores.
+                task -> ForkJoinPool.commonPool().execute(task),
                 sources.ticker(),
                 sources.clock(),
                 sources.random()));

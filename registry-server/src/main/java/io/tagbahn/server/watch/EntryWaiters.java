@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
 /**
  * Long polls that wait for any entry to be added or removed. Confined to the {@link WatchHub} thread.
  *
- * <p>They follow only the log of entries. A node that serves DNS always has such a poll, and would otherwise receive
+ * <p>They follow only the log of entries or of names. A node that serves DNS always has such a poll, and would otherwise receive
  * every write in the cluster.
  */
 final class EntryWaiters {
@@ -39,10 +39,10 @@ final class EntryWaiters {
         }
     }
 
-    EntryWaiters(Cluster cluster, WatchThread thread, LongSupplier ticker) {
+    EntryWaiters(ChangeLogs.Log log, Cluster cluster, WatchThread thread, LongSupplier ticker) {
         this.thread = thread;
         ThrottledTask wake = new ThrottledTask(thread::later, ticker, WatchPacer.QUERY_INTERVAL_MIN, this::wake);
-        this.feed = cluster.feed(ChangeLogs.Log.ENTRIES, new LogFollower.Listener() {
+        this.feed = cluster.feed(log, new LogFollower.Listener() {
             @Override
             public void changed(List<LoggedChange> changes) {
                 if (changes.stream().anyMatch(change -> change.kind() != LoggedChange.Kind.TOUCHED)) {

@@ -77,6 +77,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
     private final ChangeFeed feed;
     private final PendingChanges pending = new PendingChanges();
     private final EntryWaiters entryWaiters;
+    private final EntryWaiters nameWaiters;
 
     // This and the following fields are confined to the watch thread.
     private final Map<WatchTarget, Subscription> subscriptions = new LinkedHashMap<>();
@@ -113,7 +114,8 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
         this.pacer = new WatchPacer(load, ticker.getAsLong());
         this.ticker = ticker;
         this.thread = new WatchThread(timer);
-        this.entryWaiters = new EntryWaiters(cluster, thread, ticker);
+        this.entryWaiters = new EntryWaiters(ChangeLogs.Log.ENTRIES, cluster, thread, ticker);
+        this.nameWaiters = new EntryWaiters(ChangeLogs.Log.NAMES, cluster, thread, ticker);
         this.feed = cluster.feed(ChangeLogs.Log.TOUCHES, new LogFollower.Listener() {
             @Override
             public void changed(List<LoggedChange> changes) {
@@ -213,8 +215,12 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
     }
 
     /** Returns a counter for {@link #awaitEntries} that increases whenever entries are added or removed on any node. */
-    public long entriesVersion() {
-        return entryWaiters.version();
+    public long entriesVersion(ChangeLogs.Log log) {
+        return waiters(log).version();
+    }
+
+    private EntryWaiters waiters(ChangeLogs.Log log) {
+        return log == ChangeLogs.Log.NAMES ? nameWaiters : entryWaiters;
     }
 
     /**
@@ -224,7 +230,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
      * @param seen the version that the caller last saw
      * @return the caller may fail it to end the poll
      */
-    public CompletableFuture<Boolean> awaitEntries(Namespace namespace, long seen, Duration wait) {
+    public CompletableFuture<Boolean> awaitEntries(ChangeLogs.Log log, Namespace namespace, long seen, Duration wait) {
         CompletableFuture<Boolean> woken = new CompletableFuture<>();
         thread.submit(woken, () -> {
             if (stopping) {
@@ -233,7 +239,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
                 woken.completeExceptionally(tooMany());
             } else {
                 polls.add(namespace, 1);
-                entryWaiters.add(seen, wait, woken);
+                waiters(log).add(seen, wait, woken);
                 CompletionStage<Boolean> ended = woken;
                 ended.whenComplete((changed, error) -> polls.add(namespace, -1));
             }
@@ -423,6 +429,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
             feed.request();
         }
         entryWaiters.tick();
+        nameWaiters.tick();
         pacer.tick(readers, nowNanos).forEach(held -> send(held.subscription(), held.reader(), held.result()));
         String version = inference.closure().version();
         if (!version.equals(closureVersion)) {
@@ -615,5 +622,6 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
             }
         }
         entryWaiters.stop();
+        nameWaiters.stop();
     }
 }

@@ -6,21 +6,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.RegisterMode;
+import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.edge.dns.SimulatedDns;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.RecordFingerprint;
+import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.store.ContentHash;
 import io.tagbahn.server.store.InstanceSnapshot;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RingChangeTest {
 
     private static final int INSTANCES = Integer.getInteger("ring.instances", 200);
+    private static final int JOINER = 9;
     private static final int TAGS = 10;
     private static final int LEASE_MILLIS = 3_600_000;
 
@@ -100,7 +108,7 @@ class RingChangeTest {
     private int begin(Event event) {
         int nodes = cluster.running().size();
         switch (event) {
-            case JOIN -> cluster.start(nodes);
+            case JOIN -> cluster.start(JOINER);
             case LEAVE -> cluster.leave("n1");
             case CRASH -> cluster.kill("n1");
         }
@@ -173,6 +181,44 @@ class RingChangeTest {
         cluster.frameBytesMax = 8_000;
         start(nodes);
         assertMovesTheMinimum(event);
+    }
+
+    @Test
+    void dnsFollowsTheNamesThroughAChangeOfTheRingWithoutReadingTags() {
+        cluster.withServices = true;
+        start(4);
+        Set<String> sent = new HashSet<>();
+        cluster.onEntrySent = sent::add;
+        SimulatedNode node = cluster.node("n0");
+        SimulatedDns dns = new SimulatedDns(node.services.orElseThrow().all(), node::schedule);
+
+        awaitReady(begin(Event.LEAVE));
+        awaitReady(begin(Event.JOIN));
+        Instance wallet = Instance.of(new ServiceName("Wallet"), HostPort.parse("10.0.0.2:81"));
+        RegisterRequest request =
+                new RegisterRequest(wallet, List.of(), Optional.empty(), RegisterMode.REPLACE, OptionalLong.empty());
+        node.cluster.coordinator().register(RegisterCommand.of(request), cluster.deadline());
+        cluster.run(Duration.ofSeconds(1));
+
+        assertThat(sent).isSubsetOf("cards", "Wallet");
+        CompletionStage<Optional<List<Integer>>> ports = dns.ports("wallet.service");
+        cluster.run(Duration.ofMillis(100));
+        assertThat(ports).isCompletedWithValue(Optional.of(List.of(81)));
+    }
+
+    @Test
+    void listingsWaitForTheirExecutor() {
+        start(1);
+        SimulatedNode node = cluster.node("n0");
+        node.threads.stall(SimulatedThreads.Job.OTHER, Duration.ofMillis(50));
+
+        List<CompletionStage<?>> listings = List.of(
+                node.cluster.self().entries("", Optional.empty(), 1, cluster.deadline()),
+                node.cluster.self().names(Optional.empty(), 1, cluster.deadline()));
+
+        listings.forEach(listing -> assertThat(listing).isNotDone());
+        cluster.run(Duration.ofMillis(100));
+        listings.forEach(listing -> assertThat(listing).isCompleted());
     }
 
     private Change.RecordCopy writeToOneHome(int number, Function<InstanceId, String> home) {

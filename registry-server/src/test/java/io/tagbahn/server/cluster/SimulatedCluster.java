@@ -73,6 +73,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -134,6 +135,9 @@ public final class SimulatedCluster {
 
     /** The number of copies that nodes have sent or fetched, by receiving node. */
     final Map<String, Integer> copiesTransferred = new HashMap<>();
+
+    /** Gets each entry of the listings and change logs that nodes send each other. */
+    Consumer<String> onEntrySent = entry -> {};
 
     /** The setting of nodes started later. */
     int replicas;
@@ -297,6 +301,7 @@ public final class SimulatedCluster {
                     changeLogs,
                     links,
                     timer,
+                    threads.get(SimulatedThreads.Job.OTHER),
                     ticker,
                     () -> Instant.ofEpochMilli(now().epochMillis()),
                     own);

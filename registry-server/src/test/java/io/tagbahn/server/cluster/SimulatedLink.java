@@ -245,7 +245,20 @@ final class SimulatedLink implements RemoteReplica {
 
     @Override
     public CompletionStage<EntryList> entries(String prefix, Optional<String> after, int limit, long deadlineNanos) {
-        return call(deadlineNanos, node -> node.entries(prefix, after, limit, deadlineNanos));
+        return call(
+                deadlineNanos,
+                node -> node.entries(prefix, after, limit, deadlineNanos).thenApply(this::counted));
+    }
+
+    @Override
+    public CompletionStage<EntryList> names(Optional<String> after, int limit, long deadlineNanos) {
+        return call(
+                deadlineNanos, node -> node.names(after, limit, deadlineNanos).thenApply(this::counted));
+    }
+
+    private EntryList counted(EntryList list) {
+        list.entries().forEach(cluster.onEntrySent);
+        return list;
     }
 
     @Override
@@ -364,7 +377,12 @@ final class SimulatedLink implements RemoteReplica {
             ChangeLogs.Log log, Optional<LogPosition> since, int limit, Duration wait, long deadlineNanos) {
         cluster.changeLogReads++;
         if (!cluster.newMethodFaults.containsKey(to)) {
-            return call(deadlineNanos, node -> node.changes(log, since, limit, wait, deadlineNanos));
+            return call(
+                    deadlineNanos,
+                    node -> node.changes(log, since, limit, wait, deadlineNanos).thenApply(page -> {
+                        page.changes().forEach(change -> cluster.onEntrySent.accept(change.entry()));
+                        return page;
+                    }));
         }
         // The last release sends no layout, and a change does not end its long polls for entries.
         return call(deadlineNanos, node -> {

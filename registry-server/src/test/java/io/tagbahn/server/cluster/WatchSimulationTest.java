@@ -20,6 +20,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.server.changes.ChangeLogs.Log;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.write.WriteCoordinator;
@@ -159,10 +160,11 @@ class WatchSimulationTest {
 
     /** Starts a catalog poll, once the feed has reported that it began. */
     private static CompletableFuture<Boolean> awaitEntries(SimulatedCluster cluster, WatchHub hub) {
-        var unused = hub.awaitEntries(Namespace.DEFAULT, hub.entriesVersion(), LONG);
+        var unused = hub.awaitEntries(Log.ENTRIES, Namespace.DEFAULT, hub.entriesVersion(Log.ENTRIES), LONG);
         cluster.run(Duration.ofSeconds(1));
-        CompletableFuture<Boolean> woken =
-                hub.awaitEntries(Namespace.DEFAULT, hub.entriesVersion(), LONG).toCompletableFuture();
+        CompletableFuture<Boolean> woken = hub.awaitEntries(
+                        Log.ENTRIES, Namespace.DEFAULT, hub.entriesVersion(Log.ENTRIES), LONG)
+                .toCompletableFuture();
         cluster.run(Duration.ofSeconds(1));
         assertThat(woken).isNotDone();
         return woken;
@@ -529,8 +531,9 @@ class WatchSimulationTest {
         WatchHub hub = hub(cluster, cluster.node("n0"));
         WatchTarget target = new WatchTarget.Entries(List.of(tag(1)));
         CompletableFuture<WatchHub.Update> before = watch(hub, target, Optional.empty(), LONG);
-        CompletableFuture<Boolean> entries =
-                hub.awaitEntries(Namespace.DEFAULT, hub.entriesVersion(), LONG).toCompletableFuture();
+        CompletableFuture<Boolean> entries = hub.awaitEntries(
+                        Log.ENTRIES, Namespace.DEFAULT, hub.entriesVersion(Log.ENTRIES), LONG)
+                .toCompletableFuture();
         Thread.currentThread().interrupt(); // only this thread advances virtual time, so it must not block
         hub.close();
         assertThat(Thread.interrupted()).isTrue();

@@ -78,6 +78,7 @@ public final class SingleNodeCluster {
                     throw new IllegalStateException("no other node is there: " + member);
                 }),
                 timer,
+                Runnable::run,
                 ticker,
                 clock,
                 new SplittableRandom(1));

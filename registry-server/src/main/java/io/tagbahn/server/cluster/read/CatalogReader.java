@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -42,18 +43,28 @@ public final class CatalogReader {
 
     private final Ownership ownership;
     private final Replicas peers;
+    private final Executor executor;
     private final int charsMax;
+    private final ChangeLogs.Log log;
     private final UnaryOperator<ReplicaStatus> statusOf;
 
     /** @param charsMax characters of entries after which the changes of further nodes are left to the next call */
-    public CatalogReader(Ownership ownership, Replicas peers, int charsMax) {
-        this(ownership, peers, charsMax, UnaryOperator.identity());
+    public CatalogReader(Ownership ownership, Replicas peers, Executor executor, int charsMax) {
+        this(ownership, peers, executor, charsMax, ChangeLogs.Log.ENTRIES, UnaryOperator.identity());
     }
 
-    private CatalogReader(Ownership ownership, Replicas peers, int charsMax, UnaryOperator<ReplicaStatus> statusOf) {
+    private CatalogReader(
+            Ownership ownership,
+            Replicas peers,
+            Executor executor,
+            int charsMax,
+            ChangeLogs.Log log,
+            UnaryOperator<ReplicaStatus> statusOf) {
         this.ownership = ownership;
         this.peers = peers;
+        this.executor = executor;
         this.charsMax = charsMax;
+        this.log = log;
         this.statusOf = statusOf;
     }
 
@@ -62,7 +73,12 @@ public final class CatalogReader {
      * complete.
      */
     public CatalogReader bestKnown() {
-        return new CatalogReader(ownership, peers, charsMax, ownership::asBestKnown);
+        return new CatalogReader(ownership, peers, executor, charsMax, log, ownership::asBestKnown);
+    }
+
+    /** Returns a reader of the plain names of all namespaces. It takes no prefix, and gets tags too from an earlier release. */
+    public CatalogReader names() {
+        return new CatalogReader(ownership, peers, executor, charsMax, ChangeLogs.Log.NAMES, statusOf);
     }
 
     /**
@@ -106,8 +122,7 @@ public final class CatalogReader {
         return new ScatterGather<>(
                         view,
                         peers,
-                        replica -> replica.changes(
-                                ChangeLogs.Log.ENTRIES, Optional.empty(), 0, Duration.ZERO, deadlineNanos),
+                        replica -> replica.changes(log, Optional.empty(), 0, Duration.ZERO, deadlineNanos),
                         (LoggedChanges changes) -> statusOf.apply(changes.node()),
                         error -> false)
                 .send()
@@ -147,8 +162,13 @@ public final class CatalogReader {
     public CompletionStage<Optional<Page>> page(
             Position position, String prefix, Optional<String> after, int limit, long deadlineNanos) {
         ClusterView view = ownership.view();
-        return sendToAll(view, position, (node, replica) -> replica.entries(prefix, after, limit, deadlineNanos))
-                .thenApply(lists -> lists.map(each -> page(view, position, each, limit)));
+        return sendToAll(
+                        view,
+                        position,
+                        (node, replica) -> log == ChangeLogs.Log.NAMES
+                                ? replica.names(after, limit, deadlineNanos)
+                                : replica.entries(prefix, after, limit, deadlineNanos))
+                .thenApplyAsync(lists -> lists.map(each -> page(view, position, each, limit)), executor);
     }
 
     private Page page(ClusterView view, Position position, Map<String, EntryList> lists, int limit) {
@@ -219,7 +239,7 @@ public final class CatalogReader {
                         view,
                         position,
                         (node, replica) -> replica.changes(
-                                ChangeLogs.Log.ENTRIES,
+                                log,
                                 Optional.ofNullable(position.nodes().get(node)),
                                 limit,
                                 Duration.ZERO,

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
 /**
  * Lists one page of the cluster's entries by merging the sorted pages of a set of nodes that covers the ring.
@@ -37,7 +38,7 @@ public final class EntryListing {
         this.deadlineNanos = deadlineNanos;
     }
 
-    public CompletionStage<EntryPage> page() {
+    public CompletionStage<EntryPage> page(Executor executor) {
         return new ScatterGather<>(
                         view,
                         peers,
@@ -45,7 +46,7 @@ public final class EntryListing {
                         EntryList::node,
                         error -> false)
                 .send()
-                .thenApply(responses -> merge(responses.counted().values(), responses.degradedReason()));
+                .thenApplyAsync(responses -> merge(responses.counted().values(), responses.degradedReason()), executor);
     }
 
     private EntryPage merge(Collection<EntryList> responses, DegradedReason reason) {

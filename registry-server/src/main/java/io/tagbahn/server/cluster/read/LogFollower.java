@@ -152,7 +152,7 @@ public final class LogFollower {
         private void polled(@Nullable LoggedChanges page) {
             if (page == null) {
                 responsive = false;
-            } else if (polledLog == ChangeLogs.Log.ENTRIES
+            } else if ((polledLog == ChangeLogs.Log.ENTRIES || polledLog == ChangeLogs.Log.NAMES)
                     && page.node().layout().isEmpty()) {
                 // Earlier releases complete a long poll early only for TOUCHES, which also has these changes.
                 polledLog = ChangeLogs.Log.TOUCHES;

@@ -29,6 +29,7 @@ import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.LeaseTerms;
 import io.tagbahn.server.store.ListeningClock;
+import io.tagbahn.server.store.NameEntries;
 import io.tagbahn.server.store.Now;
 import io.tagbahn.server.store.OperatorStatus;
 import io.tagbahn.server.store.RegisterResult;
@@ -429,6 +430,11 @@ public final class LocalStore implements AutoCloseable {
     /** Visits the entries with a prefix in order, starting after a given one, while the visitor returns true. */
     public void visitEntries(String prefix, Optional<String> after, Predicate<String> visitor) {
         store.visitEntries(prefix, after, visitor);
+    }
+
+    /** See {@link NameEntries#visit}. */
+    public void visitNames(Optional<String> after, Predicate<String> visitor) {
+        NameEntries.visit(store, after, visitor);
     }
 
     /** Returns the record or tombstone of an instance that is or was persistent, without locking. */

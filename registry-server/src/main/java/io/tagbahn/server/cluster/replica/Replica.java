@@ -80,6 +80,9 @@ public interface Replica {
     /** Lists up to {@code limit} of the entries that the node owns, in order, starting after a given entry. */
     CompletionStage<EntryList> entries(String prefix, Optional<String> after, int limit, long deadlineNanos);
 
+    /** Like {@link #entries}, for the plain names of all namespaces. An earlier release lists all entries. */
+    CompletionStage<EntryList> names(Optional<String> after, int limit, long deadlineNanos);
+
     /**
      * Returns a page of the records whose first home, among the given nodes, this node is, ordered by bucket and
      * instance id.

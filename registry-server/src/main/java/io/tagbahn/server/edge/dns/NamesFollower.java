@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps a {@link NamesByCase} index for each namespace in sync with the catalog. Confined to one thread. */
+/** Keeps a {@link NamesByCase} index for each namespace in sync with the catalog's names. Confined to one thread. */
 final class NamesFollower {
 
     private static final Logger log = LoggerFactory.getLogger(NamesFollower.class);

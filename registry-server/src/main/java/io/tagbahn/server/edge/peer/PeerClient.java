@@ -223,15 +223,19 @@ public final class PeerClient implements RemoteReplica {
 
     @Override
     public CompletionStage<EntryList> entries(String prefix, Optional<String> after, int limit, long deadlineNanos) {
+        return list(deadlineNanos, from -> new Peer.entries_args(from, prefix, after.orElse(null), limit, false));
+    }
+
+    @Override
+    public CompletionStage<EntryList> names(Optional<String> after, int limit, long deadlineNanos) {
+        return list(deadlineNanos, from -> new Peer.entries_args(from, "", after.orElse(null), limit, true));
+    }
+
+    private CompletionStage<EntryList> list(long deadlineNanos, Function<Caller, Peer.entries_args> arguments) {
         return call(
                 "entries",
                 deadlineNanos,
-                from -> {
-                    var arguments = new Peer.entries_args();
-                    arguments.setCaller(from).setPrefix(prefix).setLimit(limit);
-                    after.ifPresent(arguments::setAfter);
-                    return arguments;
-                },
+                arguments,
                 Peer.entries_result::new,
                 result -> WirePeer.fromWire(result.getSuccess()));
     }
@@ -439,6 +443,7 @@ public final class PeerClient implements RemoteReplica {
                     Peer.changes_args arguments = new Peer.changes_args()
                             .setCaller(from)
                             .setTouches(log == ChangeLogs.Log.TOUCHES)
+                            .setNamesOnly(log == ChangeLogs.Log.NAMES)
                             .setLimit(limit)
                             .setWaitMillis(wait.toMillis());
                     since.ifPresent(position -> arguments.setSince(WireLog.toWire(position)));

@@ -10,6 +10,7 @@ import io.tagbahn.server.edge.ThriftMethods;
 import io.tagbahn.server.health.CheckKey;
 import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.DigestScope;
+import io.tagbahn.server.protocol.EntryList;
 import io.tagbahn.server.protocol.Grouping;
 import io.tagbahn.server.protocol.VoterOffer;
 import io.tagbahn.server.protocol.WriteRequest;
@@ -166,13 +167,13 @@ public final class PeerEdge {
                 Peer.entries_args::getCaller,
                 Peer.entries_result::new,
                 Peer.entries_result::setSuccess,
-                (local, arguments, deadline) -> local.replica()
-                        .entries(
-                                arguments.getPrefix(),
-                                Optional.ofNullable(arguments.getAfter()),
-                                arguments.getLimit(),
-                                deadline)
-                        .thenApply(WirePeer::toWire));
+                (local, arguments, deadline) -> {
+                    Optional<String> after = Optional.ofNullable(arguments.getAfter());
+                    CompletionStage<EntryList> listed = arguments.isNamesOnly()
+                            ? local.replica().names(after, arguments.getLimit(), deadline)
+                            : local.replica().entries(arguments.getPrefix(), after, arguments.getLimit(), deadline);
+                    return listed.thenApply(WirePeer::toWire);
+                });
         addListings();
         method(
                 "changes",
@@ -182,7 +183,9 @@ public final class PeerEdge {
                 Peer.changes_result::setSuccess,
                 (local, arguments, deadline) -> local.replica()
                         .changes(
-                                arguments.isTouches() ? ChangeLogs.Log.TOUCHES : ChangeLogs.Log.ENTRIES,
+                                arguments.isTouches()
+                                        ? ChangeLogs.Log.TOUCHES
+                                        : arguments.isNamesOnly() ? ChangeLogs.Log.NAMES : ChangeLogs.Log.ENTRIES,
                                 Optional.ofNullable(arguments.getSince()).map(WireLog::fromWire),
                                 changesLimit(arguments.getLimit()),
                                 changesWait(arguments.getWaitMillis()),

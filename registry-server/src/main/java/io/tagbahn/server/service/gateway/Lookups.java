@@ -157,10 +157,9 @@ public final class Lookups {
                         .map(text -> NamesCursor.parse(text).after()));
         PageBuilder page = new PageBuilder(limit, bytesMax, guard.visibility(caller)::lists);
         if (cluster().isAlone() && caller.isUnlimited()) {
-            guard.data().store().visitEntries(keyPrefix, after, page);
-            boolean mayBeDead = guard.data().store().isExpiryPaused(caller.namespace());
-            return CompletableFuture.completedFuture(
-                    page.build(false, mayBeDead ? DegradedReason.EXPIRY_PAUSED : DegradedReason.NONE));
+            return CompletableFuture.supplyAsync(
+                    () -> localPage(keyPrefix, after, page, deadlineNanos),
+                    cluster().listings());
         }
         int batch = caller.isUnlimited() ? limit : Math.max(limit, FILTERED_BATCH_MIN);
         long untilNanos = caller.isUnlimited() || context.deadline().isPresent()
@@ -170,6 +169,13 @@ public final class Lookups {
             guard.checkDeadline(untilNanos);
             return cluster().list(keyPrefix, from, batch, untilNanos);
         });
+    }
+
+    private NamesPage localPage(String keyPrefix, Optional<String> after, PageBuilder page, long deadlineNanos) {
+        guard.checkDeadline(deadlineNanos);
+        guard.data().store().visitEntries(keyPrefix, after, page);
+        boolean mayBeDead = guard.data().store().isExpiryPaused(caller.namespace());
+        return page.build(false, mayBeDead ? DegradedReason.EXPIRY_PAUSED : DegradedReason.NONE);
     }
 
     /** Reads past hidden entries, so that the page's cursor names an entry that the caller may see. */
@@ -187,7 +193,7 @@ public final class Lookups {
             }
             DegradedReason reason = reasonSoFar.worst(found.degradedReason());
             return found.more() && !read.isEmpty() && page.needsFirstEntry()
-                    // On another thread, because a single node answers at once and would hold up its event loop.
+                    // In a task of its own, so that many hidden batches do not deepen the stack.
                     ? CompletableFuture.completedFuture(Optional.of(read.get(read.size() - 1)))
                             .thenComposeAsync(last -> fillPage(page, last, reason, entries), ForkJoinPool.commonPool())
                     : CompletableFuture.completedFuture(page.build(found.more(), reason));

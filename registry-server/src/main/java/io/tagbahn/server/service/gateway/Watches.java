@@ -187,7 +187,7 @@ public final class Watches {
     }
 
     /**
-     * Like {@link #catalog}, for the {@link StoreKeys} of all namespaces. It is for an index of this node, whose user must
+     * Like {@link #catalog}, for the {@link StoreKeys} of the names of all namespaces. It is for an index of this node, whose user must
      * authorize each request before it consults the index.
      */
     public CompletionStage<CatalogPage> catalogOfKeys(int limit, ServiceLimits limits, Poll poll) {

@@ -40,6 +40,9 @@ public final class WatchService {
     /** Added to the wait to get the default deadline of a long poll. */
     private static final Duration DEADLINE_MARGIN = Duration.ofSeconds(5);
 
+    /** Few enough that DNS can add a page to its index between two queries. */
+    private static final int KEYS_PER_PAGE = 2_000;
+
     private final RequestGuard guard;
 
     private final ServiceLimits limits;
@@ -279,6 +282,6 @@ public final class WatchService {
                 Permissions.READ_CATALOG,
                 wait.plus(DEADLINE_MARGIN),
                 (deadlineNanos, gateway) -> gateway.watches()
-                        .catalogOfKeys(limits.namesPerPageMax(), limits, new Watches.Poll(token, wait, deadlineNanos)));
+                        .catalogOfKeys(KEYS_PER_PAGE, limits, new Watches.Poll(token, wait, deadlineNanos)));
     }
 }
