@@ -5,6 +5,7 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.server.cluster.replica.CopyTransfer;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.store.ContentHash;
 import io.tagbahn.server.store.Utf8;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -54,8 +55,11 @@ final class DeferredPostings {
     }
 
     private static Change.PostedCopy mergeCopies(Change.PostedCopy one, Change.PostedCopy other) {
-        if (one.generation() != other.generation() || one.origin() != other.origin()) {
-            return one.generation() > other.generation() ? one : other;
+        int order = one.generation() == other.generation()
+                ? ContentHash.compare(one.instance(), one.origin(), other.instance(), other.origin())
+                : Long.compare(one.generation(), other.generation());
+        if (order != 0) {
+            return order > 0 ? one : other;
         }
         Set<String> entries = new TreeSet<>(Utf8.ORDER);
         entries.addAll(one.entries());
@@ -64,9 +68,9 @@ final class DeferredPostings {
                 one.instance(),
                 List.copyOf(entries),
                 one.generation(),
-                one.override(),
+                one.override().merge(other.override()),
                 one.origin(),
-                one.verdict(),
+                other.verdict().supersedes(one.verdict()) ? other.verdict() : one.verdict(),
                 one.fingerprint().later(other.fingerprint()));
     }
 

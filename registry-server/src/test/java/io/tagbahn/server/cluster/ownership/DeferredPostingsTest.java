@@ -9,9 +9,13 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.OperatorOverride;
+import io.tagbahn.server.protocol.RecordFingerprint;
+import io.tagbahn.server.store.InstanceSnapshot;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -52,7 +56,10 @@ final class DeferredPostingsTest {
 
     /** Merges one source's part of a version, as a state transfer does. */
     private void receive(long generation, String... entries) {
-        Change part = new Change.PostedCopy(CARDS, List.of(entries), generation, OperatorOverride.NONE, 0);
+        receive(new Change.PostedCopy(CARDS, List.of(entries), generation, OperatorOverride.NONE, 0));
+    }
+
+    private void receive(Change part) {
         join(local.merge(join(deferred.takeFrom(List.of(part), DEADLINE_NANOS)), DEADLINE_NANOS));
     }
 
@@ -70,6 +77,23 @@ final class DeferredPostingsTest {
         join(deferred.merge(DEADLINE_NANOS));
 
         assertThat(posted()).containsExactly("beta", "cards");
+    }
+
+    @Test
+    void partsOfOneGenerationAreOrderedAsInTheStore() {
+        HealthVerdict failing = new HealthVerdict(true, "refused", 5);
+        receive(1, "cards");
+
+        receive(new Change.PostedCopy(CARDS, List.of("beta"), 2, OperatorOverride.NONE, 9));
+        receive(new Change.PostedCopy(
+                CARDS, List.of("cards"), 2, OperatorOverride.NONE, 9, failing, RecordFingerprint.UNKNOWN));
+        receive(new Change.PostedCopy(CARDS, List.of("wallet"), 2, OperatorOverride.NONE, 8));
+        join(deferred.merge(DEADLINE_NANOS));
+
+        assertThat(posted()).containsExactly("beta", "cards");
+        Optional<InstanceSnapshot> stored =
+                join(local.write(DEADLINE_NANOS, (store, now) -> store.snapshot(CARDS.id(), now)));
+        assertThat(stored).map(InstanceSnapshot::verdict).contains(failing);
     }
 
     @Test
