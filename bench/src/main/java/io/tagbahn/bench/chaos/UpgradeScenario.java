@@ -19,7 +19,8 @@ import java.util.Optional;
 /** Performs a rolling upgrade from an earlier build under load, then rolls one node back and forward again. */
 final class UpgradeScenario implements Scenario {
 
-    private static final int NODES = 3;
+    /** More nodes than an instance has homes, so that each leave and join moves records. */
+    private static final int NODES = 4;
 
     /** Fewer replicas than nodes, so that the two versions must query each other. */
     private static final int REPLICAS = 2;
@@ -59,10 +60,12 @@ final class UpgradeScenario implements Scenario {
             List<Finding> findings = new ArrayList<>();
             mixed.writeAndVerify();
             findings.add(meanwhile.measure(fleet, REPLICAS, "all are upgraded, one after the other", (each, views) -> {
+                // The first node is replaced twice, so that the new build also leaves nodes of the earlier one.
+                replace(each.node(0), run.launcher(), views, mixed, together);
                 for (NodeProcess node : each.nodes()) {
                     replace(node, run.launcher(), views, mixed, together);
                 }
-                return each.size();
+                return each.size() + 1;
             }));
             checked.register();
             findings.add(meanwhile.measure(fleet, REPLICAS, "one goes back, and forward again", (each, views) -> {
