@@ -271,6 +271,15 @@ struct EntryList {
   3: required bool more
 }
 
+enum TransferPass {
+  /** Tombstones, and copies from the records whose first home, not counting the caller, the receiver is. */
+  COPIES = 1
+  /** Digests of the copies from its other records. */
+  DIGESTS = 2
+  /** Also digests of the postings whose records it does not have. */
+  DIGESTS_WITH_POSTINGS = 3
+}
+
 /** A scan cursor. Instances are ordered by bucket, then by id. */
 struct Place {
   1: required i32 bucket
@@ -279,18 +288,15 @@ struct Place {
   3: optional i64 heldRing
   /** Like `heldRing`, but the caller has only its share of that ring. */
   4: optional i64 heldShare
-  /**
-   * For `copies`: false asks for the instances whose first home, not counting the caller, the receiver is. True asks for digests of
-   * the others. If it is absent, the response has copies of both kinds and no digests.
-   */
-  5: optional bool digestPass
+  /** For `copies`. If it is absent, the response has whole copies from all records and postings. */
+  5: optional TransferPass transferPass
 }
 
 /** Stands in for a copy that the receiver probably has. */
 struct CopyHash {
   1: required string instanceId
   2: required i64 version
-  /** Java's `String.hashCode` of each entry, in the order of the entries. */
+  /** Java's `String.hashCode` of each posted entry, in the order of the entries; empty for a record. */
   3: required list<i32> entries
   /** The remaining lease time of a record; absent for postings. */
   4: optional i64 leftMillis
@@ -304,7 +310,7 @@ struct Copies {
   /** Repeats the `ns` of `selectRegistrations`. A release without namespaces ignores that argument. */
   4: optional string ns
   5: optional list<CopyHash> digests
-  /** Whether instances were left to the digest pass. */
+  /** Whether instances may be left to the digest pass. */
   6: optional bool needsDigestPass
 }
 

@@ -379,7 +379,7 @@ final class InProcessReplica implements Replica {
 
     private CopyPages.Request copyRequest(String requester) {
         ReplicaStatus node = ownership.status();
-        ExpectedCopies expected = ownership.view().neededCopies();
+        ExpectedCopies expected = ownership.view().neededCopies(requester);
         return new CopyPages.Request(id, requester, node, ownership.view(), expected, copyBytesMax);
     }
 

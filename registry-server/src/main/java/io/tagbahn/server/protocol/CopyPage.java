@@ -9,7 +9,7 @@ import java.util.Optional;
  *
  * @param next the cursor after the last instance covered; empty on the last page
  * @param digests of the copies that the other node probably has
- * @param needsDigestPass whether instances were left to {@link TransferScope.Pass#DIGESTS}
+ * @param needsDigestPass whether instances may be left to {@link TransferScope.Pass#DIGESTS}
  */
 public record CopyPage(
         ReplicaStatus node,

@@ -15,9 +15,11 @@ public record TransferScope(Pass pass, OptionalLong heldRing, boolean holdsEvery
     public enum Pass {
         /** The only pass of an earlier release, which takes no digests. */
         ALL,
-        /** The tombstones, and the instances whose sender the source is. */
+        /** The tombstones, and the copies from the records whose sender the source is. */
         COPIES,
-        /** Digests of the other instances. */
-        DIGESTS
+        /** Digests of the copies from its other records. */
+        DIGESTS,
+        /** Like {@link #DIGESTS}, and also of the postings whose records the source does not have. */
+        DIGESTS_WITH_POSTINGS
     }
 }

@@ -28,7 +28,9 @@ public final class CopyDigests {
         return new CopyDigest(
                 stored.id(),
                 version(stored, isRecord),
-                copy.entries().stream().map(String::hashCode).toList(),
+                isRecord
+                        ? List.of()
+                        : copy.entries().stream().map(String::hashCode).toList(),
                 isRecord ? OptionalLong.of(isPassedOn ? 0 : stored.leftMillis()) : OptionalLong.empty());
     }
 
@@ -61,7 +63,7 @@ public final class CopyDigests {
         boolean isRecord = digest.leftMillis().isPresent();
         List<Integer> wanted = digest.entries();
         int found = 0;
-        for (String entry : isRecord ? stored.entries() : stored.posted()) {
+        for (String entry : stored.posted()) {
             if (found < wanted.size() && entry.hashCode() == wanted.get(found)) {
                 found++;
             }
@@ -74,6 +76,10 @@ public final class CopyDigests {
         long hash = ContentHash.mixed(
                 ExpectedCopies.hashOfVersion(stored), stored.fingerprint().hash());
         hash = ContentHash.mixed(hash, stored.statusOverride().weight().version());
-        return isRecord ? ContentHash.mixed(hash, 2L * stored.leaseMillis() + (stored.restored() ? 1 : 0)) : hash;
+        if (isRecord) {
+            hash = ContentHash.mixed(hash, stored.entries().hashCode());
+            hash = ContentHash.mixed(hash, 2L * stored.leaseMillis() + (stored.restored() ? 1 : 0));
+        }
+        return hash;
     }
 }

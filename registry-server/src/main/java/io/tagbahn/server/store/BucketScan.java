@@ -40,15 +40,20 @@ public final class BucketScan {
         return instances.in(namespace, bucket).size();
     }
 
-    /** Visits snapshots of a bucket's wanted instances, sorted by id, until the visitor returns false. */
+    /**
+     * Visits snapshots of a bucket's wanted records, sorted by id, until the visitor returns false.
+     *
+     * @param withPostings whether to include the instances that have only postings here
+     */
     public void visitSnapshots(
             int bucket,
             Optional<InstanceId> after,
             Predicate<InstanceId> isWanted,
+            boolean withPostings,
             Now now,
             Predicate<InstanceSnapshot> visitor) {
         List<StoredInstance> wanted = new ArrayList<>(instances.in(namespace, bucket));
-        wanted.removeIf(stored -> !isWanted.test(stored.id()));
+        wanted.removeIf(stored -> stored.isHome() ? !isWanted.test(stored.id()) : !withPostings);
         visit(wanted, after, now, visitor);
     }
 

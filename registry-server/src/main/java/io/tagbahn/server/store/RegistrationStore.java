@@ -486,7 +486,7 @@ public final class RegistrationStore {
     /** Returns snapshots of a bucket's instances, sorted by id. Writer only. */
     public List<InstanceSnapshot> snapshots(int bucket, Optional<InstanceId> after, Now now) {
         List<InstanceSnapshot> snapshots = new ArrayList<>();
-        scan(Optional.empty()).visitSnapshots(bucket, after, id -> true, now, snapshots::add);
+        scan(Optional.empty()).visitSnapshots(bucket, after, id -> true, /* withPostings= */ true, now, snapshots::add);
         return snapshots;
     }
 

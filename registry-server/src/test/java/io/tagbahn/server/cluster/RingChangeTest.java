@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.RegistryFault;
@@ -290,6 +291,22 @@ class RingChangeTest {
         assertAllHaveTheirShares();
     }
 
+    @Tag("slow")
+    @Test
+    void postingsReachTheirNewOwnersAfterACrashEvenIfNoHomeHasTheRecord() {
+        cluster.repairInterval = Duration.ofDays(1);
+        start(5);
+        for (SimulatedNode node : cluster.running()) {
+            records.forEach(record -> node.store.releaseHome(new LeaseRef(record.id(), 1), cluster.now()));
+        }
+
+        awaitReady(begin(Event.CRASH));
+
+        for (SimulatedNode node : cluster.running()) {
+            records.forEach(record -> assertThat(owned(view(), node, record)).allMatch(node.store::hasEntry));
+        }
+    }
+
     private void actAsEarlierRelease(String node) {
         cluster.newMethodFaults.put(node, RegistryFault.unknownMethod("unknown method", new IllegalStateException()));
     }
@@ -318,7 +335,7 @@ class RingChangeTest {
         int nodes = begin(event);
         assertThat(cluster.runUntil(() -> copiesSent() > INSTANCES / 3, Duration.ofMinutes(1)))
                 .isTrue();
-        assertThat(copiesSent()).isLessThan(INSTANCES / 2);
+        assertThat(copiesSent()).as("the transfer is not over").isLessThan(INSTANCES);
         cluster.kill(source);
         awaitReady(source.equals("n1") ? nodes : nodes - 1);
 

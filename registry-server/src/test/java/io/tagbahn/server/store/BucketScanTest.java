@@ -50,7 +50,13 @@ final class BucketScanTest {
         bucketsVisited = 0;
         for (int bucket = 0; bucket < Buckets.COUNT; bucket = scan.bucketAfter(bucket)) {
             bucketsVisited++;
-            scan.visitSnapshots(bucket, Optional.empty(), id -> true, START, stored -> ids.add(stored.id()));
+            scan.visitSnapshots(
+                    bucket,
+                    Optional.empty(),
+                    id -> true,
+                    /* withPostings= */ true,
+                    START,
+                    stored -> ids.add(stored.id()));
         }
         return ids;
     }

@@ -48,8 +48,8 @@ import org.slf4j.LoggerFactory;
  * so it misses nothing during the copy. A write that began earlier has either reached the source by then, or is sent to
  * the owners on the new ring before it completes (see {@code WriteFanOut}).
  *
- * <p>It then reads the sources in two passes. In the first, one home sends each copy. In the second, the other nodes send digests
- * of theirs, and this node fetches those that it still lacks. A write that only one node has therefore arrives too. If this
+ * <p>It then reads the sources in two passes. In the first, one home sends each copy. In the second, the other homes send digests
+ * of theirs, and this node fetches those that it still lacks. A write that only one home has therefore arrives too. If this
  * node is complete for an earlier ring, both passes cover just what its share has gained.
  *
  * <p>Meanwhile it pulls the persistent registrations of all nodes. Even a node that is still joining has them on disk.
@@ -197,6 +197,8 @@ public final class StateTransfer {
 
         /** The nodes that have data to copy. */
         private final Set<String> sources = ConcurrentHashMap.newKeySet();
+        /** The nodes that had their whole share of the current ring when they first responded. */
+        private final Set<String> intact = ConcurrentHashMap.newKeySet();
         /** The sources that have left instances to the second pass. Those of an earlier release never do. */
         private final Set<String> withDigests = ConcurrentHashMap.newKeySet();
         /** The sources whose own data may be incomplete for the ring. */
@@ -228,6 +230,9 @@ public final class StateTransfer {
                         long nowNanos = ticker.getAsLong();
                         if (error == null && view.hasSameRings(node)) {
                             responsive.add(other);
+                            if (node.completeRings().contains(ClusterView.hashOf(view.current()))) {
+                                intact.add(other);
+                            }
                             recoveries.accept(other, node.recovery());
                             // Gossip may lag behind the other node's stage, so trust its own report too.
                             // While no member is ready, the joining ones form the current ring and hold its writes.
@@ -257,7 +262,7 @@ public final class StateTransfer {
         private CompletionStage<Void> copyAndVerify(List<String> from) {
             return copy(from, TransferScope.Pass.COPIES)
                     .thenCompose(done ->
-                            copy(from.stream().filter(withDigests::contains).toList(), TransferScope.Pass.DIGESTS))
+                            copy(from.stream().filter(withDigests::contains).toList(), digestPass()))
                     .thenCompose(done -> retried(() -> deferred.merge(walkDeadlineNanos())))
                     .thenCompose(done -> retried(() -> unconfirmed.byHome(held, walkDeadlineNanos())))
                     .thenCompose(byHome -> forEach(
@@ -267,6 +272,13 @@ public final class StateTransfer {
                                     byHome.getOrDefault(home, List.of()),
                                     CompletableFuture::completedFuture,
                                     verified)));
+        }
+
+        /** While a home is unreachable or lacks data, an owner's postings may be all that is left of a write. */
+        private TransferScope.Pass digestPass() {
+            boolean homesSuffice = view.currentRing().ids().stream()
+                    .allMatch(node -> node.equals(view.self()) || intact.contains(node));
+            return homesSuffice ? TransferScope.Pass.DIGESTS : TransferScope.Pass.DIGESTS_WITH_POSTINGS;
         }
 
         private void pull(String source, Runnable pulled) {

@@ -42,7 +42,6 @@ public final class CopyPages {
     private final Now now;
     private final List<Change> changes = new ArrayList<>();
     private final List<CopyDigest> digests = new ArrayList<>();
-    private boolean needsDigestPass;
     private long bytes;
     private int scanned;
 
@@ -117,7 +116,7 @@ public final class CopyPages {
         int before = changes.size();
         boolean wasEmpty = bytes == 0;
         scanned++;
-        if (after.isEmpty() && pass != TransferScope.Pass.DIGESTS) {
+        if (after.isEmpty() && sendsCopies()) {
             for (Tombstone gone : store.tombstones(bucket, now)) {
                 if (!gone.ended() && request.shares().isHome(request.self(), gone.id())) {
                     take(Optional.of(gone.removal()), true);
@@ -126,7 +125,8 @@ public final class CopyPages {
         }
         List<InstanceId> taken = new ArrayList<>();
         boolean[] stopped = new boolean[1];
-        store.scan(Optional.empty()).visitSnapshots(bucket, after, this::isInPass, now, stored -> {
+        boolean withPostings = pass == TransferScope.Pass.ALL || pass == TransferScope.Pass.DIGESTS_WITH_POSTINGS;
+        store.scan(Optional.empty()).visitSnapshots(bucket, after, this::isInPass, withPostings, now, stored -> {
             boolean first = wasEmpty && taken.isEmpty();
             stopped[0] = !(first || !isFull()) || !offer(stored, first);
             if (!stopped[0]) {
@@ -135,6 +135,7 @@ public final class CopyPages {
             }
             return !stopped[0];
         });
+        scanned += store.instanceCount(bucket) - taken.size();
         if (!stopped[0]) {
             return Optional.empty();
         }
@@ -145,14 +146,12 @@ public final class CopyPages {
         return Optional.of(new ScanCursor(bucket, taken.isEmpty() ? after : Optional.of(taken.get(taken.size() - 1))));
     }
 
+    private boolean sendsCopies() {
+        return pass == TransferScope.Pass.ALL || pass == TransferScope.Pass.COPIES;
+    }
+
     private boolean isInPass(InstanceId id) {
-        if (pass == TransferScope.Pass.ALL
-                || request.view().isSender(id, request.requester()) == (pass == TransferScope.Pass.COPIES)) {
-            return true;
-        }
-        needsDigestPass = pass == TransferScope.Pass.COPIES;
-        scanned++;
-        return false;
+        return pass == TransferScope.Pass.ALL || request.view().isSender(id, request.requester()) == sendsCopies();
     }
 
     /** Adds the requester's copy of an instance, its digest, or nothing. Returns false if that does not fit. */
@@ -161,7 +160,7 @@ public final class CopyPages {
         boolean gains = held.isEmpty()
                 || (!hasRecord && stored.home() && request.shares().isHome(request.requester(), stored.id()))
                 || held.get().gainsAny(stored.home() ? stored.entries() : stored.posted());
-        if (gains && !hasRecord && pass != TransferScope.Pass.DIGESTS) {
+        if (gains && !hasRecord && sendsCopies()) {
             return take(request.copy(stored), force);
         }
         // Anti-entropy would come too late for a write that only a leaving node has.
@@ -213,6 +212,7 @@ public final class CopyPages {
     }
 
     private CopyPage toPage(Optional<ScanCursor> next) {
-        return new CopyPage(request.node(), changes, next, digests, needsDigestPass);
+        return new CopyPage(
+                request.node(), changes, next, digests, pass == TransferScope.Pass.COPIES && store.instanceCount() > 0);
     }
 }

@@ -352,10 +352,12 @@ public final class ClusterView {
         return digests.copies();
     }
 
-    /** Returns which copies each node needs now, on the current and the pending ring. */
-    public ExpectedCopies neededCopies() {
+    /** Returns which copies a node needs now, on the current and the pending ring. */
+    public ExpectedCopies neededCopies(String node) {
         List<Placement> homes = Stream.of(pendingHomes, currentHomes).distinct().toList();
-        List<Placement> owners = Stream.of(pending, current).distinct().toList();
+        List<Placement> owners = currentRing().contains(node) && !pending.includesShare(node, current)
+                ? List.of(pending, current)
+                : List.of(pending);
         return expectedCopiesBy(id -> union(homes, id.value()), entry -> union(owners, entry));
     }
 

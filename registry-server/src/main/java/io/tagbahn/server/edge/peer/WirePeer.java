@@ -31,6 +31,7 @@ import io.tagbahn.thrift.peer.CheckOutcome;
 import io.tagbahn.thrift.peer.CopyHash;
 import io.tagbahn.thrift.peer.HoldingKind;
 import io.tagbahn.thrift.peer.OutcomeKind;
+import io.tagbahn.thrift.peer.TransferPass;
 import io.tagbahn.wire.WireInstance;
 import io.tagbahn.wire.WireLease;
 import java.util.ArrayList;
@@ -276,14 +277,15 @@ public final class WirePeer {
         scope.heldRing().ifPresent(scope.holdsEveryEntry() ? wire::setHeldRing : wire::setHeldShare);
         return scope.pass() == TransferScope.Pass.ALL
                 ? wire
-                : wire.setDigestPass(scope.pass() == TransferScope.Pass.DIGESTS);
+                : wire.setTransferPass(TransferPass.valueOf(scope.pass().name()));
     }
 
     static TransferScope scope(io.tagbahn.thrift.peer.Place wire) {
-        TransferScope.Pass pass = wire.isDigestPass() ? TransferScope.Pass.DIGESTS : TransferScope.Pass.COPIES;
         OptionalLong share = wire.isSetHeldShare() ? OptionalLong.of(wire.getHeldShare()) : OptionalLong.empty();
         return new TransferScope(
-                wire.isSetDigestPass() ? pass : TransferScope.Pass.ALL,
+                wire.isSetTransferPass()
+                        ? TransferScope.Pass.valueOf(wire.getTransferPass().name())
+                        : TransferScope.Pass.ALL,
                 wire.isSetHeldRing() ? OptionalLong.of(wire.getHeldRing()) : share,
                 wire.isSetHeldRing());
     }

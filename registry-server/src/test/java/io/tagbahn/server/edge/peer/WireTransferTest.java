@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.server.protocol.CopyDigest;
+import io.tagbahn.server.protocol.CopyPage;
+import io.tagbahn.server.protocol.ReplicaStatus;
+import io.tagbahn.server.protocol.ScanCursor;
+import io.tagbahn.server.protocol.TransferScope;
+import io.tagbahn.thrift.peer.Place;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class WireTransferTest {
+
+    @ParameterizedTest
+    @EnumSource
+    void earlierReleaseSeesAHeldRingOnlyIfItHasEveryEntry(TransferScope.Pass pass) {
+        for (boolean holdsEveryEntry : List.of(true, false)) {
+            TransferScope scope = new TransferScope(pass, OptionalLong.of(7), holdsEveryEntry);
+            Place wire = WirePeer.toWire(ScanCursor.START, scope);
+
+            assertThat(wire.isSetHeldRing()).isEqualTo(holdsEveryEntry);
+            assertThat(WirePeer.scope(wire)).isEqualTo(scope);
+        }
+    }
+
+    @Test
+    void earlierReleaseAsksForWholeCopies() {
+        assertThat(WirePeer.scope(new Place(0)).pass()).isEqualTo(TransferScope.Pass.ALL);
+    }
+
+    @Test
+    void pageKeepsItsDigests() {
+        List<CopyDigest> digests = List.of(
+                new CopyDigest(new InstanceId("cards-1"), 1, List.of(), OptionalLong.of(0)),
+                new CopyDigest(new InstanceId("cards-2"), 2, List.of(3, -4), OptionalLong.empty()));
+        CopyPage page = new CopyPage(
+                new ReplicaStatus(1, true, false, List.of(1L)), List.of(), Optional.empty(), digests, true);
+
+        assertThat(WirePeer.fromWire(WirePeer.toWire(page))).isEqualTo(page);
+    }
+}
