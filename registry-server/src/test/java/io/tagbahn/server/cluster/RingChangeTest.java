@@ -123,7 +123,7 @@ class RingChangeTest {
     }
 
     private int copiesSent() {
-        return cluster.copiesTransferred.values().stream()
+        return cluster.traffic.copiesTransferred.values().stream()
                 .mapToInt(Integer::intValue)
                 .sum();
     }
@@ -147,7 +147,7 @@ class RingChangeTest {
     /** Counts until anti-entropy has released the records of the former homes. */
     private void assertMovesTheMinimum(Event event) {
         ClusterView before = view();
-        cluster.copiesTransferred.clear();
+        cluster.traffic.copiesTransferred.clear();
 
         awaitReady(begin(event));
         assertAllHaveTheirShares();
@@ -189,7 +189,7 @@ class RingChangeTest {
         cluster.withServices = true;
         start(4);
         Set<String> sent = new HashSet<>();
-        cluster.onEntrySent = sent::add;
+        cluster.traffic.onEntrySent = sent::add;
         SimulatedNode node = cluster.node("n0");
         SimulatedDns dns = new SimulatedDns(node.services.orElseThrow().all(), node::schedule);
 

@@ -73,7 +73,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -130,14 +129,8 @@ public final class SimulatedCluster {
     Set<String> lostNodes = Set.of();
     /** Applies to the voters of nodes started later, and not to their member lists. */
     Duration forget = NodeConfig.defaults().cluster().forget();
-    /** The number of first-page requests: one per source in each state transfer. */
-    int firstPages;
 
-    /** The number of copies that nodes have sent or fetched, by receiving node. */
-    final Map<String, Integer> copiesTransferred = new HashMap<>();
-
-    /** Gets each entry of the listings and change logs that nodes send each other. */
-    Consumer<String> onEntrySent = entry -> {};
+    final SimulatedTraffic traffic = new SimulatedTraffic();
 
     /** The setting of nodes started later. */
     int replicas;

@@ -196,7 +196,7 @@ final class SimulatedLink implements RemoteReplica {
                 new CopyPage(from.cluster.self().hello(0).toCompletableFuture().join(), changes, Optional.empty()))) {
             return CompletableFuture.failedFuture(new RegistryFault("the message is too long"));
         }
-        cluster.copiesTransferred.merge(to, changes.size(), Integer::sum);
+        cluster.traffic.copiesTransferred.merge(to, changes.size(), Integer::sum);
         if (cluster.random.nextDouble() < cluster.echoes) {
             // A duplicate, as from a connection presumed lost. No connection outlives the receiving process.
             SimulatedNode receiver = cluster.nodes.get(to);
@@ -257,7 +257,7 @@ final class SimulatedLink implements RemoteReplica {
     }
 
     private EntryList counted(EntryList list) {
-        list.entries().forEach(cluster.onEntrySent);
+        list.entries().forEach(cluster.traffic.onEntrySent);
         return list;
     }
 
@@ -318,7 +318,8 @@ final class SimulatedLink implements RemoteReplica {
 
     @Override
     public CompletionStage<CopyPage> copies(String asker, ScanCursor place, TransferScope scope, long deadlineNanos) {
-        cluster.firstPages += place.equals(ScanCursor.START) && scope.pass() == TransferScope.Pass.COPIES ? 1 : 0;
+        cluster.traffic.firstPages +=
+                place.equals(ScanCursor.START) && scope.pass() == TransferScope.Pass.COPIES ? 1 : 0;
         TransferScope understood = cluster.newMethodFaults.containsKey(to)
                 ? new TransferScope(
                         TransferScope.Pass.ALL,
@@ -335,7 +336,7 @@ final class SimulatedLink implements RemoteReplica {
 
     private CompletionStage<CopyPage> counted(CompletionStage<CopyPage> response) {
         return fitting(response).thenApply(page -> {
-            cluster.copiesTransferred.merge(from.id, page.changes().size(), Integer::sum);
+            cluster.traffic.copiesTransferred.merge(from.id, page.changes().size(), Integer::sum);
             return page;
         });
     }
@@ -380,7 +381,7 @@ final class SimulatedLink implements RemoteReplica {
             return call(
                     deadlineNanos,
                     node -> node.changes(log, since, limit, wait, deadlineNanos).thenApply(page -> {
-                        page.changes().forEach(change -> cluster.onEntrySent.accept(change.entry()));
+                        page.changes().forEach(change -> cluster.traffic.onEntrySent.accept(change.entry()));
                         return page;
                     }));
         }

@@ -86,7 +86,7 @@ class TakeoverTest {
         }
         cluster.run(Duration.ofSeconds(1));
         int departedRecords = records(cluster, List.of(cluster.node("n1")));
-        cluster.copiesTransferred.clear();
+        cluster.traffic.copiesTransferred.clear();
 
         if (crashes) {
             cluster.kill("n1");
@@ -112,7 +112,7 @@ class TakeoverTest {
         }
         cluster.run(Duration.ofSeconds(1));
         int departedRecords = records(cluster, List.of(cluster.node("n1")));
-        cluster.copiesTransferred.clear();
+        cluster.traffic.copiesTransferred.clear();
 
         cluster.kill("n1");
         assertThat(cluster.runUntil(
@@ -124,7 +124,7 @@ class TakeoverTest {
                         () -> cluster.running().size() == NODES && cluster.allReady(), Duration.ofSeconds(60)))
                 .isTrue();
 
-        assertThat(cluster.copiesTransferred.remove("n" + NODES)).isGreaterThanOrEqualTo(INSTANCES);
+        assertThat(cluster.traffic.copiesTransferred.remove("n" + NODES)).isGreaterThanOrEqualTo(INSTANCES);
         // The join can restart the survivors' transfers once.
         assertThat(copiesTransferred(cluster)).isLessThanOrEqualTo(2 * ClusterView.HOMES * departedRecords);
         cluster.run(Duration.ofSeconds(30));
@@ -132,7 +132,7 @@ class TakeoverTest {
     }
 
     private static int copiesTransferred(SimulatedCluster cluster) {
-        return cluster.copiesTransferred.values().stream()
+        return cluster.traffic.copiesTransferred.values().stream()
                 .mapToInt(Integer::intValue)
                 .sum();
     }

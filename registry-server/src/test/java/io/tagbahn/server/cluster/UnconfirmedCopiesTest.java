@@ -219,14 +219,14 @@ class UnconfirmedCopiesTest {
     @Test
     void repeatedDeathReportsDoNotEachStartAStateTransfer() {
         cluster.run(Duration.ofSeconds(5));
-        int before = cluster.firstPages;
+        int before = cluster.traffic.firstPages;
         for (int i = 0; i < 10; i++) {
             cluster.node("n3").process.pause(Duration.ofMillis(350));
             cluster.run(Duration.ofMillis(600));
         }
         assertThat(cluster.runUntil(cluster::allReady, Duration.ofSeconds(5))).isTrue();
         // 6 seconds plus recovery, with five sources per transfer.
-        assertThat(cluster.firstPages - before).isBetween(5, 5 * 5);
+        assertThat(cluster.traffic.firstPages - before).isBetween(5, 5 * 5);
     }
 
     @org.junit.jupiter.api.Tag("slow")
