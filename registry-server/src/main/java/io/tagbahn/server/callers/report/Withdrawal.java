@@ -16,6 +16,7 @@ import io.tagbahn.model.Statement;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.SelectionReport;
+import io.tagbahn.semantics.description.JudgedDescriptions;
 import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
@@ -187,6 +188,9 @@ public final class Withdrawal {
                 .thenComparing(CallerRow::namespace));
         private final Map<String, Doubt> readers = new TreeMap<>();
 
+        /** The questions of one reasoning have judged the same descriptions, so one search serves them all. */
+        private final Set<Map.Entry<String, JudgedDescriptions>> explained = new HashSet<>();
+
         Trial(CallerNames names) {
             this.names = names;
         }
@@ -223,7 +227,8 @@ public final class Withdrawal {
             List<Group> kept = loss.kept();
             if (kept.isEmpty()) {
                 stranded.add(shown(loss.row(), name, used));
-                if (row.query() instanceof RecordedQuery.Inferred inferred && !readers.containsKey(name)) {
+                if (row.query() instanceof RecordedQuery.Inferred inferred
+                        && explained.add(Map.entry(name, inferred.report().judged()))) {
                     noteUnjudged(row, inferred.report(), name);
                 }
                 return;
