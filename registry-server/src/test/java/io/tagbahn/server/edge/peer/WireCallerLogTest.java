@@ -2,8 +2,10 @@
 package io.tagbahn.server.edge.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Origin;
@@ -22,13 +24,18 @@ import io.tagbahn.server.callers.LookupOutcome;
 import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.RecordedQuery;
 import io.tagbahn.server.inference.MeaningSince;
+import io.tagbahn.thrift.ReportSelectionQuery;
+import io.tagbahn.thrift.ReportedSelection;
+import io.tagbahn.wire.WireCallers;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -111,6 +118,29 @@ final class WireCallerLogTest {
     @Test
     void everyKindOfQuestionSurvivesEncoding() throws IOException {
         assertThat(WireCallerLog.fromBytes(WireCallerLog.toBytes(page()))).isEqualTo(page());
+    }
+
+    @Test
+    void invalidReportIsRejectedWithItsField() {
+        assertRejected("tags", wire -> wire.getSelection().setTags(Collections.nCopies(201, "urn:acme")));
+        assertRejected("tags", wire -> wire.getSelection().setTags(List.of("<urn:acme")));
+        assertRejected("terms", wire -> wire.getSelection().setTerms(List.of("x".repeat(20_481))));
+        assertRejected("judged", wire -> wire.getSelection().setJudged(Collections.nCopies(513, 0L)));
+        assertRejected("question", wire -> wire.getSelection().setQuestion("two\nlines"));
+        assertRejected("question", wire -> wire.getSelection().setBoundValues("x".repeat(1_001)));
+        assertRejected("services", wire -> wire.setServices(Collections.nCopies(9, "cards")));
+        assertRejected("services", wire -> wire.setServices(List.of("")));
+        assertRejected("idleMillis", wire -> wire.setIdleMillis(-1));
+    }
+
+    private static void assertRejected(String field, Consumer<ReportSelectionQuery> damage) {
+        ReportSelectionQuery wire = new ReportSelectionQuery(
+                new ReportedSelection(1, 1, "fast", "", List.of(), List.of(), List.of()), List.of());
+        damage.accept(wire);
+        assertThatThrownBy(() -> WireCallers.fromWire(wire))
+                .isInstanceOfSatisfying(
+                        InvalidArgument.class,
+                        error -> assertThat(error.field()).isEqualTo(field));
     }
 
     @Test
