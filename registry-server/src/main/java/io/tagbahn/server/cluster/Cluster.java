@@ -168,7 +168,7 @@ public final class Cluster implements AutoCloseable {
     public void start(List<BooleanSupplier> readiness, BooleanSupplier authenticates) {
         local.acceptsHeartbeatsWhen(() -> isReady() && !isStalled() && authenticates.getAsBoolean());
         LeaseExpiry expiry = new LeaseExpiry(context, hints);
-        local.onExpiry(expiry::accept, id -> view().isHome(id));
+        local.onExpiry(expiry::accept, id -> view().isCurrentHome(replica.id(), id));
         List<BooleanSupplier> conditions = new ArrayList<>(readiness);
         conditions.addAll(List.of(
                 overrides.sync()::isReady, persistent.sync()::isReady, ownership.voters()::isSaved, links::allowsJoin));

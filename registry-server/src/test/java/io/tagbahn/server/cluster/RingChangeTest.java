@@ -307,6 +307,61 @@ class RingChangeTest {
         }
     }
 
+    @Tag("slow")
+    @Test
+    void heartbeatsDoNotRepairWhatATransferIsAboutToCopy() {
+        start(3);
+        int nodes = begin(Event.JOIN);
+        assertThat(cluster.runUntil(
+                        () -> view().hasJoiningMembers() && cluster.running().size() == nodes, Duration.ofMinutes(1)))
+                .isTrue();
+
+        List<LeaseRef> leases =
+                records.stream().map(record -> new LeaseRef(record.id(), 1)).toList();
+        cluster.node("n0").cluster.coordinator().heartbeat(leases, cluster.deadline());
+        awaitReady(nodes);
+
+        assertThat(copiesSent()).isEqualTo(INSTANCES);
+    }
+
+    /** Leaves n0 with the records of a former home, and holds up the writers of the other nodes. */
+    private SimulatedNode formerHomeAmongBusyNodes(long leftMillis) {
+        start(4);
+        SimulatedNode node = cluster.node("n0");
+        IntStream.range(0, INSTANCES).forEach(i -> node.store.apply(record(i, 1, TAGS, leftMillis), cluster.now()));
+        cluster.running().stream()
+                .filter(other -> other != node)
+                .forEach(other -> other.writer().hold());
+        return node;
+    }
+
+    @Tag("slow")
+    @Test
+    void outdatedLeasesOfAReturningHomeMarkNoResult() {
+        SimulatedNode node = formerHomeAmongBusyNodes(500);
+
+        begin(Event.LEAVE);
+
+        assertThat(cluster.runUntil(() -> !node.store.overdueNamespaces().isEmpty(), Duration.ofSeconds(2)))
+                .isFalse();
+    }
+
+    @Tag("slow")
+    @Test
+    void returningHomeKeepsTheRecordsThatItWasHandingOver() {
+        cluster.repairInterval = Duration.ofSeconds(1);
+        SimulatedNode node = formerHomeAmongBusyNodes(LEASE_MILLIS);
+        cluster.run(Duration.ofSeconds(2));
+
+        begin(Event.LEAVE);
+        assertThat(cluster.runUntil(() -> view().isLeaving("n1"), Duration.ofSeconds(2)))
+                .isTrue();
+        cluster.running().forEach(each -> each.writer().goOn());
+
+        assertThat(cluster.runUntil(() -> node.store.leaseCount() < INSTANCES, Duration.ofSeconds(2)))
+                .isFalse();
+    }
+
     private void actAsEarlierRelease(String node) {
         cluster.newMethodFaults.put(node, RegistryFault.unknownMethod("unknown method", new IllegalStateException()));
     }

@@ -416,8 +416,11 @@ public final class AntiEntropy {
                 .thenCompose(done -> context.local().write(deadlineNanos, (store, now) -> {
                     int moved = 0;
                     for (InstanceSnapshot stored : misplaced) {
-                        if (taken.getOrDefault(stored.id(), 0)
-                                > view.pendingHomes(stored.id()).size() / 2) {
+                        // The ring may have changed during the round.
+                        boolean isHomeAgain = context.view().isHome(stored.id());
+                        if (!isHomeAgain
+                                && taken.getOrDefault(stored.id(), 0)
+                                        > view.pendingHomes(stored.id()).size() / 2) {
                             store.releaseHome(new LeaseRef(stored.id(), stored.generation()), now);
                             moved++;
                         }

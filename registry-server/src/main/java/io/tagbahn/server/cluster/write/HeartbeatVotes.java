@@ -32,7 +32,6 @@ final class HeartbeatVotes {
     private static final class Votes {
         private final List<String> renewed = new ArrayList<>();
         private final List<String> lacking = new ArrayList<>();
-        private boolean unknown;
         private boolean superseded;
     }
 
@@ -47,8 +46,10 @@ final class HeartbeatVotes {
             if (superseded.contains(lease)) {
                 leaseVotes.superseded = true;
             } else if (unknown.contains(lease)) {
-                leaseVotes.lacking.add(home);
-                leaseVotes.unknown |= response.node().bootstrapped();
+                // A home that is still copying its share knows no better, and needs no repair.
+                if (response.node().bootstrapped()) {
+                    leaseVotes.lacking.add(home);
+                }
             } else {
                 leaseVotes.renewed.add(home);
             }
@@ -68,7 +69,7 @@ final class HeartbeatVotes {
             Votes leaseVotes = votes.getOrDefault(lease, NO_VOTES);
             if (leaseVotes.superseded) {
                 superseded.add(lease);
-            } else if (leaseVotes.renewed.isEmpty() && leaseVotes.unknown) {
+            } else if (leaseVotes.renewed.isEmpty() && !leaseVotes.lacking.isEmpty()) {
                 unknown.add(lease);
             } else if (leaseVotes.renewed.isEmpty()) {
                 undecided++;
