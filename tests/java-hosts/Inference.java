@@ -7,12 +7,17 @@ import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.SemanticIndex;
+import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.OntologyReader;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.ReasoningLimits;
+import io.tagbahn.semantics.SparqlSelector;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,6 +59,7 @@ public final class Inference {
             expect(SemanticIndex.over(registry).discover(EURO_PAYMENT));
             readFiles(registry, shop);
             runReasoners(registry, shop);
+            runSelectors(registry, shop);
 
             registry.ontologies().remove(METHODS);
             registry.ontologies().remove(SHOP);
@@ -104,6 +110,34 @@ public final class Inference {
             if (!e.field().equals(ReasoningLimits.SIZE)) {
                 throw e;
             }
+        }
+    }
+
+    private static void runSelectors(RegistryClient registry, Path shop) {
+        Description acme = Description.read(shop.resolve("acme.ttl"));
+        registry.register(Instance.of(new ServiceName("acme"), HostPort.parse("10.0.0.8:8080")), acme.tags());
+        SparqlSelector cheapest = SparqlSelector.read(shop.resolve("cheapest.rq")).withTurtle("currency", ":EUR");
+        SemanticCopy copy = SemanticCopy.of(registry, Reasoning.owl().withTags());
+        expect(copy.select(cheapest.with("days", 2)), "acme");
+        expect(copy.select(cheapest.with("days", 0)));
+
+        // This query has the functions and operations that the client replaces with bounded ones.
+        SparqlSelector guarded = SparqlSelector.parse("""
+                PREFIX : <https://shop.example/ns#>
+                SELECT DISTINCT ?provider {
+                  ?provider :offers/:fee ?fee ; :accepts+ ?currency . VALUES ?currency { :EUR }
+                  OPTIONAL { ?provider :settlementDays ?days } MINUS { ?provider :acepts :GBP }
+                  FILTER NOT EXISTS { ?provider :offers [ :fee ?other ] FILTER (?other * 10 < ?one) }
+                  BIND (REPLACE(LCASE(STR(?currency)), ".*#", "") AS ?code)
+                  FILTER (?yes && REGEX(CONCAT(UCASE(?code), ENCODE_FOR_URI(?code)), "^EUReur$"))
+                } GROUP BY ?provider HAVING (SUM(?fee * ?one) < 1) (STRLEN(GROUP_CONCAT(?code)) > ?one)
+                ORDER BY DESC(<http://www.w3.org/2001/XMLSchema#double>(MIN(?fee)))
+                """);
+        expect(copy.select(guarded.with("one", 1).withTurtle("yes", "true")), "acme");
+
+        Model inferred = Reasoning.rules(shop.resolve("fast.rules")).infer(List.of(), List.of(acme));
+        if (!inferred.containsResource(inferred.createResource(FAST_PAYMENT))) {
+            throw new AssertionError("the rule concluded nothing");
         }
     }
 

@@ -344,7 +344,7 @@ final class BoundedFunctions extends ExprTransformCopy {
         }
     }
 
-    private static Node literal(NodeValue value) {
+    static Node literal(NodeValue value) {
         if (!value.isString() && !value.isLangString()) {
             throw new ExprEvalException("expected a string, got " + value);
         }

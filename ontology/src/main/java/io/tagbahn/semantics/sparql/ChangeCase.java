@@ -7,7 +7,6 @@ import org.apache.jena.graph.NodeFactory;
 import org.apache.jena.sparql.expr.Expr;
 import org.apache.jena.sparql.expr.ExprFunction1;
 import org.apache.jena.sparql.expr.NodeValue;
-import org.apache.jena.sparql.expr.nodevalue.NodeValueOps;
 
 /** {@code LCASE} and {@code UCASE}. Jena's use the default locale, which an embedded node does not choose. */
 final class ChangeCase extends ExprFunction1 {
@@ -21,7 +20,7 @@ final class ChangeCase extends ExprFunction1 {
 
     @Override
     public NodeValue eval(NodeValue value) {
-        Node literal = NodeValueOps.checkAndGetStringLiteral(getFunctionSymbol().getSymbol(), value);
+        Node literal = BoundedFunctions.literal(value);
         String text = literal.getLiteralLexicalForm();
         return NodeValue.makeNode(NodeFactory.createLiteralDirLang(
                 isUpper ? text.toUpperCase(Locale.ROOT) : text.toLowerCase(Locale.ROOT),
