@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
@@ -42,6 +43,10 @@ public final class FactGraph {
     private final List<Ontology> ontologies;
     private final ReasoningLimits limits;
     private final Set<String> ruleTerms;
+
+    // These checks scan all instances of a class, so their results are kept for the terms that the graph has.
+    private final Map<String, Boolean> originalNames = new ConcurrentHashMap<>();
+    private final Map<Node, Boolean> classesLackingInstances = new ConcurrentHashMap<>();
 
     /** Built on first use. No lock is needed, because all threads build equal ones. */
     private volatile @Nullable TermSuggester suggester;
@@ -110,7 +115,9 @@ public final class FactGraph {
         for (String term : terms) {
             if (!knows(term)) {
                 unknownTerms.put(term, unknown(term));
-            } else if (!terms.contains(Facts.SPECIALIZATION_OF.value()) && isOriginalName(term)) {
+            } else if (!terms.contains(Facts.SPECIALIZATION_OF.value())
+                    && isObject(Vocabulary.node(term))
+                    && originalNames.computeIfAbsent(term, this::isOriginalName)) {
                 diagnostics.add(TermWarnings.about(
                         term,
                         "has a generated IRI in each of its descriptions; to match it, write ?provider "
@@ -120,7 +127,8 @@ public final class FactGraph {
             }
         }
         selector.query().classes(values).stream()
-                .filter(this::lacksInstancesOfSubclasses)
+                .filter(type -> isObject(type)
+                        && classesLackingInstances.computeIfAbsent(type, this::lacksInstancesOfSubclasses))
                 .forEach(type -> diagnostics.add(TermWarnings.about(
                         type.getURI(),
                         "has subclasses whose instances the query misses; add @include <RDFS>. to the rules")));
@@ -137,8 +145,12 @@ public final class FactGraph {
                 || closure.defines(iri)
                 || ruleTerms.contains(iri)
                 || graph.contains(Node.ANY, term, Node.ANY)
-                || graph.contains(Node.ANY, Node.ANY, term)
+                || isObject(term)
                 || graph.contains(term, Node.ANY, Node.ANY);
+    }
+
+    private boolean isObject(Node term) {
+        return graph.contains(Node.ANY, Node.ANY, term);
     }
 
     private String unknown(String iri) {

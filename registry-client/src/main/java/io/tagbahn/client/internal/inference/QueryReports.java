@@ -13,6 +13,7 @@ import io.tagbahn.model.RegistryFault;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SelectionReport;
+import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -75,6 +76,7 @@ public final class QueryReports {
         volatile long usedNanos;
         volatile long dueNanos;
         volatile long sentNanos;
+        volatile boolean wasEverSent;
         final AtomicLong reportMillis = new AtomicLong();
 
         /** What the registry has; empty if a report is due even without a change. */
@@ -90,6 +92,7 @@ public final class QueryReports {
     private final ClientContext reader;
     private final OntologySource ontologies;
     private final ReportWriter writer;
+    private final RepeatedSelections repeated = new RepeatedSelections();
     private final CoalescingTask sendTask;
     private final Map<HostQuery, Usage> usages = new ConcurrentHashMap<>();
 
@@ -251,8 +254,12 @@ public final class QueryReports {
         }
         Usage usage = report.usage();
         long nowNanos = runtime.nanos().getAsLong();
+        // A value that was sent may have a row of its own, which only its next report replaces.
         Optional<Content> content = report.source()
                 .get()
+                .filter(selected -> usage.wasEverSent
+                        || !(report.query() instanceof SparqlSelector selector
+                                && repeated.isRedundant(selector, selected, nowNanos)))
                 .map(selected -> writer.write(
                         report.query(), selected.matches(), selected.lag().candidates()));
         if (content.isEmpty() || content.equals(usage.sent)) {
@@ -265,6 +272,7 @@ public final class QueryReports {
             return CompletableFuture.completedFuture(null);
         }
         usage.sent = content;
+        usage.wasEverSent = true;
         usage.sentNanos = nowNanos;
         Duration idle = Duration.ofNanos(Math.max(0, nowNanos - usage.usedNanos));
         return deliver(

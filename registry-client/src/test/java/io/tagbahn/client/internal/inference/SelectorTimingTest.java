@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.TestShop;
 import io.tagbahn.semantics.ReasoningLimits;
+import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -82,6 +83,24 @@ class SelectorTimingTest {
             client.throughout(Duration.ofSeconds(3), check);
             assertThat(answer(live).degraded()).isFalse();
         }
+    }
+
+    @Test
+    void laterValuesShareOneReportForEachSelection() {
+        RepeatedSelections repeated = new RepeatedSelections();
+        LiveQuery live = client.follow(cheapest(1));
+        SparqlSelector cheapest = cheapest(1);
+        Supplier<Long> reportsOfManyValues = () -> IntStream.range(0, 200)
+                .filter(i -> !repeated.isRedundant(
+                        cheapest.with("max", 100 + i), live.selected().orElseThrow(), client.timer.getAsLong()))
+                .count();
+        assertThat(reportsOfManyValues.get()).isEqualTo(101);
+
+        client.node.remove(2);
+        client.timer.run(SECOND);
+        assertThat(reportsOfManyValues.get()).isEqualTo(1);
+        client.timer.run(Duration.ofMinutes(1));
+        assertThat(reportsOfManyValues.get()).isEqualTo(1);
     }
 
     @Test
