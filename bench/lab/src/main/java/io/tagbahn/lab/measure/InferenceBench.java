@@ -64,6 +64,7 @@ import org.apache.jena.vocabulary.RDF;
  * bench/run InferenceBench LAUNCHER first             the first answer of a new JVM, paired five times with a bare Jena program
  * bench/run InferenceBench LAUNCHER first OTHER       the first answer among 10,000 descriptions, paired five times with the
  *                                                     client of another distribution among as many plain tags
+ * bench/run InferenceBench LAUNCHER selectors         a SPARQL selector among 100,000 facts, paired five times with bare ARQ
  * </pre>
  *
  * <p>{@code lookups} must use only the API of release 0.2.0, because {@code --against} runs it with the jars of each distribution.
@@ -78,7 +79,7 @@ public final class InferenceBench {
     private static final int WARM_UP_SAMPLES = 3;
     private static final int FACTS = 10_000;
     private static final int DESCRIPTIONS = 10_000;
-    private static final int PAIRS = 5;
+    static final int PAIRS = 5;
 
     private static final String PREFIX = "@prefix : <" + SHOP + "> .\n";
     private static final String FAST_RULE =
@@ -123,9 +124,9 @@ public final class InferenceBench {
         boolean withDescriptions = args.length == 3 && args[1].equals("first") && isLauncher(args[2]);
         if ((args.length != 2 && !withDescriptions)
                 || !isLauncher(args[0])
-                || !List.of("lookups", "fifty", "first").contains(args[1])) {
+                || !List.of("lookups", "fifty", "first", "selectors").contains(args[1])) {
             System.err.println(
-                    "usage: bench/run InferenceBench LAUNCHER lookups|fifty|first [LAUNCHER]|--against LAUNCHER");
+                    "usage: bench/run InferenceBench LAUNCHER lookups|fifty|selectors|first [LAUNCHER]|--against LAUNCHER");
             System.exit(2);
         }
         Process node = new ProcessBuilder(
@@ -145,6 +146,7 @@ public final class InferenceBench {
                 switch (withDescriptions ? "descriptions" : args[1]) {
                     case "descriptions" -> bench.measureDescriptions(Path.of(args[0]), Path.of(args[2]));
                     case "first" -> bench.measureFirstAnswer();
+                    case "selectors" -> bench.measureSelectors();
                     case "fifty" -> bench.measureFiftyAtOnce();
                     default -> bench.measureLookups();
                 }
@@ -171,7 +173,7 @@ public final class InferenceBench {
         printRatios(COMPARED_NAMES, ratios);
     }
 
-    private static void printRatios(List<String> names, double[][] ratios) {
+    static void printRatios(List<String> names, double[][] ratios) {
         for (int figure = 0; figure < ratios.length; figure++) {
             Arrays.sort(ratios[figure]);
             System.out.printf(
@@ -266,6 +268,16 @@ public final class InferenceBench {
 
     private void registerOtherTags(int count) {
         register(count, 990, i -> "<" + SHOP + "s" + count + "-" + i + "> <" + SHOP + "sells> <" + SHOP + "books>");
+    }
+
+    private void measureSelectors() {
+        registerPayments();
+        SelectorComparison.descriptions()
+                .forEach(turtle -> register(
+                        client,
+                        Description.read("provider.ttl", turtle.getBytes(StandardCharsets.UTF_8))
+                                .tags()));
+        SelectorComparison.run(() -> connect(address));
     }
 
     private void measureFiftyAtOnce() {
