@@ -205,7 +205,7 @@ final class WhyTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             --name cards --concept payment --why cards   | --why explains one lookup
-            --concept payment --reasoner rdfs --why cards | --why explains one lookup
+            cards --concept payment --reasoner rdfs --why cards | --why explains one lookup
             cards --why <cards>                          | --why: is not a service name
             """)
     void whyRejectsWhatItCannotExplain(String arguments, String message) {

@@ -248,6 +248,16 @@ public final class SparqlSelector implements HostQuery {
         return OntologyParser.sha256(all.toString().getBytes(StandardCharsets.UTF_8));
     }
 
+    /**
+     * Returns the namespaces that the query declares, by prefix.
+     *
+     * @hidden
+     */
+    @Internal
+    public Map<String, String> prefixes() {
+        return query.prefixes();
+    }
+
     ProviderQuery query() {
         return query;
     }

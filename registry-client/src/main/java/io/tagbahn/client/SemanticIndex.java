@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.client.internal.inference.Lag;
 import io.tagbahn.client.internal.inference.NamespaceTags;
 import io.tagbahn.client.internal.inference.OntologyMirror;
@@ -10,7 +11,9 @@ import io.tagbahn.client.internal.inference.QueryReports;
 import io.tagbahn.client.internal.inference.QueryReports.Selected;
 import io.tagbahn.client.internal.inference.RegistryIndex;
 import io.tagbahn.client.internal.transport.Failures;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.HostQuery;
@@ -23,6 +26,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -176,6 +180,17 @@ public final class SemanticIndex {
     /** The asynchronous form of {@link #select}. It throws at once if the selector cannot run. */
     public CompletionStage<SemanticAnswer> selectAsync(SparqlSelector selector) {
         return client.callbacks().on(answer(ontologies.requireRunnable(selector)));
+    }
+
+    /**
+     * Says for each host why it is among those that a query has just selected, or is not, and what the reasoner knows about it.
+     *
+     * @hidden
+     */
+    @Internal
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
+    public List<String> explain(HostQuery query, Set<InstanceId> selected, List<ListedInstance> hosts) {
+        return Failures.await(client.whileOpen(() -> lookups.explain(query, selected, hosts)), LOADING_MAX);
     }
 
     /** Identifies the set of ontologies that the last query used. */

@@ -31,6 +31,7 @@ import io.tagbahn.semantics.Lookup;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.Reasoning;
+import io.tagbahn.semantics.SparqlSelector;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -65,6 +66,7 @@ import picocli.CommandLine.Parameters;
             "  tagbahn discover --all payment --not deprecated --where zone=eu-1",
             "  tagbahn discover --concept payment --explain",
             "  tagbahn discover --concept payment --why cards",
+            "  tagbahn discover --sparql cheapest.rq --bind days=2 --bind currency=:EUR",
             "  tagbahn discover --concept :euro-payment --reasoner owl \\",
             "      --prefix =https://shop.example/ns#"
         })
@@ -174,6 +176,9 @@ public final class DiscoverCommand implements Callable<Integer> {
     @Mixin
     private ReasonerOptions reasoner = new ReasonerOptions();
 
+    @Mixin
+    private SparqlOptions sparql = new SparqlOptions();
+
     @Option(names = "--explain", description = "Show the axioms that make each tag match.")
     private boolean explain;
 
@@ -192,6 +197,9 @@ public final class DiscoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (sparql.isGiven()) {
+            return runSelector(sparql.selector());
+        }
         if (queryOptions.isGiven()) {
             return runQuery();
         }
@@ -213,29 +221,62 @@ public final class DiscoverCommand implements Callable<Integer> {
         }
         Optional<Locality> here = RegisterCommand.unlessBlank(near).map(DiscoverCommand::place);
         // Read files first, so that a broken one is reported even if the query would find nothing.
-        List<Ontology> documents = OntologyLoader.read(ontologies);
-        documents.forEach(document -> document.warnings().forEach(environment::printWarning));
+        List<Ontology> documents = readOntologies();
         Optional<Reasoning> reasoning = reasoner.reasoning();
         // The registry cannot explain a result that rests on other ontologies or on a reasoner.
         boolean isExplainable = documents.isEmpty() && reasoning.isEmpty();
         List<Lookup> lookups = lookups(exact, isExplainable ? queries : List.of());
-        if (why.isGiven() && (lookups.size() > 1 || !isExplainable)) {
-            throw new UsageError("--why explains one lookup with the registry's ontologies: give only one of --name,"
-                    + " --tag, --concept and --statement, and neither --ontology nor --reasoner");
+        if (why.isGiven() && lookups(exact, queries).size() > 1) {
+            throw new UsageError(
+                    "--why explains one lookup: give only one of --name, --tag, --concept and --statement");
         }
         DiscoveryReport found;
         List<String> explanation;
         Optional<String> hint;
         try (RegistryClient client = scope.connect(registry, environment)) {
             found = byName(client).and(byTags(client, exact));
-            if (!queries.isEmpty()) {
-                found = found.and(semantic(client, queries, localIndex(client, documents, reasoning), here));
-            }
+            Optional<SemanticIndex> index =
+                    queries.isEmpty() ? Optional.empty() : localIndex(client, documents, reasoning);
+            found = found.and(semantic(client, queries, index, here));
             found = ordered(found, client, here);
-            explanation = why.explain(client, lookups, !found.canTakeCalls() || explain);
+            explanation = lookups.isEmpty()
+                    ? why.explain(client, index.orElseThrow(), queries.get(0), found, terms)
+                    : why.explain(client, lookups, !found.canTakeCalls() || explain);
             hint = found.count() == 0 && !json.isEnabled() ? hint(client, exact, explanation) : Optional.empty();
         }
         return print(found, explanation, hint, terms);
+    }
+
+    private List<Ontology> readOntologies() {
+        List<Ontology> documents = OntologyLoader.read(ontologies);
+        documents.forEach(document -> document.warnings().forEach(environment::printWarning));
+        return documents;
+    }
+
+    private int runSelector(SparqlSelector selector) {
+        boolean hasTerms = queryOptions.isGiven()
+                || !tags.isEmpty()
+                || Stream.of(nameOrTag, name, concept, statement).anyMatch(Objects::nonNull);
+        if (hasTerms || subjects || mode != Mode.SPECIALISE) {
+            throw new UsageError(
+                    "--sparql is the whole query: remove the other terms and filters, --mode and --subjects");
+        } else if (inference == Inference.REGISTRY) {
+            throw new UsageError("--sparql runs in the client: remove --infer registry");
+        } else if (explain) {
+            throw new UsageError("--explain does not apply to --sparql: use --why SERVICE");
+        }
+        TermExpander terms = termOptions.terms().withDefaults(selector.prefixes());
+        Optional<Locality> here = RegisterCommand.unlessBlank(near).map(DiscoverCommand::place);
+        List<Ontology> documents = readOntologies();
+        Reasoning reasoning = reasoner.forSelector();
+        try (RegistryClient client = scope.connect(registry, environment)) {
+            SemanticIndex index =
+                    localIndex(client, documents, Optional.of(reasoning)).orElseThrow();
+            DiscoveryReport found = ordered(SemanticReport.of(index, selector), client, here);
+            Optional<String> hint = Optional.of("--why SERVICE shows what the reasoner knows about a service")
+                    .filter(text -> found.count() == 0 && !why.isGiven());
+            return print(found, why.explain(client, index, selector, found, terms), hint, terms);
+        }
     }
 
     private List<Lookup> lookups(List<Tag> exact, List<MatchQuery> queries) {

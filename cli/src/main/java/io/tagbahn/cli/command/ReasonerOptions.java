@@ -8,12 +8,15 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.ReasoningLimits;
+import io.tagbahn.text.BadTextFile;
+import io.tagbahn.text.TextFile;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -67,12 +70,22 @@ final class ReasonerOptions {
             }
             return Optional.empty();
         }
+        Reasoning reasoning = configured(reasoner);
+        return Optional.of(withTags ? reasoning.withTags() : reasoning);
+    }
+
+    /** The reasoner for a SPARQL selector, which always reads the tags. */
+    Reasoning forSelector() {
+        return configured(Objects.requireNonNullElse(reasoner, "rdfs")).withTags();
+    }
+
+    private Reasoning configured(String name) {
         ReasoningLimits limits = limits();
-        Reasoning reasoning = named(reasoner).withLimits(limits);
+        Reasoning reasoning = Reasoning.named(name, ReasonerOptions::readRules).withLimits(limits);
         for (String ontology : hiddenOntologies) {
             reasoning = reasoning.withoutOntology(ontologyIri(ontology));
         }
-        return Optional.of(withTags ? reasoning.withTags() : reasoning);
+        return reasoning;
     }
 
     private static Iri ontologyIri(String text) {
@@ -93,18 +106,15 @@ final class ReasonerOptions {
         }
     }
 
-    private static Reasoning named(String value) {
-        String name = value.strip().toLowerCase(Locale.ROOT);
-        if (name.equals("rdfs")) {
-            return Reasoning.rdfs();
+    private static byte[] readRules(String file) {
+        if (!file.strip().toLowerCase(Locale.ROOT).endsWith(".rules") && !new File(file).exists()) {
+            throw new InvalidArgument(REASONER, "'" + file + "' must be rdfs, owl, or a .rules file");
         }
-        if (name.equals("owl")) {
-            return Reasoning.owl();
+        try {
+            return TextFile.readBytes(Path.of(file), Reasoning.RULES_BYTES_MAX);
+        } catch (BadTextFile e) {
+            throw new InvalidArgument(file, e.reason());
         }
-        if (name.endsWith(".rules") || new File(value).exists()) {
-            return Reasoning.rules(Path.of(value));
-        }
-        throw new InvalidArgument(REASONER, "'" + value + "' must be rdfs, owl, or a .rules file");
     }
 
     /** Rewrites an error of the reasoner to name the option that the user can change. */

@@ -9,6 +9,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.Match;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.SparqlSelector;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,21 @@ final class SemanticReport {
     /** Infers in the client. */
     static DiscoveryReport of(SemanticIndex index, MatchQuery query) {
         return run(() -> index.discover(query), query);
+    }
+
+    /** Lists the tags in the query's order, without a distance. */
+    static DiscoveryReport of(SemanticIndex index, SparqlSelector selector) {
+        try {
+            SemanticAnswer answer = index.select(selector);
+            return new DiscoveryReport(
+                    answer.matches().stream()
+                            .map(match -> Found.exactly(match.tag(), match.instances()))
+                            .toList(),
+                    answer.degradedReason(),
+                    answer.diagnostics());
+        } catch (InvalidArgument e) {
+            throw ReasonerOptions.atOption(e);
+        }
     }
 
     /** Infers in the registry. */

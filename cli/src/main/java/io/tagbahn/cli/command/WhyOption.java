@@ -4,21 +4,35 @@ package io.tagbahn.cli.command;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.TerminalText;
 import io.tagbahn.cli.console.UsageError;
+import io.tagbahn.cli.terms.TermExpander;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.client.SemanticIndex;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
+import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.ServiceName;
+import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.Lookup;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The option {@code --why}, and the explanation that an empty result gets without it. */
 final class WhyOption {
 
-    @Option(names = "--why", paramLabel = "SERVICE", description = "Say why this service is in the result, or is not.")
+    @Option(
+            names = "--why",
+            paramLabel = "SERVICE",
+            description = "Say why this service is in the result, or is not. With a reasoner or a query, also show what"
+                    + " the reasoner knows about it.")
     private @Nullable String service;
 
     boolean isGiven() {
@@ -47,11 +61,45 @@ final class WhyOption {
         }
     }
 
-    private static List<String> ofService(RegistryClient client, Lookup lookup, String name) {
+    /** Explains a result of inference in the client, if a service is given. */
+    List<String> explain(
+            RegistryClient client, SemanticIndex index, HostQuery query, DiscoveryReport found, TermExpander terms) {
+        if (service == null) {
+            return List.of();
+        }
+        ServiceName name = serviceName(service);
+        Set<InstanceId> selected = found.matches().stream()
+                .flatMap(match -> match.instances().stream())
+                .filter(instance -> instance.serviceName().equals(name))
+                .map(Instance::id)
+                .collect(Collectors.toSet());
+        List<ListedInstance> hosts = client.inventory().all(InstanceSelector.of(name));
+        List<String> lines = new ArrayList<>(
+                List.of("'" + name + (selected.isEmpty() ? "' is not in the result" : "' is in the result")));
+        if (hosts.isEmpty()) {
+            lines.add("no instance of it is registered in this namespace; to ask about a fallback, use --namespace");
+        }
         try {
-            return client.inventory().explain(lookup, new ServiceName(name));
+            index.explain(query, selected, hosts).stream()
+                    .map(terms::abbreviate)
+                    .forEach(lines::add);
+        } catch (InvalidArgument e) {
+            throw ReasonerOptions.atOption(e);
+        }
+        return lines;
+    }
+
+    private static ServiceName serviceName(String name) {
+        try {
+            return new ServiceName(name);
         } catch (InvalidServiceName e) {
             throw new InvalidArgument("--why", "is not a service name: " + e.getMessage());
+        }
+    }
+
+    private static List<String> ofService(RegistryClient client, Lookup lookup, String name) {
+        try {
+            return client.inventory().explain(lookup, serviceName(name));
         } catch (RegistryException e) {
             throw isUnsupported(e) ? new UsageError("the registry does not support --why; upgrade its nodes") : e;
         }

@@ -52,6 +52,13 @@ public final class TermExpander {
         return extended;
     }
 
+    /** Adds prefixes, unless they are declared already. */
+    public TermExpander withDefaults(Map<String, String> further) {
+        TermExpander extended = new TermExpander(further, base);
+        extended.prefixes.putAll(prefixes);
+        return extended;
+    }
+
     int prefixCount() {
         return prefixes.size();
     }

@@ -124,6 +124,10 @@ public final class ProviderQuery {
         return limit;
     }
 
+    public Map<String, String> prefixes() {
+        return prefixes.getNsPrefixMap();
+    }
+
     public Set<String> iris() {
         return Collections.unmodifiableSet(terms.iris);
     }

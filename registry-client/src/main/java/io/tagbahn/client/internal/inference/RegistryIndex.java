@@ -10,6 +10,8 @@ import io.tagbahn.client.internal.transport.QueryDeadline;
 import io.tagbahn.client.internal.transport.RegistryNode;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.model.Criticality;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.HostQuery;
@@ -17,6 +19,7 @@ import io.tagbahn.semantics.MatchQuery;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -60,6 +63,22 @@ public final class RegistryIndex {
             runtime.save(key, answer, answer.freshness().age());
             return lag.mark(answer, Optional.empty(), runtime);
         });
+    }
+
+    /** Explains an answer for some hosts of the client's namespace. That needs the graph, even if the query does not. */
+    public CompletableFuture<List<String>> explain(
+            HostQuery query, Set<InstanceId> selected, List<ListedInstance> hosts) {
+        NamespaceTags tags = own.tags();
+        return CompletableFuture.runAsync(tags.runs()::keepGraph, tags.thread())
+                .thenComposeAsync(done -> tags.runs().awaitAll(), tags.thread())
+                .thenApplyAsync(
+                        done -> {
+                            tags.runs().failure().ifPresent(failure -> {
+                                throw failure;
+                            });
+                            return new SelectionExplanation(tags, query, selected).of(hosts);
+                        },
+                        tags.thread());
     }
 
     private CompletableFuture<SemanticAnswer> infer(HostQuery query, Lag lag) {

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference;
+
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.ListedInstance;
+import io.tagbahn.semantics.Closure;
+import io.tagbahn.semantics.HostQuery;
+import io.tagbahn.semantics.ProviderFacts;
+import io.tagbahn.semantics.Providers;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Says why inference in the client selects the instances of a service, or does not. Confined to the thread of the tags. */
+final class SelectionExplanation {
+
+    private final NamespaceTags tags;
+    private final HostQuery query;
+    private final Set<InstanceId> selected;
+
+    SelectionExplanation(NamespaceTags tags, HostQuery query, Set<InstanceId> selected) {
+        this.tags = tags;
+        this.query = query;
+        this.selected = selected;
+    }
+
+    /** Returns a sentence about each host. The facts follow once for all hosts that have the same tags. */
+    List<String> of(List<ListedInstance> hosts) {
+        Closure closure = tags.index().orElseThrow().closure();
+        Providers providers = tags.selectors()
+                .of(query)
+                .flatMap(result -> result.latest(new Lag()))
+                .orElse(Providers.NONE);
+        Set<InstanceId> matching =
+                HostRecords.idsOf(new HostRecords(hosts, Set.of()).answer(query, providers, closure));
+        List<String> lines = new ArrayList<>();
+        hosts.stream()
+                .sorted(Comparator.comparing(host -> host.instance().id()))
+                .collect(
+                        Collectors.groupingBy(host -> Set.copyOf(host.tags()), LinkedHashMap::new, Collectors.toList()))
+                .forEach((entries, replicas) -> {
+                    replicas.forEach(
+                            host -> lines.add(host.instance().id() + " " + verdict(host.instance(), matching)));
+                    ProviderFacts.of(
+                                    replicas.get(0).instance().serviceName(),
+                                    Matches.parse(entries),
+                                    closure,
+                                    tags.runs().graph().map(ReasonerRuns.Graph::facts))
+                            .forEach(fact -> lines.add("  " + fact));
+                });
+        return lines;
+    }
+
+    private String verdict(Instance host, Set<InstanceId> matching) {
+        if (selected.contains(host.id())) {
+            return "is selected";
+        } else if (!host.canTakeCalls()) {
+            return "is not selected, and cannot take calls: its "
+                    + (host.status() == InstanceStatus.UP ? "weight is 0" : "status is " + host.status());
+        }
+        return matching.contains(host.id()) ? "matches, but other providers fill the limit" : "does not match";
+    }
+}
