@@ -26,6 +26,7 @@ import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.OntologyReader;
 import io.tagbahn.semantics.Reasoning;
+import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.TestNodes;
 import java.io.IOException;
@@ -37,6 +38,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.apache.jena.query.QueryExecution;
+import org.apache.jena.query.ResultSet;
+import org.apache.jena.rdf.model.Model;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -270,29 +274,49 @@ class DocumentedExamplesTest {
             registry.register(canary, fiveDays.tags());
             // [end]
             // [call]
-            Reasoning reasoning = Reasoning.rules(shop.resolve("fast.rules")).withTags();
-            SemanticCopy copy = SemanticCopy.of(registry, reasoning);
-            Caller fast = Caller.of(copy, MatchQuery.parse("fast-payment"));
+            SparqlSelector cheapest = SparqlSelector.read(shop.resolve("cheapest.rq"))
+                    .with("days", 2)
+                    .withTurtle("currency", ":EUR");
+            SemanticCopy copy = SemanticCopy.of(registry, Reasoning.rdfs().withTags());
+            Caller pay = Caller.of(copy, cheapest);
             if (!copy.awaitReady(Duration.ofMinutes(1))) {
                 System.err.println("The registry has not sent the tags yet, so only cached hosts can get calls.");
             }
 
             String receipt =
-                    fast.call(Duration.ofSeconds(10), Idempotency.IDEMPOTENT, host -> "paid at " + host.address());
+                    pay.call(Duration.ofSeconds(10), Idempotency.IDEMPOTENT, host -> "paid at " + host.address());
             System.out.println(receipt);
             // [end]
             // [index]
+            Reasoning reasoning = Reasoning.rules(shop.resolve("fast.rules")).withTags();
             SemanticIndex index = SemanticIndex.over(registry, reasoning);
             for (SemanticMatch match : index.discover("fast-payment").matches()) {
                 System.out.println(match.instances() + " because of " + match.explanation());
             }
             // [end]
-            fast.close();
+            pay.close();
             assertThat(receipt).isEqualTo("paid at 10.0.0.8:8080");
             assertThat(index.discover("fast-payment").instances())
                     .extracting(Instance::address)
                     .containsExactly(HostPort.parse("10.0.0.8:8080"));
         }
+    }
+
+    @Test
+    void inferWithoutANode() {
+        Path shop = Path.of("..", "examples", "shop");
+        // [infer]
+        Ontology ontology = new OntologyReader().read(shop.resolve("shop.ttl")).ontology();
+        Description acme = Description.read(shop.resolve("acme.ttl"));
+        Model model = Reasoning.rdfs().infer(List.of(ontology), List.of(acme));
+
+        ResultSet rows = QueryExecution.model(model)
+                .query(SparqlSelector.read(shop.resolve("cheapest.rq")).text())
+                .substitution("days", model.createTypedLiteral(2))
+                .select();
+        String cheapest = rows.next().getResource("provider").getURI(); // acme.provider().value()
+        // [end]
+        assertThat(cheapest).isEqualTo(acme.provider().value());
     }
 
     private static void watch(RegistryClient registry) {
@@ -360,6 +384,7 @@ class DocumentedExamplesTest {
         Path docs = Path.of("..", "docs");
         String document = withoutIndent(Files.readString(docs.resolve("guides/java.md"))
                 + Files.readString(docs.resolve("guides/jena.md"))
+                + Files.readString(docs.resolve("reference/selectors.md"))
                 + Files.readString(docs.resolve("reference/java-client.md")));
         String source = withoutIndent(Files.readString(
                 Path.of("src", "test", "java", "io", "tagbahn", "client", "DocumentedExamplesTest.java")));
@@ -371,7 +396,7 @@ class DocumentedExamplesTest {
                 examples++;
             }
         }
-        assertThat(examples).isEqualTo(18);
+        assertThat(examples).isEqualTo(19);
     }
 
     private static String withoutIndent(String text) {
