@@ -219,6 +219,29 @@ final class UnsafeChangeTest {
     }
 
     @Test
+    void eurekaClientKeepsTheTypeOfAProviderButNotItsFacts() throws IOException {
+        shop.succeed("namespace create bank");
+        describe("first", "<urn:payment> ; <urn:fee> 1");
+        describe("retyped", "<urn:refund> ; <urn:fee> 1");
+        await().until(() -> get("/ns/bank/eureka/apps").contains("retyped"));
+        String drain = "set-status first draining --if-safe --allow-incomplete -n bank";
+
+        Outcome refused = TestingShop.run(shop.node(), shop.root(), drain);
+        assertThat(refused.exitCode()).isEqualTo(2);
+        assertThat(refused.err()).contains("the last instance of giro with the type <urn:payment>");
+
+        describe("dearer", "<urn:payment> ; <urn:fee> 2");
+        shop.succeed(drain);
+    }
+
+    private static void describe(String id, String typeAndFacts) throws IOException {
+        Path file = Files.writeString(folder.resolve(id + ".ttl"), "<urn:giro> a " + typeAndFacts + " .");
+        String register = "register --once --ttl 1h --address 127.0.0.1:1 -n bank --name giro --id " + id;
+        Outcome outcome = TestingShop.run(shop.node(), shop.root(), register + " --description", file.toString());
+        assertThat(outcome.exitCode()).as("%s", outcome).isZero();
+    }
+
+    @Test
     void lastInstanceUnderAEurekaClientNeedsTheWaiverThatTheRefusalNames() {
         shop.succeed("namespace create zoo");
         register("zoo", "tickets");

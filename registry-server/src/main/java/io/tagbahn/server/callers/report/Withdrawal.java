@@ -10,6 +10,7 @@ import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.model.Origin;
 import io.tagbahn.model.Origin.Family;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.Statement;
@@ -70,16 +71,34 @@ public final class Withdrawal {
         }
     }
 
-    /** Something that a caller can ask a service for: any instance, a tag or a named port. */
+    /** Something that a caller can ask a service for: any instance, a tag, the type of a described provider, or a named port. */
     private record Offer(Service service, String kind, String name) {
         static Stream<Offer> allOf(RegistrationView registration) {
             Service service = Service.of(registration);
             return Stream.of(
                             Stream.of(new Offer(service, "instance", "")),
                             registration.tags().stream().map(tag -> new Offer(service, "tag", tag)),
+                            registration.tags().stream()
+                                    .flatMap(Offer::providerType)
+                                    .map(type -> new Offer(service, "type", type)),
                             registration.instance().namedPorts().keySet().stream()
                                     .map(port -> new Offer(service, "port", port)))
                     .flatMap(Function.identity());
+        }
+
+        private static Stream<String> providerType(String tag) {
+            String predicate = " <" + Statement.RDF_TYPE.value() + "> ";
+            int subjectEnd = tag.indexOf(' ');
+            return tag.startsWith(predicate, subjectEnd)
+                            && OwnedIri.subjectOf(tag).isPresent()
+                    ? Stream.of(tag.substring(subjectEnd + predicate.length()))
+                    : Stream.empty();
+        }
+
+        /** Clients of Consul and Eureka find a described provider by its types. They do not read its other facts. */
+        boolean mattersTo(CallerIdentity caller) {
+            return (caller.api() != Origin.Api.CONSUL && caller.api() != Origin.Api.EUREKA)
+                    || OwnedIri.subjectOf(name).isEmpty();
         }
     }
 
@@ -221,7 +240,7 @@ public final class Withdrawal {
                 return;
             }
             if (row.query() instanceof RecordedQuery.Everything) {
-                doubt(name, "reads the whole registry", used.stream().map(Service::of));
+                doubt(caller, "reads the whole registry", used.stream().map(Service::of));
                 return;
             }
             List<Group> kept = loss.kept();
@@ -239,7 +258,10 @@ public final class Withdrawal {
                     .map(Service::of)
                     .forEach(reliedOn::add);
             if (row.query().hasUnrecordedFilter()) {
-                doubt(name, "has a filter that was not recorded", used.stream().map(Service::of));
+                doubt(
+                        caller,
+                        "has a filter that was not recorded",
+                        used.stream().map(Service::of));
             }
         }
 
@@ -270,14 +292,15 @@ public final class Withdrawal {
                         .filter(each -> report.judged().lacksAnyOf(each.tags()))
                         .map(Service::of)
                         .filter(service -> row.lastFound().contains(service.name()));
-                doubt(shownName(caller), "has not yet judged a description that would leave", redescribed);
+                doubt(caller, "has not yet judged a description that would leave", redescribed);
             }
         }
 
-        private void doubt(String name, String cause, Stream<Service> used) {
+        private void doubt(CallerIdentity caller, String cause, Stream<Service> used) {
+            String name = shownName(caller);
             Set<Service> services = used.collect(Collectors.toSet());
             lost.stream()
-                    .filter(offer -> services.contains(offer.service()))
+                    .filter(offer -> services.contains(offer.service()) && offer.mattersTo(caller))
                     .min(Comparator.comparing(Offer::kind))
                     .ifPresent(offer -> readers.put(
                             name,
