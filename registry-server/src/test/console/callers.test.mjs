@@ -6,7 +6,9 @@ import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { join, resolve } from 'node:path';
 import { after, afterEach, before, test } from 'node:test';
-import { TestingNode } from './testing-node.mjs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { TestingNode, tagbahn } from './testing-node.mjs';
 
 const require = createRequire(resolve(process.env.CONSOLE_TOOLS ?? '.') + '/');
 const { chromium } = require('playwright-core');
@@ -135,13 +137,75 @@ test('a dialog names the callers that would be left with nothing, and stops for 
 
 test('a drained service is given as the cause on the first page, on the page of its concept and on the map', async () => {
   await page.goto(node.url + '#/services');
-  await page.getByText('0 of 1 instance up, 1 draining.').waitFor();
+  await page.getByText('0 of 1 instance can take calls, 1 draining.').waitFor();
   await page.goto(node.url + '#/concepts?concept=shipping');
   await page.getByRole('list', { name: 'Why no instance is available' }).getByText("'parcels-1' is draining").waitFor();
   await page.goto(node.url + '#/dependencies');
   await page.locator('svg.graph .line-unmet').nth(1).waitFor({ state: 'attached' });
   await shows('svg.graph .health-down text', ['parcels 0/1']);
   await isAccessible('map-drained');
+});
+
+test('the first page tells a service with a fallback from one whose callers find nothing', async () => {
+  await succeed('PUT', 'namespaces/preview', { fallback: ['default'] });
+  for (const service of ['cards', 'invoices']) {
+    await register(service, 'preview');
+    await ask(MARKUP, service, 'preview');
+    await succeed('PUT', `instances/${service}-1/weight?ns=preview`, { weight: 0, reason: MARKUP });
+  }
+  while ((await succeed('GET', 'callers?unmet=true&ns=preview')).total === 0) {
+    await Promise.all([ask(MARKUP, 'cards', 'preview'), ask(MARKUP, 'invoices', 'preview'), sleep(200)]);
+  }
+  await page.goto(node.url + '#/services');
+  await shows('.problems li:has(a[href*="ns=preview"])', [
+    'cards is down in preview. 0 of 1 instance can take calls, 1 with weight 0. Its callers use the fallback namespace default.',
+    'invoices is down in preview. 0 of 1 instance can take calls, 1 with weight 0.',
+    `${MARKUP} finds no instance in preview. It asks for invoices.`,
+  ]);
+  await isAccessible('unmet');
+  await page.getByRole('link', { name: 'finds no instance in preview' }).click();
+  await shows('svg.graph .health-down text', ['cards 0/1', 'invoices 0/1']);
+});
+
+test('the page of a concept does not count an instance with weight 0 as available', async () => {
+  await page.goto(node.url + '#/concepts?concept=invoice-payment&ns=preview');
+  await shows('.pane-main h3', ['0 available instances, 1 with weight 0']);
+  await page.getByRole('list', { name: 'Why no instance is available' }).getByText('weight 0').waitFor();
+  await isAccessible('concept-weight');
+});
+
+test('a row says that its weight is an override, even if that is the default weight', async () => {
+  await succeed('PUT', 'instances/cards-1/weight?ns=preview', { weight: 100 });
+  await page.goto(node.url + '#/instances?ns=preview');
+  await shows('table[aria-label=Instances] td:nth-child(4) small span', ['operator override', 'operator override: ' + MARKUP]);
+  await isAccessible('weight-override');
+});
+
+test('the first page lists the overrides of a service that has no instances', async () => {
+  await succeed('DELETE', 'instances/invoices-1?ns=preview');
+  await page.goto(node.url + '#/services?ns=preview');
+  await shows('table[aria-label=Overrides] td:nth-child(-n+2)', ['invoices-1', 'invoices']);
+  await isAccessible('departed');
+  await click('Clear the override of invoices-1');
+  await click('Clear override');
+  await page.getByText('Overrides of departed instances').waitFor({ state: 'hidden' });
+});
+
+test('the page of a concept shows what a caller finds with its own rules', async () => {
+  const term = name => `<https://shop.example/ns#${name}>`;
+  await succeed('PUT', 'ontologies/urn:shop:fast', `${term('fast-payment')} a <http://www.w3.org/2002/07/owl#Class> .`, { 'content-type': 'text/turtle' });
+  const days = '"1"^^<http://www.w3.org/2001/XMLSchema#integer>';
+  await node.register('acme-1', { service: 'acme', tags: [term('acme-pay'), `${term('acme-pay')} ${term('settlementDays')} ${days}`] });
+  const rules = fileURLToPath(new URL('../../../../examples/shop/fast.rules', import.meta.url));
+  const { code } = await tagbahn('discover', '--registry', node.rpc, '--concept', 'fast-payment', '--reasoner', rules, '--with-tags');
+  assert.equal(code, 0);
+
+  await page.goto(node.url + '#/concepts?concept=fast-payment');
+  await shows('table[aria-label=Callers] td:nth-child(2):has(small)', ['fast-payment infers with Jena, and finds acme']);
+  await shows('.pane-main h3', ['0 available instances without a reasoner']);
+  await page.getByText('callers that infer with Jena find some').waitFor();
+  assert.equal(await page.locator('.pane-main .problems:visible').count(), 0);
+  await isAccessible('concept-inferred');
 });
 
 test('with 500 services, the map shows one service and its neighbours, and a search finds any other', async () => {

@@ -14,7 +14,7 @@ type Registration = import('../../main/resources/ui/instance.js').Registration;
 // Responses of the HTTP API.
 type Degradable = { degraded: boolean; degradedReason?: string };
 type InNamespace = { namespace?: string };
-type Namespaces = { namespaces: { name: string }[] };
+type Namespaces = { namespaces: { name: string; fallback: string[] }[] };
 type Members = { members: { id: string; state: string }[] };
 type Entries = { entries: string[]; nextCursor?: string };
 type Registrations = Degradable & { instances: Registration[]; nextCursor?: string };
@@ -35,7 +35,7 @@ type QueryResult = Degradable & { instances: Ranked[]; total: number; diagnostic
 
 type CallerRow = {
   caller: string; namespace: string; interface: string; query: string; services: string[]; unavailableServices: string[];
-  lastSeenMillis: number; watching: boolean; unmet: boolean; interactive: boolean; monitor?: boolean;
+  lastSeenMillis: number; watching: boolean; unmet: boolean; interactive: boolean; monitor?: boolean; infers?: boolean;
 };
 type Verdict = { strandedCallers: CallerRow[]; doubts: { summary: string }[] };
 type Callers = { knownSinceMillis: number; incomplete: string[]; total: number; callers: CallerRow[] };

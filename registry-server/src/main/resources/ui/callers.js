@@ -16,9 +16,10 @@ const HOLD_MILLIS_MAX = 5_000;
 /**
  * Returns a caller's name, with its namespace if it comes here through a fallback.
  * @param {CallerRow} row
+ * @param {string} [ns] the namespace that lists the caller
  */
-export function callerName(row) {
-  return row.namespace === namespace() ? row.caller : `${row.caller} (${row.namespace})`;
+export function callerName(row, ns = namespace()) {
+  return row.namespace === ns ? row.caller : `${row.caller} (${row.namespace})`;
 }
 
 /**
@@ -31,10 +32,22 @@ export function coverage({ knownSinceMillis, incomplete, total, callers }) {
     incomplete.length > 0 && h('strong', { class: 'warnings' }, 'Callers may be missing: ', said(incomplete.join('; ')))];
 }
 
+/** @param {CallerRow} row */
+function question({ query, unmet, infers, services }) {
+  return [query === '*' ? 'everything' : said(query), ' ', unmet && pill('unmet'),
+    infers && h('small', { class: 'whole' }, 'infers with Jena, and finds ', services.length > 0 ? serviceLinks(services) : 'nothing')];
+}
+
+/** @param {string[]} names */
+function serviceLinks(names) {
+  return [...names.slice(0, NAMES_SHOWN_MAX).flatMap((service, i) => [i > 0 && ', ', h('a', { href: link('services', { service }) }, said(service))]),
+    names.length > NAMES_SHOWN_MAX && ' and others'];
+}
+
 /** @type {Column<CallerRow>[]} */
 const COLUMNS = [
   { head: 'Caller', cell: each => [said(callerName(each)), each.interactive && h('small', null, ' (a person)'), each.monitor && h('small', null, ' (a monitor)')], sort: each => `${each.interactive} ${each.caller}` },
-  { head: 'Asks for', cell: each => [each.query === '*' ? 'everything' : said(each.query), ' ', each.unmet && pill('unmet')], sort: each => each.query },
+  { head: 'Asks for', cell: question, sort: each => each.query },
   { head: 'Interface', cell: each => each.interface, sort: each => each.interface },
   {
     head: 'Last seen',
@@ -48,12 +61,13 @@ const COLUMNS = [
  * Returns a section that lists the callers of a service or a concept, and keeps itself current.
  * @param {{ service: string } | { concept: string }} subject
  * @param {AbortSignal} signal
+ * @param {(rows: CallerRow[]) => void} [listed] receives each listing
  */
-export function calledBy(subject, signal) {
+export function calledBy(subject, signal, listed) {
   const trouble = new Trouble();
   const note = h('p', { class: 'note' });
   const table = new SortableTable('Callers', COLUMNS,
-    each => JSON.stringify([each.caller, each.namespace, each.interface, each.query, each.interactive]), '');
+    each => JSON.stringify([each.caller, each.namespace, each.interface, each.query, each.interactive, each.infers && each.services]), '');
   table.sortBy(0, false);
   const rows = paged(table);
   void poll(signal, POLL_MILLIS, async () => {
@@ -61,6 +75,7 @@ export function calledBy(subject, signal) {
     const found = await get('/v1/callers', { ...subject, limit: ROWS_MAX }, signal);
     table.nothing = found.incomplete.length > 0 ? 'No caller is known.' : 'Nobody has looked it up.';
     rows.show(found.callers);
+    listed?.(found.callers);
     put(note, coverage(found));
   }, problem => trouble.show(problem));
   return h('section', null, h('h2', null, 'Called by'), trouble.element, table.element, rows.more, note,

@@ -16,6 +16,8 @@ import { Trouble, degradedNote, link } from './ui.js';
 
 const POLL_MILLIS = 5_000;
 const INSTANCES_MAX = 100;
+const NOT_OFFERED = 'No available instance offers this concept.';
+const ONLY_INFERRED = 'The ontologies alone match no instance, but callers that infer with Jena find some. They are listed below.';
 
 /** @type {Content} */
 export const concepts = {
@@ -43,7 +45,7 @@ export const concepts = {
       return poll(own, POLL_MILLIS, async () => {
         const found = await tree.top.refresh();
         tree.element.hidden = found.total === 0;
-        const text = found.degraded ? degradedNote(found.degradedReason) : 'A number counts the available instances of a concept and of all narrower ones.';
+        const text = found.degraded ? degradedNote(found.degradedReason) : 'A number counts the instances that are up and offer the concept or a narrower one, whatever their weight.';
         put(note, found.total === 0 ? nothingFound(filter) : text);
       }, problem => trouble.show(problem));
     });
@@ -75,7 +77,9 @@ function nothingFound({ search, offeredOnly }) {
 function details(iri, pane, signal) {
   const trouble = new Trouble();
   const facts = h('div');
-  const heading = h('h3');
+  const total = h('span');
+  const scope = h('span');
+  const heading = h('h3', null, total, scope);
   const lost = h('ul', { class: 'plain problems', 'aria-label': 'Lost services' });
   const cause = h('ul', { class: 'plain problems', 'aria-label': 'Why no instance is available' });
   const fallback = h('p');
@@ -83,8 +87,24 @@ function details(iri, pane, signal) {
     { head: 'Instance', cell: (/** @type {Ranked} */ each) => instanceButton(each, signal), mark: namespaceOf, sort: each => each.id },
     { head: 'Service', cell: each => said(each.service), sort: each => each.service },
     ...PLACE_COLUMNS,
-  ], each => each.id, 'No available instance offers this concept.');
-  put(pane, facts, trouble.element, cause, lost, heading, fallback, table.element, calledBy({ concept: iri }, signal));
+  ], each => each.id, NOT_OFFERED);
+  let isSelected = false;
+  let hasNoServices = false;
+  // If the concept has services that are down, their callers are listed too, and may be finding other concepts instead.
+  const showInference = () => {
+    const isOnlyInferred = isSelected && hasNoServices;
+    table.nothing = isOnlyInferred ? ONLY_INFERRED : NOT_OFFERED;
+    put(scope, isOnlyInferred && ' without a reasoner');
+    cause.hidden = isOnlyInferred;
+    if (total.hasChildNodes()) {
+      table.show(table.items);
+    }
+  };
+  const callers = calledBy({ concept: iri }, signal, rows => {
+    isSelected = rows.some(each => each.infers && each.services.length > 0);
+    showInference();
+  });
+  put(pane, facts, trouble.element, cause, lost, heading, fallback, table.element, callers);
   return poll(signal, POLL_MILLIS, async () => {
     if (!facts.hasChildNodes()) {
       /** @type {Concepts} */
@@ -93,18 +113,29 @@ function details(iri, pane, signal) {
     }
     /** @type {QueryResult} */
     const result = await get('/v1/query', { all: iri, limit: INSTANCES_MAX }, signal);
-    put(heading, plural(result.total, 'available instance') + (result.total > INSTANCES_MAX ? `, the first ${INSTANCES_MAX} shown` : ''));
+    put(total, instanceCount(result));
     put(fallback, fallbackNote(result.instances));
     table.show(result.instances);
     /** @type {Summary | null} */
     const summary = await get('/v1/summary', { concept: iri, limit: INSTANCES_MAX }, signal).catch(nullIfRejected);
+    hasNoServices = result.total === 0 && !summary?.total;
+    showInference();
     put(lost, (summary?.services ?? []).map(each => each.lost
       && h('li', null, h('a', { href: link('services', { service: each.name }) }, said(each.name)), '. ', lossNote(each.lost))));
     const isListedAsLost = (/** @type {string} */ sentence) => summary?.services.some(each => each.lost && sentence.includes(each.lost.cause));
     /** @type {QueryResult | null} */
-    const explained = result.total > 0 ? null : await get('/v1/query', { all: iri, explain: true, limit: 1 }, signal);
+    const explained = result.instances.some(each => each.weight > 0) ? null : await get('/v1/query', { all: iri, explain: true, limit: 1 }, signal);
     put(cause, (explained?.diagnostics ?? []).filter(each => !isListedAsLost(each)).map(each => h('li', null, said(each))));
   }, problem => trouble.show(problem));
+}
+
+/** @param {QueryResult} result */
+function instanceCount({ total, instances }) {
+  if (total > instances.length) {
+    return `${plural(total, 'instance')} up, the first ${instances.length} shown`;
+  }
+  const zeroWeight = instances.filter(each => each.weight === 0).length;
+  return plural(total - zeroWeight, 'available instance') + (zeroWeight > 0 ? `, ${zeroWeight} with weight 0` : '');
 }
 
 /** @param {Concept} concept */

@@ -54,9 +54,11 @@ export function metadataEntries(metadata) {
   return [...entries.filter(([key]) => !RESERVED_KEY.test(key)), ...entries.filter(([key]) => RESERVED_KEY.test(key))];
 }
 
-/** @param {Instance} instance */
-function weightNote({ weight }) {
-  return weight !== WEIGHT_DEFAULT && h('small', { class: 'whole' }, weight === 0 ? h('strong', null, 'weight 0: gets no calls') : `weight ${weight}`);
+/** @param {Pick<Registration, 'weight' | 'weightOverride'>} instance */
+function weightNote({ weight, weightOverride }) {
+  return (weight !== WEIGHT_DEFAULT || weightOverride !== undefined) && h('small', { class: 'whole' },
+    weight === 0 ? h('strong', null, 'weight 0: gets no calls') : `weight ${weight}`,
+    weightOverride && h('span', { class: 'whole' }, 'operator override', weightOverride.reason && [': ', said(weightOverride.reason)]));
 }
 
 /**

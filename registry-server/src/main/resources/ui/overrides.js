@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The overrides that a service's departed instances have left behind. Those of registered instances are in the table of instances.
+// The overrides that departed instances have left behind. Those of registered instances are in the table of instances.
 
 import { call, get, poll } from './api.js';
 import { h, pill, said } from './dom.js';
@@ -8,40 +8,46 @@ import { path } from './instance.js';
 import { SortableTable } from './table.js';
 import { Paged, Trouble, confirm } from './ui.js';
 
-/** @typedef {{ id: string, status?: string, weight?: number, reason?: string, registered: boolean }} Override */
+/** @typedef {{ id: string, service?: string, status?: string, weight?: number, reason?: string, registered: boolean }} Override */
 
 const POLL_MILLIS = 5_000;
 
 /**
  * Creates a section that is hidden while there are no such overrides.
- * @param {string} service
+ * @param {string} service empty for all services, including those that are no longer listed
  * @param {AbortSignal} signal
  */
 export function departedOverrides(service, signal) {
   const trouble = new Trouble();
   const reload = restartable(signal, own => poll(own, POLL_MILLIS, () => paged.refresh(), problem => trouble.show(problem)));
-  const table = new SortableTable('Overrides', columns(() => reload()), each => each.id, '');
+  const table = new SortableTable('Overrides', columns(service, () => reload()), each => each.id, '');
   const section = h('section', { hidden: true });
   const paged = new Paged(async cursor => {
     /** @type {{ overrides: Override[], nextCursor?: string }} */
     const page = await get('/v1/overrides', { service, cursor }, signal);
     const items = page.overrides.filter(each => !each.registered);
     section.hidden = items.length === 0 && !cursor && !page.nextCursor;
+    if (!section.hidden && !section.hasChildNodes()) {
+      section.append(h('h2', null, 'Overrides of departed instances'), h('p', null, 'The next instance with one of these ids inherits its override.'),
+        trouble.element, table.element, paged.button);
+    }
     return { items, next: page.nextCursor };
   }, items => table.show(items), trouble);
-  section.append(h('h2', null, 'Overrides of departed instances'), h('p', null, 'The next instance with one of these ids inherits its override.'),
-    trouble.element, table.element, paged.button);
   reload();
   return section;
 }
 
 /**
+ * @param {string} service
  * @param {() => void} changed
  * @returns {Column<Override>[]}
  */
-function columns(changed) {
+function columns(service, changed) {
+  /** @type {Column<Override>} */
+  const serviceColumn = { head: 'Service', cell: each => said(each.service ?? '–'), sort: each => each.service ?? '' };
   return [
     { head: 'Instance', cell: each => said(each.id), sort: each => each.id },
+    ...(service ? [] : [serviceColumn]),
     { head: 'Status', cell: each => (each.status ? pill(each.status) : '–') },
     { head: 'Weight', cell: each => String(each.weight ?? '–') },
     { head: 'Reason', cell: each => said(each.reason ?? '–') },

@@ -1,17 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-// What is wrong: services that are down or failing in any readable namespace, and nodes that do not respond.
+// What is wrong: services that are down or failing in any readable namespace, callers that find no instance, and nodes that do not respond.
 
 import { Problem, get, namespace, poll } from './api.js';
+import { callerName } from './callers.js';
 import { h, put, said } from './dom.js';
 import { plural } from './labels.js';
-import { lossNote, nullIfRejected } from './service.js';
+import { namespaceOf } from './namespaces.js';
+import { lookUp, lossNote, nullIfRejected } from './service.js';
 import { link } from './ui.js';
 
 const POLL_MILLIS = 10_000;
 
 /** Each namespace takes a request. */
 const NAMESPACES_MAX = 100;
-const SERVICES_PER_NAMESPACE_MAX = 10;
+const ITEMS_PER_NAMESPACE_MAX = 10;
 
 /**
  * Returns a section that keeps itself current. It is hidden while nothing is wrong.
@@ -23,7 +25,9 @@ export function problems(signal) {
   let shown = '';
   // The list of services on the same page reports failed requests.
   void poll(signal, POLL_MILLIS, async () => {
-    const items = [...await silentNodes(signal), ...await troubledServices(signal)];
+    const found = [...await silentNodes(signal), ...await namespaceProblems(signal)];
+    // A caller is listed for each interface that it uses, and in each namespace that it falls back to.
+    const items = [...new Map(found.map(each => [each.textContent, each])).values()];
     // Replacing equal items would take the focus from their links.
     const texts = items.map(item => item.textContent).join('\n');
     if (texts !== shown) {
@@ -44,27 +48,38 @@ async function silentNodes(signal) {
 }
 
 /** @param {AbortSignal} signal */
-async function troubledServices(signal) {
+async function namespaceProblems(signal) {
   /** @type {Namespaces} */
   const { namespaces } = await get('/v1/namespaces', {}, signal);
   const items = [];
   const used = [];
   let isEmpty = false;
-  for (const { name } of namespaces.slice(0, NAMESPACES_MAX)) {
-    /** @type {Summary | null} */
-    const summary = await get('/v1/summary', { ns: name, limit: SERVICES_PER_NAMESPACE_MAX + 1 }, signal).catch(error => {
-      if (error instanceof Problem && error.status > 404) {
-        items.push(h('li', null, namespaceLink(name), ' could not be checked: ', said(error.message)));
-        return null;
+  for (const { name, fallback } of namespaces.slice(0, NAMESPACES_MAX)) {
+    try {
+      /** @type {Summary | null} */
+      const summary = await get('/v1/summary', { ns: name, limit: ITEMS_PER_NAMESPACE_MAX + 1 }, signal).catch(nullIfRejected);
+      isEmpty ||= name === namespace() && summary?.total === 0;
+      if (summary?.total) {
+        used.push(name);
       }
-      return nullIfRejected(error);
-    });
-    isEmpty ||= name === namespace() && summary?.total === 0;
-    if (summary?.total) {
-      used.push(name);
+      const troubled = (summary?.services ?? []).filter(each => ['DOWN', 'FAILING'].includes(each.health));
+      for (const service of troubled.slice(0, ITEMS_PER_NAMESPACE_MAX)) {
+        const found = service.health === 'DOWN' && fallback.length > 0 ? await lookUp(service.name, name, signal).catch(() => []) : [];
+        items.push(item(service, name, found.map(namespaceOf).find(each => each !== name)));
+      }
+      if (troubled.length > ITEMS_PER_NAMESPACE_MAX) {
+        items.push(h('li', null, 'More services need attention in ', namespaceLink(name)));
+      }
+      // A listing of callers asks every node, which is too much to do for each healthy namespace.
+      if (name === namespace() || troubled.length > 0) {
+        items.push(...await unmetCallers(name, signal));
+      }
+    } catch (error) {
+      if (!(error instanceof Problem) || error.status <= 404) {
+        throw error;
+      }
+      items.push(h('li', null, namespaceLink(name), ' could not be checked: ', said(error.message)));
     }
-    items.push(...(summary?.services ?? []).filter(each => ['DOWN', 'FAILING'].includes(each.health))
-      .map((each, i) => (i < SERVICES_PER_NAMESPACE_MAX ? item(each, name) : h('li', null, 'More services need attention in ', namespaceLink(name)))));
   }
   if (isEmpty && used.length > 0) {
     items.push(h('li', null, 'This namespace is empty, but these have services: ', used.map(namespaceLink)));
@@ -75,6 +90,19 @@ async function troubledServices(signal) {
   return items;
 }
 
+/**
+ * @param {string} ns
+ * @param {AbortSignal} signal
+ */
+async function unmetCallers(ns, signal) {
+  /** @type {Callers | null} */
+  const found = await get('/v1/callers', { ns, unmet: true, limit: ITEMS_PER_NAMESPACE_MAX }, signal).catch(nullIfRejected);
+  const items = (found?.callers ?? []).filter(each => !each.interactive).map(each => h('li', null,
+    h('a', { href: link('dependencies', { service: callerName(each, ns) }, ns) }, said(each.caller), ' finds no instance in ', said(each.namespace)),
+    '. It asks for ', said(each.query), '.'));
+  return found && found.total > found.callers.length ? [...items, h('li', null, 'More callers find no instance in ', namespaceLink(ns))] : items;
+}
+
 /** @param {string} name */
 function namespaceLink(name) {
   return h('a', { class: 'chip', href: link('services', {}, name) }, said(name));
@@ -83,11 +111,12 @@ function namespaceLink(name) {
 /**
  * @param {Service} service
  * @param {string} ns
+ * @param {string} [fallback] the namespace whose instances its callers get instead
  */
-function item({ name, health, counts, lost }, ns) {
+function item({ name, health, counts, lost }, ns, fallback) {
   const others = Object.entries({ 'with weight 0': counts.zeroWeight ?? 0, failing: counts.failing, draining: counts.draining, 'out of service': counts.outOfService })
     .filter(([, number]) => number > 0).map(([status, number]) => `, ${number} ${status}`);
-  const numbers = `${counts.up} of ${plural(counts.instances, 'instance')} up${others.join('')}.`;
+  const numbers = `${counts.up - (counts.zeroWeight ?? 0)} of ${plural(counts.instances, 'instance')} can take calls${others.join('')}.`;
   return h('li', null, h('a', { href: link('services', { service: name }, ns) }, said(name), ` is ${health.toLowerCase()} in `, said(ns)),
-    '. ', lost ? lossNote(lost) : numbers);
+    '. ', lost ? lossNote(lost) : numbers, fallback && [' Its callers use the fallback namespace ', said(fallback), '.']);
 }

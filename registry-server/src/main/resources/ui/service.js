@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The top of a service's page: the concepts that it offers, why it was lost, and where lookups go while it is unavailable.
 
-import { Problem, get } from './api.js';
+import { Problem, get, namespace } from './api.js';
 import { h, put, said } from './dom.js';
 import { fallbackNote } from './namespaces.js';
 import { link } from './ui.js';
@@ -29,11 +29,22 @@ export function serviceSummary(service, signal) {
       shown = JSON.stringify(listed?.concepts);
       put(concepts, listed && 'Concepts: ', listed?.concepts?.length === 0 && 'none', listed?.concepts?.map(conceptChip));
     }
-    const lookup = instances.some(each => each.status === 'UP' && each.weight > 0) ? null
-      : await get('/v1/query', { all: service, service, limit: 1 }, signal).catch(nullIfRejected);
-    put(fallback, fallbackNote(lookup?.instances ?? []));
+    const isAvailable = instances.some(each => each.status === 'UP' && each.weight > 0);
+    put(fallback, !isAvailable && fallbackNote(await lookUp(service, namespace(), signal)));
   };
   return { element: h('div', null, loss, concepts, fallback), update };
+}
+
+/**
+ * Returns at most one instance that a caller of a service gets, which may come from a fallback namespace.
+ * @param {string} service
+ * @param {string} ns
+ * @param {AbortSignal} signal
+ */
+export async function lookUp(service, ns, signal) {
+  /** @type {QueryResult | null} */
+  const result = await get('/v1/query', { all: service, service, ns, limit: 1 }, signal).catch(nullIfRejected);
+  return result?.instances ?? [];
 }
 
 /** @param {Loss} loss */

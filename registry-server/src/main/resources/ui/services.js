@@ -5,6 +5,7 @@ import { get, poll } from './api.js';
 import { count, field, h, pill, put, said } from './dom.js';
 import { form, input, remember, restartable, whenTyped } from './forms.js';
 import { instances } from './instances.js';
+import { departedOverrides } from './overrides.js';
 import { problems } from './problems.js';
 import { registerButton } from './register.js';
 import { conceptChip } from './service.js';
@@ -92,7 +93,7 @@ export const services = {
     });
     whenTyped(search, reload);
     root.append(problems(signal), totals, form({ class: 'line', role: 'search' }, () => reload(), field('Find a service', search), registerButton('', signal, () => reload())),
-      trouble.element, degraded, table.element, more, elsewhere);
+      trouble.element, degraded, table.element, more, elsewhere, departedOverrides('', signal));
     reload();
   },
 };
