@@ -27,6 +27,7 @@ def programs(launcher: Path) -> None:
     client = [_library("java"), _newest(distribution / "lib", "tagbahn-ontology-*.jar")]
     _write_class_path("java", [*client, _library("grpc")])
     _write_class_path("spring", [*client, _library("spring-cloud")])
+    _write_class_path("spring-jena", [*client, _library("spring-cloud")])
     _write_class_path("eureka", [])
     _write_class_path("consul", [])
     shutil.copytree(distribution / "lib", "lib")

@@ -5,6 +5,7 @@ import contextlib
 import enum
 import functools
 import http.client
+import json
 import re
 import ssl
 import subprocess
@@ -23,6 +24,8 @@ ADDRESSES = {"haproxy": "127.0.5.1", "traefik": "127.0.5.2", "prometheus": "127.
 # The clients keep this service registered, and nobody calls it. It is large enough to trigger self-preservation.
 STOCK = [f"127.0.3.{number}:8080" for number in range(1, 41)]
 STOCK_TAG = "https://shop.example/ns#product-search"
+# The last one stands for programs/cheapest.rq.
+TARGETS_WITH_QUERY = ("cards", "payment", "cheapest")
 
 
 class Needs(enum.Enum):
@@ -229,8 +232,13 @@ def start_eureka(registry: Registry) -> None:
 
 
 def start_spring(registry: Registry) -> None:
-    own = {"tagbahn.caller": "spring", "tagbahn.discovery.meanings.payment": "payment"}
-    spring("spring", 7006, "spring", {**tagbahn_properties(registry, "checkout"), **own})
+    own = {
+        "tagbahn.caller": "spring",
+        "tagbahn.discovery.meanings.payment": "payment",
+        "tagbahn.discovery.selections.cheapest.sparql": "../cheapest.rq",
+        "tagbahn.discovery.selections.cheapest.bind.currency": ":EUR",
+    }
+    spring("spring", 7006, "spring-jena", {**tagbahn_properties(registry, "checkout"), **own})
 
 
 def start_spring_consul(registry: Registry) -> None:
@@ -271,6 +279,12 @@ def router(name: str, port: int, registry: Registry, *options: str) -> machine.P
     return machine.start(name, [registry.release, "route", "--listen", f"127.0.0.1:{port}", *options], variables)
 
 
+def start_router(registry: Registry) -> None:
+    to = {"sparql": "../cheapest.rq", "bind": {"currency": ":EUR"}}
+    routes = {"routes": [{"match": {"host": dns_name("cheapest")}, "to": to}]}
+    router("router", 7007, registry, f"--routes={machine.write('selections.json', json.dumps(routes))}")
+
+
 CALLERS = {
     caller.name: caller
     for caller in (
@@ -285,11 +299,11 @@ CALLERS = {
         # The balancer checks the nodes every 2 s, and Spring keeps a result for 1 s.
         Caller("spring-consul", by_path(7011), start_spring_consul, Needs.ONE_NODE, recovery_seconds=5, registers=True),
         Caller("eureka", by_path(7005), start_eureka, follows_weights=True),
-        Caller("router", by_host(7007), functools.partial(router, "router", 7007), follows_weights=True),
+        Caller("router", by_host(7007), start_router, follows_weights=True, targets=TARGETS_WITH_QUERY),
         Caller("java", by_path(7008, "java"), follows_weights=True),
         # Its rule selects the instances of cards and wallet, by the facts that they register.
         Caller("jena", by_path(7012), start_jena, follows_weights=True, targets=["payment"]),
-        Caller("spring", by_path(7006), start_spring, follows_weights=True),
+        Caller("spring", by_path(7006), start_spring, follows_weights=True, targets=TARGETS_WITH_QUERY),
         Caller("grpc", by_path(7008, "grpc"), follows_weights=True),
         Caller("python", by_path(7009), follows_weights=True),
         Caller("node", by_path(7010), follows_weights=True),

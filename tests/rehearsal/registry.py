@@ -168,5 +168,6 @@ class Registry:
     def _await_token(self, file: str) -> str:
         token = Path(file).read_text().strip()
         for node in self.nodes:
-            self.await_status(node, "/v1/services", 200, token)
+            # A listing of services would make this program a caller of everything, which --if-safe protects.
+            self.await_status(node, "/v1/namespaces", 200, token)
         return token

@@ -27,7 +27,17 @@ STAGES = {
 }
 SHORT_STAGES = {
     "single": ["crash", "pause", "whole-restart", "move-concept", "migration", "upload"],
-    "cluster": ["crash", "pause", "rolling-restart", "whole-restart", "power-cut", "canary", "retire", "upload"],
+    "cluster": [
+        "crash",
+        "pause",
+        "rolling-restart",
+        "whole-restart",
+        "power-cut",
+        "selection",
+        "canary",
+        "retire",
+        "upload",
+    ],
     "controls": [],
 }
 

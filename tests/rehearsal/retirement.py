@@ -39,7 +39,7 @@ def retire(shop: Shop) -> None:
     shop.begin("unused service retired")
     machine.wait_until("Prometheus discovers coupons", lambda: _finds('up{service="coupons"}'))
     _, verdict = _drain(registry, "coupons")
-    waived = _objectors(verdict)
+    waived = objectors(verdict)
     pollers = {ADDRESSES[name] for name in ("prometheus", "traefik") if name == "prometheus" or name in selected}
     if not registry.secured and not pollers <= {row["caller"] for row in verdict["strandedCallers"]}:
         shop.fail(f"not all of {pollers} poll coupons: {verdict}")
@@ -65,6 +65,8 @@ def retire(shop: Shop) -> None:
         _remove(shop, unused, drained)
     if _finds('count_over_time(ALERTS{alertstate="firing", service="coupons"}[1h])'):
         shop.fail("the retirement of coupons raised an alert")
+    if _finds('count_over_time(ALERTS{alertstate="firing", service="exchange"}[1h])'):
+        shop.fail("a provider that the callers' query no longer selects raised an alert")
     prometheus.terminate()
 
 
@@ -85,7 +87,7 @@ def _check_refusal(shop: Shop, caller: Caller) -> None:
         caller.await_target(service)
     _, verdict = _drain(registry, service)
     own = _names_of(caller, verdict, registry)
-    code, alone = _drain(registry, service, _objectors(verdict) - own, allow_incomplete=True)
+    code, alone = _drain(registry, service, objectors(verdict) - own, allow_incomplete=True)
     if code != REFUSED or not _names_of(caller, alone, registry):
         raise RuntimeError(f"{caller.name} did not keep {service}: {verdict}")
     shop.rows[-1].notes.append(f"{caller.name} kept {service} as {', '.join(sorted(own))}")
@@ -116,7 +118,7 @@ def _drain(
     return done.returncode, json.loads(done.stdout)
 
 
-def _objectors(verdict: Any) -> set[str]:
+def objectors(verdict: Any) -> set[str]:
     return {each["caller"] for each in [*verdict["strandedCallers"], *verdict.get("doubts", [])] if "caller" in each}
 
 

@@ -43,6 +43,8 @@ class Shop:
         self.victims = registry.nodes[:1] if short else registry.nodes
         """The nodes that an event strikes in turn."""
         self.cards: list[Instance] = []
+        self.exchanges: list[Instance] = []
+        """The first providers of programs/cheapest.rq, in the order of their fees."""
         self.flows: list[Flow] = []
         self.probes: list[Probe] = []
         self.rows: list[Row] = []
@@ -57,6 +59,7 @@ class Shop:
         registry.operate("namespace", "create", "batch")
         registry.operate(*"register --namespace batch --once --ttl 1h --name reports --address 127.0.4.1:8080".split())
         self.cards = [self.deploy("cards"), self.deploy("cards")]
+        self.exchanges = [self.deploy_exchange("app", "0.25"), self.deploy_exchange("bank", "0.40")]
         start_balancer(registry)
         start_clients(registry)
         for caller in self.callers:
@@ -86,17 +89,27 @@ class Shop:
     def flows_to(self, *targets: str) -> list[Flow]:
         return [flow for flow in self.flows if flow.is_running() and flow.target in targets]
 
-    def deploy(self, service: str, version: int = 1, host: str = "", token_file: str = "shop.token") -> Instance:
+    def deploy(
+        self, service: str, version: int = 1, host: str = "", token_file: str = "shop.token", tags: Sequence[str] = ()
+    ) -> Instance:
         """Starts an instance with a new address and id, or on the given host with the default id."""
         number = next(self._numbers)
         name = f"{service}-{number}"
         id_and_host = ["", host] if host else [name, f"127.0.2.{number}"]
-        tags = _payment_facts(name) if service in ("cards", "wallet") else []
+        tags = _payment_facts(name) if service in ("cards", "wallet") else tags
         command = ["node", "../service.mjs", service, name, *id_and_host, str(version), *tags]
         process = machine.start(name, command, self.registry.variables(token_file))
         instance = Instance(f"{service}/{host}:8080" if host else name, name, process)
         self.registry.await_status(self.registry.nodes[0], instance.path, 200, seconds=FOLLOW_SECONDS)
         return instance
+
+    def deploy_exchange(self, provider: str, fee: str) -> Instance:
+        """Starts an instance with a description, which only the callers of the target "cheapest" select."""
+        facts = f":{provider} a :currency-exchange ; :offers [ :currency :EUR ; :fee {fee} ] ."
+        description = machine.write(f"{provider}.ttl", f"@prefix : <{NAMESPACE_IRI}> .\n{facts}\n")
+        tags = machine.run([self.registry.release, "to-tags", description]).splitlines()
+        # The providers share a service, because Traefik watches every service and would keep the last instance of each.
+        return self.deploy("exchange", tags=tags)
 
     def deregister(self, instance: Instance) -> None:
         instance.process.terminate()

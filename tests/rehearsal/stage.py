@@ -16,6 +16,7 @@ import releases
 import renewal
 import report
 import retirement
+import selection
 from callers import CALLERS
 from registry import HOSTS, Registry
 from shop import Shop
@@ -28,6 +29,7 @@ EVENTS: dict[str, Callable[[Shop], None]] = {
     "rolling-restart": events.rolling_restart,
     "whole-restart": events.whole_restart,
     "power-cut": events.power_cut,
+    "selection": selection.selection,
     "releases": releases.releases,
     "canary": procedures.canary,
     "move-concept": procedures.move_concept,
