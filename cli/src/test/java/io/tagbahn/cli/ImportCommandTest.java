@@ -13,7 +13,7 @@ import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.Output;
 import io.tagbahn.cli.console.StopSignal;
-import io.tagbahn.net.Pem;
+import io.tagbahn.net.TlsIdentity;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,8 +26,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -583,13 +583,9 @@ final class ImportCommandTest {
     void httpsSourceNeedsItsCertificateAuthority(@TempDir Path folder) throws Exception {
         TestingCertificates files = new TestingCertificates(folder);
         files.issue("source", "ip:127.0.0.1");
-        List<X509Certificate> chain = Pem.chain(files.certificate(), "");
+        TlsIdentity identity = TlsIdentity.readValid(files.certificate(), files.key(), Instant.now(), "");
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(
-                Pem.keyManagers(
-                        Pem.privateKey(files.key(), chain.get(0).getPublicKey(), files.certificate(), ""), chain),
-                null,
-                null);
+        context.init(identity.keyManagers(), null, null);
         HttpsServer secure = HttpsServer.create();
         secure.setHttpsConfigurator(new HttpsConfigurator(context));
         source.stop(0);

@@ -13,6 +13,7 @@ import io.tagbahn.client.TestClients;
 import io.tagbahn.client.TlsConfig;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.net.Pem;
+import io.tagbahn.net.TlsIdentity;
 import io.tagbahn.server.security.KeyFolder;
 import io.tagbahn.testsupport.FreePorts;
 import io.tagbahn.testsupport.IssuedCertificate;
@@ -26,8 +27,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -230,12 +231,9 @@ final class JoinWithCertificatesTest {
     }
 
     private static int requestNamespace(String method, TestingNode node, Path certificate, Path key) throws Exception {
-        List<X509Certificate> chain = Pem.chain(certificate, "");
+        TlsIdentity identity = TlsIdentity.readValid(certificate, key, Instant.now(), "");
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(
-                Pem.keyManagers(Pem.privateKey(key, chain.get(0).getPublicKey(), certificate, ""), chain),
-                Pem.trustManagers(Pem.certificates(authority, "")),
-                null);
+        context.init(identity.keyManagers(), Pem.trustManagers(Pem.certificates(authority, "")), null);
         HttpRequest request = HttpRequest.newBuilder(
                         URI.create("https://127.0.0.1:" + node.httpPort() + "/v1/namespaces/prod"))
                 .header("Content-Type", "application/json")

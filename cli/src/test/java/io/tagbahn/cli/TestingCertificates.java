@@ -2,6 +2,7 @@
 package io.tagbahn.cli;
 
 import io.tagbahn.net.Pem;
+import io.tagbahn.net.TlsIdentity;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -10,7 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -41,12 +42,9 @@ final class TestingCertificates {
 
     /** Returns a context that presents the current certificate and trusts the authority. */
     SSLContext context() throws Exception {
-        List<X509Certificate> chain = Pem.chain(certificate(), "");
+        TlsIdentity identity = TlsIdentity.readValid(certificate(), key(), Instant.now(), "");
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(
-                Pem.keyManagers(Pem.privateKey(key(), chain.get(0).getPublicKey(), certificate(), ""), chain),
-                Pem.trustManagers(Pem.certificates(authority(), "")),
-                null);
+        context.init(identity.keyManagers(), Pem.trustManagers(Pem.certificates(authority(), "")), null);
         return context;
     }
 

@@ -19,24 +19,21 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
-import javax.security.auth.x500.X500Principal;
 
 /** Loads certificates and private keys for TLS from PEM files. One file may contain both. */
 public final class Pem {
 
     private static final int FILE_BYTES_MAX = 1 << 20;
-    private static final int CHAIN_CERTIFICATES_MAX = 32;
+
     private static final char[] NO_PASSWORD = {};
 
     private static final String PKCS_8 = "PRIVATE KEY";
@@ -101,89 +98,8 @@ public final class Pem {
                 : "; it begins with a block of type " + blocks.get(0).label();
     }
 
-    /**
-     * Reads a certificate and its issuers, which may be in any order, and returns them leaf first.
-     *
-     * @throws BadPem also if the leaf is not valid at {@code now}
-     */
-    public static List<X509Certificate> validChain(Path file, Instant now, String remedy) throws BadPem {
-        List<X509Certificate> chain = chain(file, remedy);
-        Optional<String> problem = validityProblem(chain.subList(0, 1), now);
-        if (problem.isPresent()) {
-            throw new BadPem(file, problem.get());
-        }
-        return chain;
-    }
-
-    /**
-     * Refuses to replace a valid chain with one in which any certificate is not valid at {@code now}. An invalid chain may always
-     * be replaced: some CAs append an expired cross-certificate, which peers ignore, to every chain that they issue.
-     */
-    public static void checkRenewal(
-            Path file, List<X509Certificate> current, List<X509Certificate> renewed, Instant now) throws BadPem {
-        Optional<String> problem = validityProblem(renewed, now);
-        if (problem.isPresent() && validityProblem(current, now).isEmpty()) {
-            throw new BadPem(file, problem.get());
-        }
-    }
-
-    private static Optional<String> validityProblem(List<X509Certificate> chain, Instant now) {
-        for (X509Certificate certificate : chain) {
-            String name = certificate.equals(chain.get(0))
-                    ? "the certificate"
-                    : "the certificate of the issuer " + certificate.getSubjectX500Principal();
-            Instant from = certificate.getNotBefore().toInstant();
-            Instant until = certificate.getNotAfter().toInstant();
-            if (now.isAfter(until)) {
-                return Optional.of(name + " expired at " + until + "; replace it");
-            }
-            if (now.isBefore(from)) {
-                return Optional.of(name + " is not valid before " + from + "; check this machine's clock");
-            }
-        }
-        return Optional.empty();
-    }
-
-    /** Returns the earliest expiry of any certificate in a chain, which must not be empty. */
-    public static Instant expiresAt(List<X509Certificate> chain) {
-        return chain.stream()
-                .map(certificate -> certificate.getNotAfter().toInstant())
-                .min(Instant::compareTo)
-                .orElseThrow();
-    }
-
-    /** Reads a certificate and its issuers, which may be in any order, and returns them leaf first. */
-    public static List<X509Certificate> chain(Path file, String remedy) throws BadPem {
-        List<X509Certificate> all =
-                certificates(file, remedy).stream().distinct().toList();
-        if (all.size() > CHAIN_CERTIFICATES_MAX) {
-            throw new BadPem(
-                    file, "a chain has at most " + CHAIN_CERTIFICATES_MAX + " certificates, got " + all.size());
-        }
-        for (X509Certificate leaf : all) {
-            List<X509Certificate> chain = new ArrayList<>();
-            for (Optional<X509Certificate> next = Optional.of(leaf); next.isPresent(); ) {
-                chain.add(next.get());
-                X500Principal issuer = next.get().getIssuerX500Principal();
-                next = all.stream()
-                        .filter(each -> each.getSubjectX500Principal().equals(issuer) && !chain.contains(each))
-                        .findFirst();
-            }
-            if (chain.size() == all.size()) {
-                return chain;
-            }
-        }
-        throw new BadPem(file, "the certificates do not form one chain; keep only one certificate and its issuers");
-    }
-
     /** Reads the unencrypted private key, in PKCS #8, PKCS #1 or SEC 1, that matches the certificate's public key. */
-    public static PrivateKey privateKey(Path file, PublicKey certified, Path certificate, String remedy) throws BadPem {
-        return privateKey(file, bytes(file, remedy), certified, certificate);
-    }
-
-    /** Like {@link #privateKey(Path, PublicKey, Path, String)}, for content that has been read. */
-    public static PrivateKey privateKey(Path file, byte[] content, PublicKey certified, Path certificate)
-            throws BadPem {
+    static PrivateKey privateKey(Path file, byte[] content, PublicKey certified, Path certificate) throws BadPem {
         List<PemBlock> blocks = PemBlock.parse(file, content);
         BadPem problem = new BadPem(file, "contains no private key" + contents(blocks));
         for (PemBlock block : blocks) {
@@ -239,7 +155,8 @@ public final class Pem {
     /** Returns key managers that present the given certificate chain. */
     public static KeyManager[] keyManagers(PrivateKey key, List<X509Certificate> chain)
             throws GeneralSecurityException, IOException {
-        KeyStore own = KeyStore.getInstance("PKCS12");
+        // A PKCS #12 store refuses a chain that has more than one path.
+        KeyStore own = KeyStore.getInstance("JKS");
         own.load(null, NO_PASSWORD);
         own.setKeyEntry("node", key, NO_PASSWORD, chain.toArray(Certificate[]::new));
         KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -67,10 +66,10 @@ final class PemTest {
 
     /** Loads a certificate and key as a node does, and returns the subjects of the chain. */
     private static List<String> load(String certificate, String key) throws Exception {
-        Path file = folder.resolve(certificate);
-        List<X509Certificate> chain = Pem.chain(file, "");
-        Pem.keyManagers(Pem.privateKey(folder.resolve(key), chain.get(0).getPublicKey(), file, ""), chain);
-        return chain.stream()
+        TlsIdentity identity =
+                TlsIdentity.readValid(folder.resolve(certificate), folder.resolve(key), Instant.now(), "");
+        identity.keyManagers();
+        return identity.chain().stream()
                 .map(each -> each.getSubjectX500Principal().getName())
                 .toList();
     }
@@ -84,6 +83,7 @@ final class PemTest {
         "text.crt, ec.pkcs8, CN=ec",
         "ed.crt, ed.pkcs8, CN=ed",
         "ec.der, ec.sec1, CN=ec",
+        "unrelated.crt, ec.sec1, CN=ec CN=rsa",
         "ec.p7b, ec.sec1, CN=ec CN=ca",
         "bags.pem, bags.pem, CN=ec CN=ca",
         "combined.pem, combined.pem, CN=rsa CN=ca"
@@ -111,8 +111,7 @@ final class PemTest {
         "ec.crt, ec.crt, contains no private key; it begins with a block of type CERTIFICATE",
         "ec.sec1, ec.crt, contains no certificate; it begins with a block of type EC PRIVATE KEY",
         "ec.crt, empty.pem, empty.pem: is empty",
-        "ec.p12, ec.p12, openssl pkcs12",
-        "unrelated.crt, ec.sec1, do not form one chain"
+        "ec.p12, ec.p12, openssl pkcs12"
     })
     void unusableFileIsRefusedWithTheCause(String certificate, String key, String message) {
         assertThatThrownBy(() -> load(certificate, key))
@@ -123,9 +122,11 @@ final class PemTest {
     @Test
     void certificateOutsideItsValidityIsRefusedWithTheDate() {
         Path file = folder.resolve("ec.crt");
-        assertThatThrownBy(() -> Pem.validChain(file, Instant.now().plus(Duration.ofDays(3)), ""))
+        assertThatThrownBy(() -> TlsIdentity.readValid(
+                        file, folder.resolve("ec.sec1"), Instant.now().plus(Duration.ofDays(3)), ""))
                 .hasMessageContaining("expired at 2");
-        assertThatThrownBy(() -> Pem.validChain(file, Instant.EPOCH, "")).hasMessageContaining("not valid before 2");
+        assertThatThrownBy(() -> TlsIdentity.readValid(file, folder.resolve("ec.sec1"), Instant.EPOCH, ""))
+                .hasMessageContaining("not valid before 2");
     }
 
     @Test
@@ -138,7 +139,7 @@ final class PemTest {
             text.setCharAt(random.nextInt(text.length()), "AQg/-=\n é".charAt(random.nextInt(9)));
             Files.writeString(file, text);
             try {
-                Pem.privateKey(file, Pem.chain(file, "").get(0).getPublicKey(), file, "");
+                TlsIdentity.readValid(file, file, Instant.now(), "");
             } catch (BadPem e) {
                 assertThat(e).hasMessageStartingWith(file.toString()).hasMessageNotContaining("Exception");
             }

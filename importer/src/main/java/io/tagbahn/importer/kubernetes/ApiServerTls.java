@@ -6,6 +6,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.net.BadPem;
 import io.tagbahn.net.Pem;
 import io.tagbahn.net.ReloadedFiles;
+import io.tagbahn.net.TlsIdentity;
 import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,8 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** The TLS settings for the API server, which are rebuilt when a certificate or key has changed. Thread-safe. */
 final class ApiServerTls {
 
-    /** @param chain the client's certificates, if it has any */
-    private record Loaded(SSLSocketFactory sockets, List<X509Certificate> chain) {}
+    private record Loaded(SSLSocketFactory sockets, Optional<TlsIdentity> identity) {}
 
     /** @param keyPair changes only if a credential plugin supplies it */
     private record Built(Optional<Credentials.KeyPair> keyPair, ReloadedFiles<Loaded> files) {}
@@ -63,22 +63,19 @@ final class ApiServerTls {
 
     private Loaded load(Optional<Credentials.KeyPair> keyPair, Optional<Loaded> current) {
         try {
-            List<X509Certificate> chain = List.of();
+            TlsIdentity identity = null;
             KeyManager[] keys = null;
             if (keyPair.isPresent()) {
                 PemSource certificate = keyPair.get().certificate();
                 PemSource key = keyPair.get().key();
-                chain = Pem.certificates(certificate.name(), certificate.bytes());
-                if (current.isPresent()) {
-                    Pem.checkRenewal(certificate.name(), current.get().chain(), chain, Instant.now());
-                }
-                keys = Pem.keyManagers(
-                        Pem.privateKey(key.name(), key.bytes(), chain.get(0).getPublicKey(), certificate.name()),
-                        chain);
+                List<X509Certificate> chain = Pem.certificates(certificate.name(), certificate.bytes());
+                identity = TlsIdentity.of(certificate.name(), chain, key.name(), key.bytes(), Instant.now());
+                identity.checkMayReplace(current.flatMap(Loaded::identity));
+                keys = identity.keyManagers();
             }
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(keys, trust(config.authority()), null);
-            return new Loaded(context.getSocketFactory(), chain);
+            return new Loaded(context.getSocketFactory(), Optional.ofNullable(identity));
         } catch (BadPem | GeneralSecurityException | IOException e) {
             throw new InvalidArgument("--kubeconfig", "cannot use the certificates or the key: " + Causes.describe(e));
         }

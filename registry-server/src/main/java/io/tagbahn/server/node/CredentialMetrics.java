@@ -2,6 +2,7 @@
 package io.tagbahn.server.node;
 
 import io.tagbahn.model.TokenInfo;
+import io.tagbahn.net.TlsIdentity;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.edge.metrics.Metrics;
 import io.tagbahn.server.security.ClusterKeys;
@@ -33,6 +34,15 @@ final class CredentialMetrics {
                         "members",
                         seconds(keys.map(ClusterKeys::expiresAt))));
         metrics.gauges(
+                "tagbahn_certificate_lifetime_seconds",
+                "The validity period of the certificate that expires first in that chain; +Inf if the node has none.",
+                "port",
+                () -> Map.of(
+                        "clients",
+                        lifetime(access.tls().map(ReloadingTls::identity)),
+                        "members",
+                        lifetime(keys.map(ClusterKeys::identity))));
+        metrics.gauges(
                 "tagbahn_token_expiry_timestamp_seconds",
                 "When the next valid token expires, among those issued for up to a week (short) or longer"
                         + " (long); +Inf if none does.",
@@ -55,5 +65,9 @@ final class CredentialMetrics {
 
     private static double seconds(Optional<Instant> time) {
         return time.isPresent() ? time.get().getEpochSecond() : Double.POSITIVE_INFINITY;
+    }
+
+    private static double lifetime(Optional<TlsIdentity> identity) {
+        return identity.isPresent() ? identity.get().lifetime().toSeconds() : Double.POSITIVE_INFINITY;
     }
 }

@@ -2,8 +2,8 @@
 package io.tagbahn.server.security;
 
 import io.tagbahn.concurrent.Threads;
-import io.tagbahn.net.Pem;
 import io.tagbahn.net.ReloadedFiles;
+import io.tagbahn.net.TlsIdentity;
 import io.tagbahn.net.TlsProvider;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -90,7 +90,7 @@ public final class ClusterKeys implements AutoCloseable {
     private void warnOfExpiry() {
         Instant ends = expiresAt();
         Instant now = clock.instant();
-        if (now.isAfter(ends.minus(EXPIRY_NOTICE)) && now.isAfter(expiryWarnedAt.plus(Duration.ofDays(1)))) {
+        if (identity().expiresSoon(EXPIRY_NOTICE, now) && now.isAfter(expiryWarnedAt.plus(Duration.ofDays(1)))) {
             expiryWarnedAt = now;
             log.warn(
                     "the certificate of node {} expires at {}; run 'tagbahn keys rotate' before "
@@ -103,7 +103,7 @@ public final class ClusterKeys implements AutoCloseable {
     private NodeKeys read(Optional<NodeKeys> current) throws BadKeys {
         NodeKeys renewed = NodeKeys.read(directory, cluster, node);
         if (current.isPresent()) {
-            current.get().checkRenewal(directory, renewed);
+            current.get().checkRenewal(renewed);
         }
         return renewed;
     }
@@ -176,7 +176,11 @@ public final class ClusterKeys implements AutoCloseable {
 
     /** Returns when the node's certificate or one of its issuers expires. */
     public Instant expiresAt() {
-        return Pem.expiresAt(keys.current().chain());
+        return identity().expiresAt();
+    }
+
+    public TlsIdentity identity() {
+        return keys.current().identity();
     }
 
     @Override

@@ -3,19 +3,20 @@ package io.tagbahn.server.security;
 
 import io.tagbahn.net.BadPem;
 import io.tagbahn.net.Pem;
+import io.tagbahn.net.TlsIdentity;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.Line;
 import io.tagbahn.text.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.PrivateKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 import javax.net.ssl.KeyManager;
@@ -28,7 +29,7 @@ import javax.net.ssl.X509TrustManager;
  *
  * @param packets the gossip keys, primary key first
  * @param name the identity in the node's certificate
- * @param chain the node's certificate and its issuers
+ * @param identity the node's key and certificates
  * @param trust verifies the certificates of other nodes
  * @param context the TLS context for both client and server side
  * @param seeking the TLS context for a seed's public port
@@ -36,7 +37,7 @@ import javax.net.ssl.X509TrustManager;
 record NodeKeys(
         List<SecretKey> packets,
         CertifiedName name,
-        List<X509Certificate> chain,
+        TlsIdentity identity,
         X509TrustManager trust,
         SSLContext context,
         SSLContext seeking) {
@@ -55,11 +56,10 @@ record NodeKeys(
 
     NodeKeys {
         packets = List.copyOf(packets);
-        chain = List.copyOf(chain);
     }
 
     X509Certificate certificate() {
-        return chain.get(0);
+        return identity.leaf();
     }
 
     /**
@@ -78,9 +78,9 @@ record NodeKeys(
     }
 
     /** Checks that keys from the same directory may replace these. */
-    void checkRenewal(Path directory, NodeKeys renewed) throws BadKeys {
+    void checkRenewal(NodeKeys renewed) throws BadKeys {
         try {
-            Pem.checkRenewal(directory.resolve(CERTIFICATE), chain, renewed.chain(), Instant.now());
+            renewed.identity().checkMayReplace(Optional.of(identity));
         } catch (BadPem e) {
             throw new BadKeys(e);
         }
@@ -88,9 +88,8 @@ record NodeKeys(
 
     private static NodeKeys readAll(Path directory, String cluster, String node) throws BadKeys, BadPem {
         Path file = directory.resolve(CERTIFICATE);
-        List<X509Certificate> chain = Pem.validChain(file, Instant.now(), REMEDY);
-        X509Certificate own = chain.get(0);
-        CertifiedName name = CertifiedName.in(own)
+        TlsIdentity own = TlsIdentity.readValid(file, directory.resolve(PRIVATE_KEY), Instant.now(), REMEDY);
+        CertifiedName name = CertifiedName.in(own.leaf())
                 .orElseThrow(() -> new BadKeys(
                         file, "the certificate does not identify a node: it has no URI tagbahn:CLUSTER/NODE"));
         if (!name.cluster().equals(cluster)) {
@@ -99,15 +98,14 @@ record NodeKeys(
         if (!name.matches(node)) {
             throw new BadKeys(file, "is for node " + name.node().orElse("") + ", but this node is " + node);
         }
-        PrivateKey key = Pem.privateKey(directory.resolve(PRIVATE_KEY), own.getPublicKey(), file, REMEDY);
         List<SecretKey> packets = packetKeys(directory.resolve(PACKET_KEYS));
         try {
             TrustManager[] trust = Pem.trustManagers(Pem.certificates(directory.resolve(AUTHORITIES), REMEDY));
-            KeyManager[] identity = Pem.keyManagers(key, chain);
+            KeyManager[] identity = own.keyManagers();
             SSLContext context = SSLContext.getInstance("TLSv1.3");
             context.init(identity, trust, new SecureRandom());
             Pem.forgetSessions(context);
-            return new NodeKeys(packets, name, chain, (X509TrustManager) trust[0], context, SeedTls.context(identity));
+            return new NodeKeys(packets, name, own, (X509TrustManager) trust[0], context, SeedTls.context(identity));
         } catch (GeneralSecurityException | IOException e) {
             throw new BadKeys(directory, e);
         }

@@ -4,11 +4,11 @@ package io.tagbahn.server.security;
 import io.tagbahn.net.BadPem;
 import io.tagbahn.net.Pem;
 import io.tagbahn.net.ReloadedFiles;
+import io.tagbahn.net.TlsIdentity;
 import io.tagbahn.net.TlsProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.PrivateKey;
 import java.security.SecureRandom;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
@@ -52,7 +52,7 @@ public final class ReloadingTls implements TlsProvider {
     private final ReloadedFiles<Loaded> loaded;
     private Instant expiryWarnedAt = Instant.MIN;
 
-    private record Loaded(SSLContext context, SSLContext seeking, List<X509Certificate> chain, ClientTrust trust) {}
+    private record Loaded(SSLContext context, SSLContext seeking, TlsIdentity identity, ClientTrust trust) {}
 
     private ReloadingTls(TlsFiles files, Optional<ClusterKeys> keys, InstantSource clock) throws BadKeys {
         this.files = files;
@@ -82,21 +82,18 @@ public final class ReloadingTls implements TlsProvider {
 
     private Loaded readAll(Optional<Loaded> current, Instant now) throws BadKeys, BadPem {
         Path file = files.certificate();
-        List<X509Certificate> chain = Pem.validChain(file, now, REMEDY);
-        if (current.isPresent()) {
-            Pem.checkRenewal(file, current.get().chain(), chain, now);
-        }
-        PrivateKey key = Pem.privateKey(files.key(), chain.get(0).getPublicKey(), file, REMEDY);
+        TlsIdentity identity = TlsIdentity.readValid(file, files.key(), now, REMEDY);
+        identity.checkMayReplace(current.map(Loaded::identity));
         try {
             List<X509Certificate> authorities = files.clientAuthorities().isPresent()
                     ? Pem.certificates(files.clientAuthorities().get(), REMEDY)
-                    : chain; // unused: clients are not asked for a certificate
+                    : identity.chain(); // unused: clients are not asked for a certificate
             ClientTrust trust = new ClientTrust((X509TrustManager) Pem.trustManagers(authorities)[0], keys);
             SSLContext context = SSLContext.getInstance("TLS");
-            KeyManager[] own = Pem.keyManagers(key, chain);
+            KeyManager[] own = identity.keyManagers();
             context.init(own, new TrustManager[] {trust}, new SecureRandom());
             Pem.forgetSessions(context);
-            return new Loaded(context, SeedTls.context(own), chain, trust);
+            return new Loaded(context, SeedTls.context(own), identity, trust);
         } catch (GeneralSecurityException | IOException e) {
             throw new BadKeys(file, e);
         }
@@ -119,7 +116,7 @@ public final class ReloadingTls implements TlsProvider {
     private void warnOfExpiry() {
         Instant ends = expiresAt();
         Instant now = clock.instant();
-        if (now.isAfter(ends.minus(EXPIRY_NOTICE)) && now.isAfter(expiryWarnedAt.plus(Duration.ofDays(1)))) {
+        if (identity().expiresSoon(EXPIRY_NOTICE, now) && now.isAfter(expiryWarnedAt.plus(Duration.ofDays(1)))) {
             expiryWarnedAt = now;
             log.warn(
                     "a certificate in {} expires at {}; replace the file, and the node will reload it",
@@ -129,7 +126,7 @@ public final class ReloadingTls implements TlsProvider {
     }
 
     private void logLoaded(String action) {
-        X509Certificate certificate = loaded.current().chain().get(0);
+        X509Certificate certificate = identity().leaf();
         log.info(
                 "{} the TLS certificate of {} from {}, valid until {}",
                 action,
@@ -140,7 +137,11 @@ public final class ReloadingTls implements TlsProvider {
 
     /** Returns when the current certificate or one of its issuers expires. */
     public Instant expiresAt() {
-        return Pem.expiresAt(loaded.current().chain());
+        return identity().expiresAt();
+    }
+
+    public TlsIdentity identity() {
+        return loaded.current().identity();
     }
 
     /** Creates the engine for a new client connection with the current certificate. Cheap enough for an event loop. */

@@ -4,13 +4,13 @@ package io.tagbahn.router.http;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.net.BadPem;
 import io.tagbahn.net.Pem;
+import io.tagbahn.net.TlsIdentity;
 import io.tagbahn.text.Causes;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -33,21 +33,16 @@ public record ProxyTls(Optional<Identity> listener, Optional<Path> upstreamAutho
 
         private LoadedIdentity load(Optional<LoadedIdentity> current) {
             try {
-                Instant now = Instant.now();
-                List<X509Certificate> chain = Pem.validChain(certificate, now, "pass a PEM certificate");
-                if (current.isPresent()) {
-                    Pem.checkRenewal(certificate, current.get().chain(), chain, now);
-                }
-                var privateKey = Pem.privateKey(key, chain.get(0).getPublicKey(), certificate, "pass a PEM key");
-                return new LoadedIdentity(
-                        KeyCertOptions.wrap((X509KeyManager) Pem.keyManagers(privateKey, chain)[0]), chain);
+                TlsIdentity identity = TlsIdentity.readValid(certificate, key, Instant.now(), "pass a PEM file");
+                identity.checkMayReplace(current.map(LoadedIdentity::identity));
+                return new LoadedIdentity(KeyCertOptions.wrap((X509KeyManager) identity.keyManagers()[0]), identity);
             } catch (BadPem | GeneralSecurityException | IOException e) {
                 throw new InvalidArgument("TLS", Causes.describe(e));
             }
         }
     }
 
-    record LoadedIdentity(KeyCertOptions options, List<X509Certificate> chain) {}
+    record LoadedIdentity(KeyCertOptions options, TlsIdentity identity) {}
 
     /** The contents of the files. */
     record Loaded(

@@ -5,14 +5,15 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.net.Pem;
 import io.tagbahn.net.ReloadedFiles;
+import io.tagbahn.net.TlsIdentity;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,15 +44,23 @@ final class TlsReloader implements AutoCloseable {
 
     private static void registerExpiry(
             MeterRegistry meters, String listener, String peer, Supplier<Optional<ProxyTls.LoadedIdentity>> identity) {
-        Gauge.builder("tagbahn.router.certificate.expiry.timestamp.seconds", () -> expirySeconds(identity.get()))
+        Gauge.builder(
+                        "tagbahn.router.certificate.expiry.timestamp.seconds",
+                        () -> seconds(identity.get(), own -> own.expiresAt().getEpochSecond()))
                 .description(
                         "When the certificate chain for clients or for instances first expires; +Inf if there is none")
                 .tags("listener", listener, "peer", peer)
                 .register(meters);
+        Gauge.builder(
+                        "tagbahn.router.certificate.lifetime.seconds",
+                        () -> seconds(identity.get(), own -> own.lifetime().toSeconds()))
+                .description("The validity period of the certificate that expires then; +Inf if there is none")
+                .tags("listener", listener, "peer", peer)
+                .register(meters);
     }
 
-    private static double expirySeconds(Optional<ProxyTls.LoadedIdentity> identity) {
-        return identity.isPresent() ? Pem.expiresAt(identity.get().chain()).getEpochSecond() : Double.POSITIVE_INFINITY;
+    private static double seconds(Optional<ProxyTls.LoadedIdentity> loaded, ToLongFunction<TlsIdentity> value) {
+        return loaded.isPresent() ? value.applyAsLong(loaded.get().identity()) : Double.POSITIVE_INFINITY;
     }
 
     /** @param listener receives each new version of the files */

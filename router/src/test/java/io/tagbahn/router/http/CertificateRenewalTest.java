@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -46,6 +47,30 @@ final class CertificateRenewalTest {
             assertThat(fixture.metrics(router))
                     .contains(metric + "\"clients\"} " + (double) issuerExpiry.getEpochSecond())
                     .contains(metric + "\"instances\"} +Inf");
+        }
+    }
+
+    @Test
+    void clientsOfEitherRootAcceptACrossSignedChain(@TempDir Path folder) throws Exception {
+        IssuedCertificate former = IssuedCertificate.authority("former");
+        IssuedCertificate next = IssuedCertificate.authority("next");
+        IssuedCertificate issuer = former.issue("intermediate", Usage.AUTHORITY);
+        Instant now = Instant.now();
+        Instant until = now.plus(Duration.ofDays(30));
+        IssuedCertificate leaf = issuer.issue("router", Usage.SERVER, now, until);
+        Path file = leaf.write(folder.resolve("router.pem"), List.of(issuer, next.crossSign(issuer, now, until), leaf));
+        ProxyTls tls = new ProxyTls(Optional.of(new ProxyTls.Identity(file, file)), Optional.empty(), Optional.empty());
+        try (ProxyFixture fixture = new ProxyFixture(folder)) {
+            Router router =
+                    fixture.router(RouterConfig.defaults(), ProxyFixture.plain().withTls(tls));
+
+            for (IssuedCertificate root : List.of(former, next)) {
+                assertThat(subject(router.address("http"), root.write(folder.resolve("ca.pem"))))
+                        .isEqualTo("CN=router");
+            }
+            assertThat(fixture.metrics(router))
+                    .contains(
+                            "tagbahn_router_certificate_lifetime_seconds{listener=\"http\",peer=\"clients\"} 2592000.0");
         }
     }
 

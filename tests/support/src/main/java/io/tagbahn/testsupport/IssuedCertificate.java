@@ -17,9 +17,11 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import javax.security.auth.x500.X500Principal;
 
 /**
@@ -57,12 +59,30 @@ public final class IssuedCertificate {
 
     private final X500Principal subject;
     private final KeyPair keys;
+    private final String own;
     private final String chain;
 
     private IssuedCertificate(Optional<IssuedCertificate> issuer, String name, Usage usage, Instant from, Instant until)
             throws GeneralSecurityException {
-        this.subject = new X500Principal("CN=" + name);
-        this.keys = KeyPairGenerator.getInstance("EC").generateKeyPair();
+        this(
+                issuer,
+                new X500Principal("CN=" + name),
+                KeyPairGenerator.getInstance("EC").generateKeyPair(),
+                usage,
+                from,
+                until);
+    }
+
+    private IssuedCertificate(
+            Optional<IssuedCertificate> issuer,
+            X500Principal subject,
+            KeyPair keys,
+            Usage usage,
+            Instant from,
+            Instant until)
+            throws GeneralSecurityException {
+        this.subject = subject;
+        this.keys = keys;
         byte[] content = element(
                 SEQUENCE,
                 hex(VERSION_3),
@@ -78,8 +98,8 @@ public final class IssuedCertificate {
         signature.update(content);
         byte[] signed =
                 element(SEQUENCE, content, hex(ECDSA_WITH_SHA_256), element(BIT_STRING, new byte[1], signature.sign()));
-        this.chain =
-                pem("CERTIFICATE", signed) + issuer.map(signer -> signer.chain).orElse("");
+        this.own = pem("CERTIFICATE", signed);
+        this.chain = own + issuer.map(signer -> signer.chain).orElse("");
     }
 
     /** Creates a root CA that is valid for a year before and after now. */
@@ -99,10 +119,24 @@ public final class IssuedCertificate {
         return new IssuedCertificate(Optional.of(this), name, usage, from, until);
     }
 
+    /** Signs another certificate for the name and the key of a CA. */
+    public IssuedCertificate crossSign(IssuedCertificate authority, Instant from, Instant until)
+            throws GeneralSecurityException {
+        return new IssuedCertificate(
+                Optional.of(this), authority.subject, authority.keys, Usage.AUTHORITY, from, until);
+    }
+
     /** Writes the key and the chain to one PEM file, and returns that file. */
     public Path write(Path file) throws IOException {
         return Files.writeString(
                 file, chain + pem("PRIVATE KEY", keys.getPrivate().getEncoded()));
+    }
+
+    /** Writes this certificate's key, and exactly these certificates, to one PEM file. */
+    public Path write(Path file, List<IssuedCertificate> certificates) throws IOException {
+        String text = certificates.stream().map(each -> each.own).collect(Collectors.joining());
+        return Files.writeString(
+                file, text + pem("PRIVATE KEY", keys.getPrivate().getEncoded()));
     }
 
     private static String pem(String label, byte[] der) {

@@ -6,6 +6,7 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.net.BadPem;
 import io.tagbahn.net.Pem;
 import io.tagbahn.net.ReloadedFiles;
+import io.tagbahn.net.TlsIdentity;
 import io.tagbahn.net.TlsProvider;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,8 +37,7 @@ public final class NodeTls {
     private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
     private static final String REMEDY = "specify the PEM file of the CA that signed the nodes' certificate";
 
-    /** @param chain the client's certificates, if it has any */
-    private record Loaded(SSLContext context, List<X509Certificate> chain) {}
+    private record Loaded(SSLContext context, Optional<TlsIdentity> identity) {}
 
     private final TlsConfig config;
     private final LongSupplier nanos;
@@ -63,11 +63,12 @@ public final class NodeTls {
     }
 
     private Loaded read(Optional<Loaded> current) throws BadPem {
-        List<X509Certificate> chain = chain(current);
+        Optional<TlsIdentity> identity = identity(current);
         try {
             SSLContext fresh = SSLContext.getInstance("TLS");
-            fresh.init(own(chain).orElse(null), trusted().orElse(null), new SecureRandom());
-            return new Loaded(fresh, chain);
+            KeyManager[] own = identity.isPresent() ? identity.get().keyManagers() : null;
+            fresh.init(own, trusted().orElse(null), new SecureRandom());
+            return new Loaded(fresh, identity);
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException("cannot create a TLS context in this JVM", e);
         }
@@ -82,28 +83,18 @@ public final class NodeTls {
                 Pem.trustManagers(Pem.certificates(config.authorities().get(), REMEDY)));
     }
 
-    private List<X509Certificate> chain(Optional<Loaded> current) throws BadPem {
-        if (config.certificate().isEmpty()) {
-            return List.of();
-        }
-        Path file = config.certificate().get();
-        reading = "tls.certificate";
-        List<X509Certificate> chain = Pem.chain(file, REMEDY);
-        if (current.isPresent()) {
-            Pem.checkRenewal(file, current.get().chain(), chain, Instant.now());
-        }
-        return chain;
-    }
-
-    private Optional<KeyManager[]> own(List<X509Certificate> chain)
-            throws BadPem, GeneralSecurityException, IOException {
+    private Optional<TlsIdentity> identity(Optional<Loaded> current) throws BadPem {
         if (config.certificate().isEmpty()) {
             return Optional.empty();
         }
         Path file = config.certificate().get();
+        Path key = config.key().orElseThrow();
+        reading = "tls.certificate";
+        List<X509Certificate> chain = Pem.certificates(file, REMEDY);
         reading = "tls.key";
-        return Optional.of(Pem.keyManagers(
-                Pem.privateKey(config.key().orElseThrow(), chain.get(0).getPublicKey(), file, REMEDY), chain));
+        TlsIdentity identity = TlsIdentity.of(file, chain, key, Pem.bytes(key, REMEDY), Instant.now());
+        identity.checkMayReplace(current.flatMap(Loaded::identity));
+        return Optional.of(identity);
     }
 
     private synchronized SSLContext context() {
