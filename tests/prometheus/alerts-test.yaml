@@ -126,10 +126,15 @@ tests:
     input_series:
       - {series: 'tagbahn_certificate_expiry_timestamp_seconds{job="tagbahn",instance="n1",port="members"}', values: 1300000x40}
       - {series: 'tagbahn_certificate_expiry_timestamp_seconds{job="tagbahn",instance="n2",port="members"}', values: 1200000x40}
+      # Certificates of 30 days, with 10 and with 7 days left.
+      - {series: 'tagbahn_certificate_expiry_timestamp_seconds{job="tagbahn",instance="n3",port="members"}', values: 864000x40}
+      - {series: 'tagbahn_certificate_lifetime_seconds{job="tagbahn",instance="n3",port="members"}', values: 2592000x40}
+      - {series: 'tagbahn_certificate_expiry_timestamp_seconds{job="tagbahn",instance="n4",port="members"}', values: 604800x40}
+      - {series: 'tagbahn_certificate_lifetime_seconds{job="tagbahn",instance="n4",port="members"}', values: 2592000x40}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="TagbahnCertificateExpiring", alertstate="firing"})
         eval_time: 40m
-        exp_samples: [{labels: '{instance="n2"}', value: 1}]
+        exp_samples: [{labels: '{instance="n2"}', value: 1}, {labels: '{instance="n4"}', value: 1}]
   - interval: 1m
     input_series:
       - {series: 'tagbahn_token_expiry_timestamp_seconds{job="a-tagbahn",lifetime="short"}', values: 3000x40}
@@ -266,7 +271,12 @@ tests:
     input_series:
       - {series: 'tagbahn_router_certificate_expiry_timestamp_seconds{job="tagbahn-router",instance="r1",peer="clients"}', values: 1300000x40}
       - {series: 'tagbahn_router_certificate_expiry_timestamp_seconds{job="tagbahn-router",instance="r2",peer="clients"}', values: 1200000x40}
+      # Certificates of 30 days, with 10 and with 7 days left.
+      - {series: 'tagbahn_router_certificate_expiry_timestamp_seconds{job="tagbahn-router",instance="r3",peer="clients"}', values: 864000x40}
+      - {series: 'tagbahn_router_certificate_lifetime_seconds{job="tagbahn-router",instance="r3",peer="clients"}', values: 2592000x40}
+      - {series: 'tagbahn_router_certificate_expiry_timestamp_seconds{job="tagbahn-router",instance="r4",peer="clients"}', values: 604800x40}
+      - {series: 'tagbahn_router_certificate_lifetime_seconds{job="tagbahn-router",instance="r4",peer="clients"}', values: 2592000x40}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="TagbahnRouterCertificateExpiring", alertstate="firing"})
         eval_time: 40m
-        exp_samples: [{labels: '{instance="r2"}', value: 1}]
+        exp_samples: [{labels: '{instance="r2"}', value: 1}, {labels: '{instance="r4"}', value: 1}]

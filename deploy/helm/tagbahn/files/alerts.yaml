@@ -129,10 +129,10 @@ groups:
           description: "The log collector or the container runtime hangs or is too slow. Requests and `audit.log` are not affected."
           runbook_url: docs/reference/alerts.md#tagbahnloglinesdropped
       - alert: TagbahnCertificateExpiring
-        expr: tagbahn_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        expr: tagbahn_certificate_expiry_timestamp_seconds - time() < 14 * 86400 unless tagbahn_certificate_expiry_timestamp_seconds - time() > tagbahn_certificate_lifetime_seconds / 4
         labels: {severity: warning}
         annotations:
-          summary: "The certificate of {{ $labels.instance }} for {{ $labels.port }} expires within 14 days."
+          summary: "The certificate of {{ $labels.instance }} for {{ $labels.port }} expires within 14 days, and is in the last quarter of its lifetime."
           command: "journalctl -u tagbahn"
           description: "The certificate or one of its issuers was not renewed, or the node has rejected the new files and logged why. Replace the files; the node reloads them without a restart."
           runbook_url: docs/reference/alerts.md#tagbahncertificateexpiring
@@ -257,10 +257,10 @@ groups:
           description: "The file has an error or cannot be read. The log names the line. Correct it before you restart the router, which would not start with it."
           runbook_url: docs/reference/alerts.md#tagbahnrouterreloadfailing
       - alert: TagbahnRouterCertificateExpiring
-        expr: tagbahn_router_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        expr: tagbahn_router_certificate_expiry_timestamp_seconds - time() < 14 * 86400 unless tagbahn_router_certificate_expiry_timestamp_seconds - time() > tagbahn_router_certificate_lifetime_seconds / 4
         labels: {severity: warning}
         annotations:
-          summary: "The certificate of {{ $labels.instance }} for {{ $labels.peer }} expires within 14 days."
+          summary: "The certificate of {{ $labels.instance }} for {{ $labels.peer }} expires within 14 days, and is in the last quarter of its lifetime."
           command: "journalctl -u tagbahn-router"
           description: "The certificate or one of its issuers was not renewed, or the router has rejected the new files and logged why. Replace the files; the router reloads them without a restart."
           runbook_url: docs/reference/alerts.md#tagbahnroutercertificateexpiring
