@@ -284,6 +284,17 @@ class DnsFaultsTest {
                 .hasSize(1);
     }
 
+    @Test
+    void instancesAtOneAddressShareAnSrvRecordWithBothWeights() {
+        at.caller().register(instance("i1", "books", "10.0.0.1", 80).setWeight(5));
+        at.caller().register(instance("i2", "books", "10.0.0.1", 80));
+        at.caller().register(instance("i3", "books", "10.0.0.2", 80));
+
+        assertThat(at.dns().udp("books.service.tagbahn.", Type.SRV).answers())
+                .extracting(record -> ((SRVRecord) record).getWeight())
+                .containsExactlyInAnyOrder(105, 100);
+    }
+
     // ------------------------------------------------------------ overload
 
     @Test

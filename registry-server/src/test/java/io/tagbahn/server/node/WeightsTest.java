@@ -159,8 +159,36 @@ final class WeightsTest {
         for (String weight : List.of("0", "2")) {
             put(weightOf("stock/canary"), "{'weight':" + weight + "}");
             onEveryNode(node -> assertThat(TestingEureka.of(node).values("apps/STOCK", "weight"))
-                    .containsExactlyInAnyOrder("3", weight));
+                    .containsExactlyInAnyOrder("300", "100", weight));
         }
+
+        put(weightOf("stock/large"), "{'weight':4}");
+        onEveryNode(node -> assertThat(TestingEureka.of(node).values("apps/STOCK", "weight"))
+                .containsExactlyInAnyOrder("400", "100", "2"));
+
+        web.delete(weightOf("stock/canary"));
+        onEveryNode(node -> assertThat(TestingEureka.of(node).values("apps/STOCK", "weight"))
+                .containsExactly("4"));
+    }
+
+    @Test
+    void eurekasApplicationsThatShareAVipAreListedOnOneScale() {
+        TestingEureka eureka = TestingEureka.of(cluster.node("c"));
+        eureka.register("POST", "stable", ",'vipAddress':'delivery'");
+        eureka.register("POST", "canary", ",'vipAddress':'delivery'");
+        put(weightOf("post/canary"), "{'weight':5}");
+        eureka.register("BIKES", "bike", ",'vipAddress':'express','metadata':{'weight':'heavy'}");
+        eureka.register("VANS", "van", ",'vipAddress':'delivery,express','metadata':{'weight':'1'}");
+
+        await().untilAsserted(() -> {
+            assertThat(eureka.values("vips/delivery", "weight")).containsExactlyInAnyOrder("5", "100", "100");
+            assertThat(eureka.values("vips/express", "weight")).containsExactly("100", "100");
+        });
+
+        eureka.status("DELETE", "apps/VANS/van");
+        await().untilAsserted(() ->
+                assertThat(eureka.values("vips/express", "weight")).containsExactly("heavy"));
+        web.delete(weightOf("post/canary"));
     }
 
     private void register(String id, String service, String query) {

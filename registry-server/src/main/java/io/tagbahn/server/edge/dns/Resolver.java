@@ -28,14 +28,12 @@ import io.tagbahn.server.store.InstanceView;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -341,21 +339,21 @@ final class Resolver {
         return AtPort.numberOf(instance, target.port());
     }
 
-    private record Service(Host host, int port, int weight) {}
+    private record Service(Host host, int port) {}
 
     private List<RecordData> services(Collection<Instance> instances, Target.Instances target, int max) {
         Map<Service, Integer> weights = new LinkedHashMap<>();
-        Set<Service> places = new HashSet<>();
         for (Instance instance : instances) {
             OptionalInt port = port(instance, target);
-            // Two instances with the same host and port would produce duplicate or conflicting records.
-            if (port.isPresent() && places.add(new Service(instance.host(), port.getAsInt(), 0))) {
-                weights.put(new Service(instance.host(), port.getAsInt(), instance.weight()), instance.weight());
+            // Instances with the same host and port share a record, because two would be duplicates or conflict.
+            if (port.isPresent()) {
+                weights.merge(new Service(instance.host(), port.getAsInt()), instance.weight(), Resolver::sum);
             }
         }
         List<RecordData> contents = new ArrayList<>();
         for (Service each : WeightedShuffle.of(weights, max, random)) {
-            contents.add(RecordData.service(each.weight(), each.port(), each.host(), zone));
+            int weight = Math.min(Instance.WEIGHT_MAX, weights.getOrDefault(each, 0));
+            contents.add(RecordData.service(weight, each.port(), each.host(), zone));
         }
         return contents;
     }

@@ -7,7 +7,6 @@ import io.tagbahn.server.edge.eureka.EurekaInstance.Action;
 import io.tagbahn.server.service.gateway.MirroredInstance;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -60,11 +59,7 @@ final class EurekaIndex {
 
     private final Map<String, Integer> appSizes = new ConcurrentHashMap<>();
 
-    /** The number of weighted instances in each application that has any. */
-    private final Map<String, Integer> weightedCounts = new HashMap<>();
-
-    /** The same for the instances whose own metadata has a weight. */
-    private final Map<String, Integer> ownScaleCounts = new HashMap<>();
+    private final EurekaWeights weights = new EurekaWeights();
 
     /** Oldest first. */
     private final Map<Key, Change> log = new LinkedHashMap<>();
@@ -91,14 +86,9 @@ final class EurekaIndex {
         long nowNanos = ticker.getAsLong();
         expire(nowNanos);
         Set<String> addedOrGoneApps = new HashSet<>();
-        Set<String> reweightedApps = new HashSet<>();
         ObjIntConsumer<MirroredInstance> count = (each, by) -> {
-            resize(appSizes, EurekaInstance.appOf(each), by, addedOrGoneApps);
-            if (EurekaInstance.isWeighted(each)) {
-                resize(weightedCounts, EurekaInstance.appOf(each), by, reweightedApps);
-            } else if (EurekaInstance.hasOwnScale(each)) {
-                resize(ownScaleCounts, EurekaInstance.appOf(each), by, reweightedApps);
-            }
+            resize(EurekaInstance.appOf(each), by, addedOrGoneApps);
+            weights.count(each, by);
         };
         for (MirroredInstance each : updated) {
             count.accept(each, 1);
@@ -111,6 +101,7 @@ final class EurekaIndex {
                 record(old, Action.DELETED, nowNanos);
             }
         }
+        boolean scalesChanged = weights.update();
         updated.forEach(each -> put(each, nowNanos));
         if (!addedOrGoneApps.isEmpty()) {
             // An application's name hides the concept of that name.
@@ -121,9 +112,9 @@ final class EurekaIndex {
                     .toList()
                     .forEach(each -> put(each, nowNanos));
         }
-        if (!reweightedApps.isEmpty()) {
+        if (scalesChanged) {
             instances.values().stream()
-                    .filter(each -> reweightedApps.contains(each.app()))
+                    .filter(each -> each.isScaled() != weights.isScaled(each.app()))
                     .toList()
                     .forEach(each -> put(each.mirrored(), nowNanos));
         }
@@ -131,18 +122,18 @@ final class EurekaIndex {
         logChanged();
     }
 
-    private static void resize(Map<String, Integer> sizes, String app, int by, Set<String> addedOrGoneApps) {
-        int before = sizes.getOrDefault(app, 0);
-        sizes.put(app, before + by);
-        if (sizes.remove(app, 0) || before == 0) {
+    private void resize(String app, int by, Set<String> addedOrGoneApps) {
+        int before = appSizes.getOrDefault(app, 0);
+        appSizes.put(app, before + by);
+        if (appSizes.remove(app, 0) || before == 0) {
             addedOrGoneApps.add(app);
         }
     }
 
     private void put(MirroredInstance mirrored, long nowNanos) {
         String app = EurekaInstance.appOf(mirrored);
-        EurekaInstance instance = EurekaInstance.of(mirrored, appSizes::containsKey)
-                .withWeightedPeers(weightedCounts.containsKey(app) && !ownScaleCounts.containsKey(app));
+        EurekaInstance instance =
+                EurekaInstance.of(mirrored, appSizes::containsKey).withScaled(weights.isScaled(app));
         EurekaInstance old = instances.put(instance.instance().id(), instance);
         if (old == null) {
             record(instance, Action.ADDED, nowNanos);

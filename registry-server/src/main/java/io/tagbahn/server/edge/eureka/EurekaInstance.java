@@ -20,12 +20,9 @@ import java.util.stream.Stream;
  *
  * @param app the service name in upper case
  * @param conceptVips the short names of its concepts, except those that are the name of an application
- * @param hasWeightedPeers whether any instance of the application {@linkplain #isWeighted is weighted}, and none {@linkplain #hasOwnScale has its own scale}
+ * @param isScaled whether its weight is listed on the registry's scale; see {@link EurekaWeights}
  */
-record EurekaInstance(MirroredInstance mirrored, String app, List<String> conceptVips, boolean hasWeightedPeers) {
-
-    /** The metadata key that Spring's weighted load balancer reads. */
-    private static final String WEIGHT = "weight";
+record EurekaInstance(MirroredInstance mirrored, String app, List<String> conceptVips, boolean isScaled) {
 
     /** What a delta says has happened to an instance. Other responses say ADDED. */
     enum Action {
@@ -44,20 +41,8 @@ record EurekaInstance(MirroredInstance mirrored, String app, List<String> concep
                 false);
     }
 
-    EurekaInstance withWeightedPeers(boolean hasAny) {
-        return new EurekaInstance(mirrored, app, conceptVips, hasAny);
-    }
-
-    /** Returns true if the instance has an operator's weight, or one of its own other than the default. */
-    static boolean isWeighted(MirroredInstance mirrored) {
-        RegistrationView view = mirrored.registration();
-        return view.operatorWeight().isSet() || view.weight() != Instance.WEIGHT_DEFAULT;
-    }
-
-    /** Returns true if the instance's metadata sets its share. Peers without that key then count as 1, and must keep doing so. */
-    static boolean hasOwnScale(MirroredInstance mirrored) {
-        return !isWeighted(mirrored)
-                && mirrored.registration().instance().metadata().containsKey(WEIGHT);
+    EurekaInstance withScaled(boolean scaled) {
+        return new EurekaInstance(mirrored, app, conceptVips, scaled);
     }
 
     static String appOf(MirroredInstance mirrored) {
@@ -74,7 +59,7 @@ record EurekaInstance(MirroredInstance mirrored, String app, List<String> concep
         return viewer.limitedToken().isEmpty()
                 ? Optional.of(this)
                 : viewer.visible(mirrored, EurekaKeys.PREFIX)
-                        .map(visible -> of(visible, isApp).withWeightedPeers(hasWeightedPeers));
+                        .map(visible -> of(visible, isApp).withScaled(isScaled));
     }
 
     RegistrationView registration() {
@@ -265,13 +250,8 @@ record EurekaInstance(MirroredInstance mirrored, String app, List<String> concep
             // Spring's load balancer prefers zones by this key.
             instance().locality().zone().ifPresent(zone -> metadata.putIfAbsent(EurekaRegistration.ZONE, zone));
         }
-        String weight = Integer.toString(registration().weight());
-        if (isWeighted(mirrored)) {
-            metadata.put(WEIGHT, weight);
-        } else if (hasWeightedPeers) {
-            // Spring takes a missing weight as 1, so a canary of weight 5 would otherwise get most of the calls.
-            metadata.putIfAbsent(WEIGHT, weight);
-        }
+        EurekaWeights.listed(registration(), isScaled)
+                .ifPresent(weight -> metadata.put(EurekaWeights.KEY, Long.toString(weight)));
         return new Element.Entries(metadata);
     }
 }
