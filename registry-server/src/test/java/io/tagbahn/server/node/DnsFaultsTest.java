@@ -7,7 +7,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.server.node.TestingDns.Answer;
 import io.tagbahn.thrift.Instance;
+import java.io.DataInputStream;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -310,5 +313,28 @@ class DnsFaultsTest {
         Map<String, Long> counts = at.node().counters().join();
         assertThat(counts.get("admission.over-quota.normal")).isEqualTo(1);
         assertThat(counts.get("admission.admitted.normal")).isPositive();
+    }
+
+    /** As glibc does, this asks for both types from one socket, and repeats both over TCP after a truncated response. */
+    @Test
+    void queriesOfOneResolutionAreAdmittedOrRefusedTogether() throws IOException {
+        at.restart(Map.of("admission.mode", "enforce", "quota.calls-per-second", "1", "quota.burst", "1"));
+        for (int i = 0; i < 40; i++) {
+            at.caller().register(instance("i" + i, "books", "10.0.0." + (i + 1), 80));
+        }
+        Message v4 = at.dns().query("books.service.tagbahn.", Type.A);
+        Message v6 = at.dns().query("books.service.tagbahn.", Type.AAAA);
+
+        assertThat(at.dns().udp(v4).isTruncated()).isTrue();
+        assertThat(at.dns().udpOnce(v6).isForLater()).isFalse();
+        try (Socket socket = at.dns().connect()) {
+            for (Message query : List.of(v4, v6)) {
+                socket.getOutputStream().write(TestingDns.framed(query.toWire()));
+                assertThat(TestingDns.read(new DataInputStream(socket.getInputStream()))
+                                .isForLater())
+                        .isFalse();
+            }
+        }
+        await().until(() -> at.dns().tcpOnce(v4).isForLater());
     }
 }

@@ -11,8 +11,8 @@ import java.util.Map;
 /**
  * Makes an empty AAAA response fail if the A query before it has failed. Confined to one thread.
  *
- * <p>glibc sends both queries from one socket, and tries another server only if both fail. If a node shed only the first one,
- * or became ready between the two, glibc would report that the name has no address.
+ * <p>glibc sends both queries from one socket, and tries another server only if both fail. If a node became ready
+ * between the two, glibc would report that the name has no address.
  */
 final class AddressQueryPairs {
 

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -45,6 +46,7 @@ final class Responder {
     private final DnsCounts counts;
     private final ByteBuffer scratch = ByteBuffer.allocate(TCP_BYTES_MAX);
     private final AddressQueryPairs pairs = new AddressQueryPairs();
+    private final ResolutionAdmission resolutions = new ResolutionAdmission();
     private int waiting;
 
     /** @param domains subdomains first */
@@ -91,11 +93,9 @@ final class Responder {
      */
     void respond(Query query, Sender sender, int bytesMax, Consumer<byte[]> ready) {
         long beganNanos = ticker.getAsLong();
-        Optional<DnsResponseCode> errorCode = validate(query).or(() -> shed(sender, beganNanos));
+        Optional<DnsResponseCode> errorCode =
+                validate(query).or(() -> shed(query.questions().get(0), sender, bytesMax, beganNanos));
         if (errorCode.isPresent()) {
-            if (errorCode.get().equals(DnsResponseCode.SERVFAIL)) {
-                pairs.mustFail(sender.address(), query.questions().get(0), Resolution.FAILED, beganNanos);
-            }
             ready.accept(errorResponse(query, errorCode.get(), bytesMax));
             return;
         }
@@ -120,7 +120,7 @@ final class Responder {
                     pairs.mustFail(sender.address(), query.questions().get(0), result, ticker.getAsLong());
             ready.accept(
                     error == null && !failsWithPair
-                            ? successResponse(query, domain, chain, bytesMax)
+                            ? successResponse(query, sender, domain, chain, bytesMax)
                             : errorResponse(query, DnsResponseCode.SERVFAIL, bytesMax));
         });
     }
@@ -193,8 +193,13 @@ final class Responder {
     }
 
     /** Sheds load with SERVFAIL. DNS has no code for overload, and SERVFAIL makes resolvers try another server. */
-    private Optional<DnsResponseCode> shed(Sender sender, long nowNanos) {
-        if (waiting < WAITING_MAX && admission.admits(sender.address(), sender.sinceNanos(), nowNanos)) {
+    private Optional<DnsResponseCode> shed(Question question, Sender sender, int bytesMax, long nowNanos) {
+        SocketAddress address = sender.address();
+        boolean hasRoom = waiting < WAITING_MAX;
+        BooleanSupplier decision =
+                () -> (bytesMax == TCP_BYTES_MAX && resolutions.takeRetry(address, question, nowNanos))
+                        || (hasRoom && admission.admits(address, sender.sinceNanos(), nowNanos));
+        if (resolutions.admits(address, question, nowNanos, decision) && hasRoom) {
             return Optional.empty();
         }
         counts.busy.increment();
@@ -206,7 +211,8 @@ final class Responder {
         return new Reply(scratch, query, code, bytesMax).finish(udpBytesMax);
     }
 
-    private byte[] successResponse(Query query, ServedDomain domain, List<Resolution> chain, int bytesMax) {
+    private byte[] successResponse(
+            Query query, Sender sender, ServedDomain domain, List<Resolution> chain, int bytesMax) {
         Resolution found = chain.get(0);
         Reply reply = new Reply(scratch, query, found.code(), bytesMax);
         if (found.isNegative()) {
@@ -217,6 +223,9 @@ final class Responder {
         counts.countResponse(found.code());
         if (reply.isTruncated()) {
             counts.truncated.increment();
+            if (bytesMax < TCP_BYTES_MAX) {
+                resolutions.truncated(sender.address(), query.questions().get(0), ticker.getAsLong());
+            }
         }
         return reply.finish(udpBytesMax);
     }
