@@ -6,6 +6,7 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
@@ -14,17 +15,22 @@ import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
 import io.tagbahn.model.HealthProbe;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** An HTTP health probe: sends one request and reads only the response head. */
+/** An HTTP health probe: sends one request, and passes once a successful response has ended. */
 @SuppressWarnings("FutureReturnValueIgnored") // channel failures reach the handlers
 final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
 
     private static final int LINE_BYTES_MAX = 4 << 10;
     private static final int HEAD_BYTES_MAX = 16 << 10;
+
+    /** As in Kubernetes, a longer body passes without being read to its end. */
+    private static final int BODY_BYTES_MAX = 10 << 10;
+
     /** Maximum 1xx responses before the final one. */
     private static final int INTERIM_MAX = 8;
 
@@ -33,6 +39,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
     private final ProbeInFlight probe;
     private final Consumer<ProbeInFlight> follow;
     private int interim;
+    private int bodyBytes;
     /** Whether another connection has taken over, so that the end of this one is no failure. */
     private boolean redirected;
 
@@ -68,10 +75,15 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
         }
         if (message.decoderResult().isFailure()) {
             probe.failed("not an HTTP response");
+        } else if (message instanceof HttpContent part && probe.awaitsBody()) {
+            bodyBytes += part.content().readableBytes();
+            if (part instanceof LastHttpContent || bodyBytes >= BODY_BYTES_MAX) {
+                probe.passed();
+            }
         } else if (message instanceof HttpResponse response) {
             HttpStatusClass kind = response.status().codeClass();
             if (kind == HttpStatusClass.SUCCESS) {
-                probe.passed();
+                probe.awaitBody();
             } else if (probe.options.redirects()
                     && REDIRECTS.contains(response.status().code())) {
                 redirect(context, response);
@@ -98,13 +110,15 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         if (!redirected) {
-            probe.failed("connection closed without a response");
+            probe.failed(probe.awaitsBody() ? "the response was cut off" : "connection closed without a response");
         }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (!redirected) {
+        if (probe.awaitsBody()) {
+            context.close(); // the decoder then tells whether the body was complete
+        } else if (!redirected) {
             probe.broken(cause);
         }
     }

@@ -35,6 +35,7 @@ final class ProbeInFlight {
 
     private final int redirects;
     private volatile boolean connected;
+    private volatile boolean awaitsBody;
 
     ProbeInFlight(Instance instance, Host host, ProbeOptions options) {
         HealthCheck check = instance.check().orElseThrow();
@@ -109,8 +110,20 @@ final class ProbeInFlight {
         connected = true;
     }
 
+    /** Notes that the head of a successful response has arrived. */
+    void awaitBody() {
+        awaitsBody = true;
+    }
+
+    boolean awaitsBody() {
+        return awaitsBody;
+    }
+
     /** Returns the result of a probe that runs out of time now. An accepted connection proves that the network works. */
     ProbeResult timedOut() {
+        if (awaitsBody) {
+            return ProbeResult.failed("the response did not end within " + timeoutMillis + " ms");
+        }
         return connected
                 ? ProbeResult.failed("no response within " + timeoutMillis + " ms")
                 : ProbeResult.unreachable("no connection within " + timeoutMillis + " ms");

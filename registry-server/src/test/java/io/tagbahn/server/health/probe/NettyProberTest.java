@@ -47,12 +47,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Probes real servers that respond correctly, incorrectly or not at all. */
 @Tag("slow")
 class NettyProberTest {
 
+    private static final String OK = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
     private static final ProbeTargets HERE = new ProbeTargets(List.of(), List.of(), true);
 
     private final NettyProber prober = new NettyProber(HERE, 8);
@@ -124,15 +126,46 @@ class NettyProberTest {
     @ParameterizedTest
     @ValueSource(strings = {"200 OK", "204 No Content", "299 Fine"})
     void httpPassesWithSuccess(String status) throws Exception {
-        assertThat(found(new HealthProbe.Http("/ready?full=1", ""), says("HTTP/1.1 " + status + "\r\n\r\n")))
+        assertThat(found(
+                        new HealthProbe.Http("/ready?full=1", ""),
+                        says("HTTP/1.1 " + status + "\r\nContent-Length: 0\r\n\r\n")))
                 .isEqualTo(ProbeResult.PASSED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Content-Length: 99999\r\n\r\n", "Transfer-Encoding: chunked\r\n\r\nfffff\r\n", "\r\n"})
+    void bodyThatHangsFailsUnlessItIsLong(String framing) throws Exception {
+        HealthProbe probe = new HealthProbe.Http("/", "");
+        String start = "HTTP/1.1 200 OK\r\n" + framing;
+
+        assertThat(found(probe, says(start + "{")))
+                .isEqualTo(ProbeResult.failed("the response did not end within 700 ms"));
+        assertThat(found(probe, says(start + "x".repeat(10 << 10)))).isEqualTo(ProbeResult.PASSED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Server: plain, PASSED", "Content-Length: 2, PASSED", "Content-Length: 3, FAILED"})
+    void closingTheConnectionEndsOnlyABodyWithoutALength(String header, CheckResponse.Outcome outcome)
+            throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            CompletionStage<ProbeResult> result =
+                    prober.probe(instance(new HealthProbe.Http("/", ""), "127.0.0.1", server.getLocalPort()));
+            try (Socket socket = server.accept()) {
+                socket.setSoLinger(true, 0); // a server that leaves the request unread resets the connection
+                assertThat(socket.getInputStream().read()).isEqualTo('G');
+                socket.getOutputStream()
+                        .write(("HTTP/1.0 200 OK\r\n" + header + "\r\n\r\nok").getBytes(StandardCharsets.US_ASCII));
+            }
+
+            assertThat(result.toCompletableFuture().join().outcome()).isEqualTo(outcome);
+        }
     }
 
     @Test
     void interimResponsesAreSkipped() throws Exception {
         HealthProbe probe = new HealthProbe.Http("/", "");
         String early = "HTTP/1.1 103 Early Hints\r\n\r\n";
-        assertThat(found(probe, says(early + "HTTP/1.1 200 OK\r\n\r\n"))).isEqualTo(ProbeResult.PASSED);
+        assertThat(found(probe, says(early + OK))).isEqualTo(ProbeResult.PASSED);
         assertThat(found(probe, says(early.repeat(100))).outcome()).isEqualTo(CheckResponse.Outcome.FAILED);
     }
 
@@ -196,13 +229,7 @@ class NettyProberTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "",
-                "HTTP/1.1 200 OK\r\n\r\n",
-                "\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0",
-                "\u00ff\u00ff\u00ff\u0004\0\0\0\0\0"
-            })
+    @ValueSource(strings = {"", OK, "\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0", "\u00ff\u00ff\u00ff\u0004\0\0\0\0\0"})
     void nonHttp2ServerFailsTheGrpcProbe(String answer) throws Exception {
         assertThat(found(new HealthProbe.Grpc(""), says(answer)).outcome()).isEqualTo(CheckResponse.Outcome.FAILED);
     }
@@ -215,7 +242,7 @@ class NettyProberTest {
         ServerSocketFactory servers = context.getServerSocketFactory();
         InetAddress here = InetAddress.getLoopbackAddress();
         HealthProbe http = new HealthProbe.Http("/", "");
-        int works = says(servers.createServerSocket(0, 50, here), "HTTP/1.1 200 OK\r\n\r\n");
+        int works = says(servers.createServerSocket(0, 50, here), OK);
         int fails = says(servers.createServerSocket(0, 50, here), "HTTP/1.1 503 Busy\r\n\r\n");
         assertThat(foundByTls(http, works)).isEqualTo(ProbeResult.PASSED);
         assertThat(foundByTls(http, fails)).isEqualTo(ProbeResult.failed("HTTP 503"));
@@ -249,7 +276,7 @@ class NettyProberTest {
             SSLParameters parameters = server.getSSLParameters();
             parameters.setSNIMatchers(List.of(onlyShop));
             server.setSSLParameters(parameters);
-            assertThat(foundByTls(new HealthProbe.Http("/", host), says(server, "HTTP/1.1 200 OK\r\n\r\n")))
+            assertThat(foundByTls(new HealthProbe.Http("/", host), says(server, OK)))
                     .as(host)
                     .isEqualTo(
                             host.equals("blog")
@@ -300,7 +327,7 @@ class NettyProberTest {
     void plaintextServerFailsTheTlsProbe() throws Exception {
         for (HealthProbe probe :
                 List.of(new HealthProbe.Tcp(), new HealthProbe.Http("/", ""), new HealthProbe.Grpc(""))) {
-            assertThat(foundByTls(probe, says("HTTP/1.1 200 OK\r\n\r\n")))
+            assertThat(foundByTls(probe, says(OK)))
                     .isEqualTo(ProbeResult.failed("TLS error: the port does not use TLS"));
             assertThat(foundByTls(probe, says(""))).isEqualTo(ProbeResult.failed("no response within 700 ms"));
         }
@@ -309,7 +336,7 @@ class NettyProberTest {
     @Test
     void deniedAddressIsNotProbed() throws Exception {
         try (NettyProber careful = new NettyProber(new ProbeTargets(List.of(), List.of(), false), 8)) {
-            int port = says("HTTP/1.1 200 OK\r\n\r\n");
+            int port = says(OK);
             for (String host : List.of("127.0.0.1", "localhost", "0.0.0.0", "[::ffff:127.0.0.1]", "[::1]", "[::]")) {
                 ProbeResult finding = found(careful, instance(new HealthProbe.Tcp(), host, port));
                 assertThat(finding.outcome()).as(host).isEqualTo(CheckResponse.Outcome.UNKNOWN);
