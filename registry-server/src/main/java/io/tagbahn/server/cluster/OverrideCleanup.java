@@ -4,6 +4,7 @@ package io.tagbahn.server.cluster;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.read.RecordBatch;
@@ -13,9 +14,12 @@ import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.store.Now;
 import io.tagbahn.server.store.RegistrationStore;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -29,8 +33,11 @@ import java.util.concurrent.CompletionStage;
  */
 public final class OverrideCleanup {
 
-    /** The most overrides that one eviction considers. It leaves a choice for each of many concurrent writes. */
-    private static final int CANDIDATES_MAX = 256;
+    /** The number of instances that an eviction looks up at a time. It leaves a choice for each of many concurrent writes. */
+    private static final int CANDIDATES_MAX = 64;
+
+    /** A pull of sightings moves all overrides, so it serves the evictions of this long for each override. */
+    private static final Duration SIGHTINGS_REUSE = Duration.ofMillis(5);
 
     private final ClusterContext context;
     private final OverrideRepair repair;
@@ -39,9 +46,16 @@ public final class OverrideCleanup {
     @GuardedBy("this")
     private CompletableFuture<Void> sightings = CompletableFuture.completedFuture(null);
 
+    @GuardedBy("this")
+    private long pulledNanos;
+
+    /** The number of overrides that the last eviction found. */
+    private volatile int overrideCount;
+
     OverrideCleanup(ClusterContext context, OverrideRepair repair) {
         this.context = context;
         this.repair = repair;
+        this.pulledNanos = context.nowNanos();
     }
 
     /** Clears the parts of an override that are in effect. Never fails: anti-entropy reaches the nodes that do not respond. */
@@ -53,17 +67,15 @@ public final class OverrideCleanup {
                 .toList());
     }
 
-    /** Clears the override whose instance has been gone the longest, and returns its id. Returns empty if no instance has certainly gone. */
+    /** Clears the override of an instance that has gone, and returns its id. Returns empty if no instance has certainly gone. */
     public CompletionStage<Optional<InstanceId>> evict(Namespace namespace, long deadlineNanos) {
         if (!context.quorum().isReachable()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return pullSightings()
-                .thenCompose(done ->
-                        context.local().write(deadlineNanos, (store, now) -> longestAbsent(store, namespace, now)))
-                .thenCompose(candidates -> departed(candidates, deadlineNanos))
-                .thenCompose(departed ->
-                        context.local().write(deadlineNanos, (store, now) -> clearFirst(store, departed, now)))
+                .thenCompose(
+                        done -> context.local().write(deadlineNanos, (store, now) -> candidates(store, namespace, now)))
+                .thenCompose(candidates -> clearFirstDeparted(candidates, deadlineNanos))
                 .thenCompose(evicted -> evicted.isEmpty()
                         ? CompletableFuture.completedFuture(Optional.empty())
                         : clear(evicted.get().id(), evicted.get().override(), deadlineNanos)
@@ -76,10 +88,12 @@ public final class OverrideCleanup {
 
         CompletableFuture<Void> next = new CompletableFuture<>();
         synchronized (this) {
-            if (view.memberCount() <= view.homesWanted() || !sightings.isDone()) {
+            boolean isRecent = context.nowNanos() - pulledNanos < overrideCount * SIGHTINGS_REUSE.toNanos();
+            if (view.memberCount() <= view.homesWanted() || isRecent || !sightings.isDone()) {
                 return sightings;
             }
             sightings = next;
+            pulledNanos = context.nowNanos();
         }
         Futures.all(context.replicas(view).stream()
                         .filter(node -> !node.id().equals(view.self()) && !node.isStalled())
@@ -89,14 +103,38 @@ public final class OverrideCleanup {
         return next;
     }
 
-    private static List<OverrideCopy> longestAbsent(RegistrationStore store, Namespace namespace, Now now) {
+    /**
+     * Returns overrides in the order of eviction. A host that is out of service is expected back, so it comes last. The service with
+     * the most overrides comes first, so that its churn does not displace those of others.
+     */
+    private List<OverrideCopy> candidates(RegistrationStore store, Namespace namespace, Now now) {
         List<OverrideCopy> all = new ArrayList<>();
         store.overrides().visit(namespace, Optional.empty(), now, all::add);
+        all.removeIf(copy -> !copy.override().isInEffect());
+        overrideCount = all.size();
+        Map<String, Integer> counts = new HashMap<>();
+        all.forEach(copy -> counts.merge(copy.override().latestService(), 1, Integer::sum));
         return all.stream()
-                .filter(copy -> copy.override().isInEffect() && !store.contains(copy.id()))
-                .sorted(Comparator.comparingLong(OverrideCopy::absentMillis).reversed())
-                .limit(CANDIDATES_MAX)
+                .filter(copy -> !store.contains(copy.id()))
+                .sorted(Comparator.comparing(
+                                (OverrideCopy copy) -> copy.override().status() != InstanceStatus.OUT_OF_SERVICE)
+                        .thenComparingInt(
+                                copy -> counts.getOrDefault(copy.override().latestService(), 0))
+                        .thenComparingLong(OverrideCopy::absentMillis)
+                        .reversed())
                 .toList();
+    }
+
+    /** Any number of the candidates may still be registered on other nodes. */
+    private CompletionStage<Optional<OverrideCopy>> clearFirstDeparted(
+            List<OverrideCopy> candidates, long deadlineNanos) {
+        int count = Math.min(CANDIDATES_MAX, candidates.size());
+        return departed(candidates.subList(0, count), deadlineNanos)
+                .thenCompose(departed ->
+                        context.local().write(deadlineNanos, (store, now) -> clearFirst(store, departed, now)))
+                .thenCompose(cleared -> cleared.isPresent() || count == candidates.size()
+                        ? CompletableFuture.completedFuture(cleared)
+                        : clearFirstDeparted(candidates.subList(count, candidates.size()), deadlineNanos));
     }
 
     private CompletionStage<List<OverrideCopy>> departed(List<OverrideCopy> candidates, long deadlineNanos) {

@@ -254,6 +254,25 @@ final class WeightsTest {
                 .containsExactly("pod-1", "pod-3", "pod-5", "pod-6", "pod-7", "pod-8"));
     }
 
+    @Test
+    void podsThatComeAndGoEvictNoOverrideOfAnotherService() {
+        put("/v1/namespaces/teams", "{}");
+        List.of("db-1", "db-2", "db-3").forEach(id -> overrideAndStop(id, "db", "OUT_OF_SERVICE"));
+        overrideAndStop("mail-1", "mail", "DRAINING");
+
+        IntStream.range(0, 6).forEach(pod -> overrideAndStop("pod-" + pod, "jobs", "DRAINING"));
+
+        assertThat(web.get("/v1/overrides?ns=teams").json().findValuesAsText("id"))
+                .hasSize(6)
+                .contains("db-1", "db-2", "db-3", "mail-1");
+    }
+
+    private void overrideAndStop(String id, String service, String status) {
+        register(id, service, "?ns=teams");
+        put("/v1/instances/" + id + "/status?ns=teams", "{'status':'" + status + "'}");
+        web.delete("/v1/instances/" + id + "?ns=teams");
+    }
+
     private static int drain(int pod) {
         return web.put("/v1/instances/pod-" + pod + "/status?ns=pods", "{'status':'DRAINING'}")
                 .status();

@@ -31,7 +31,7 @@ public final class LimitSettings {
             10_000,
             1,
             1_000_000,
-            "Instances with a status or weight override in one namespace. At the limit, the instance that has been gone the longest loses its override.");
+            "Instances with a status or weight override in one namespace. At the limit, a departed instance of the service with the most overrides loses its own. Instances that are out of service come last.");
 
     public static final Setting<Integer> TAGS_PER_QUERY =
             Setting.count("limits.tags-per-query", 10_000, 1, 1_000_000, "Tags in one `tagDiscover`.");
