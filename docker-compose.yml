@@ -23,6 +23,16 @@ x-service: &service
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
 
+# Succeeds if any of the nodes ($2 and on) answers a GET of the path ($1) with 200. The image has no curl, and a tagbahn
+# command would start a JVM for each check.
+x-http-check: &http-check |
+  for node in "$${@:2}"; do
+    exec 3<>"/dev/tcp/$$node/8500" &&
+      printf 'GET %s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n' "$$1" >&3 &&
+      read -r -t 3 _ status _ <&3 && [ "$$status" = 200 ] && exit 0
+  done
+  exit 1
+
 x-node: &node
   <<: *service
   mem_limit: 512m
@@ -30,7 +40,7 @@ x-node: &node
   stop_grace_period: 45s
   healthcheck:
     # Exits with 0 once the node has joined and copied its share of the data.
-    test: ["CMD", "tagbahn", "node", "--registry", "127.0.0.1:21300", "--timeout", "3s"]
+    test: [CMD, bash, -c, *http-check, check, /health/ready, 127.0.0.1]
     interval: 10s
     timeout: 10s
     retries: 3
@@ -165,7 +175,7 @@ services:
     healthcheck:
       <<: *lookup-check
       # Exits with 0 if an instance is found.
-      test: ["CMD", "tagbahn", "discover", "--name", "books", "--timeout", "3s"]
+      test: [CMD, bash, -c, *http-check, check, /v1/services/books/instances, node-1, node-2, node-3]
 
   films:
     <<: *registrar
@@ -179,7 +189,7 @@ services:
       - "--tag=:Filme :temUmGenero :Terror"
     healthcheck:
       <<: *lookup-check
-      test: ["CMD", "tagbahn", "discover", "--name", "films", "--timeout", "3s"]
+      test: [CMD, bash, -c, *http-check, check, /v1/services/films/instances, node-1, node-2, node-3]
 
   paintings:
     <<: *registrar
@@ -193,7 +203,7 @@ services:
     volumes: ["./examples/paintings.ttl:/etc/paintings.ttl:ro,z"]
     healthcheck:
       <<: *lookup-check
-      test: ["CMD", "tagbahn", "discover", "--name", "paintings", "--timeout", "3s"]
+      test: [CMD, bash, -c, *http-check, check, /v1/services/paintings/instances, node-1, node-2, node-3]
 
   router:
     <<: *service

@@ -62,7 +62,8 @@ class Processes:
                 self.start(name, on_exit)
             for name in names:
                 if check := self.services[name].get("healthcheck"):
-                    eventually(lambda name=name, check=check: self.execute(name, *check["test"][1:]))
+                    command = [self.addresses.get(word, word) for word in check["test"][1:]]
+                    eventually(lambda name=name, command=command: self.execute(name, *command))
             order.done(*names)
 
     def start(self, name, on_exit):

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -119,16 +118,6 @@ final class ContainerFiles {
             List<String> test = new Service(map("healthcheck")).list("test");
             assertThat(test.get(0)).isEqualTo("CMD");
             return test.subList(1, test.size());
-        }
-
-        /** The service's main command and its health check command. */
-        Stream<List<String>> commands() {
-            if (!keys().containsKey("healthcheck")) {
-                return Stream.of(list("command"));
-            }
-            List<String> check = healthcheck();
-            assertThat(check.get(0)).isEqualTo(execForm("ENTRYPOINT").get(0));
-            return Stream.of(list("command"), check.subList(1, check.size()));
         }
     }
 }

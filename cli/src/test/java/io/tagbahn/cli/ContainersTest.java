@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +34,7 @@ final class ContainersTest {
 
     static Stream<List<String>> commands() {
         return Stream.concat(
-                Stream.of(ContainerFiles.execForm("CMD")), ownServices().flatMap(Service::commands));
+                Stream.of(ContainerFiles.execForm("CMD")), ownServices().map(service -> service.list("command")));
     }
 
     /** All services but the sample backend, which is a stock web server. */
@@ -159,7 +160,24 @@ final class ContainersTest {
     }
 
     @Test
-    void sampleHealthCheckFindsTheSampleRegistration(@TempDir Path data) {
+    void noHealthCheckStartsAJvm() {
+        assertThat(ownServices().filter(service -> service.keys().containsKey("healthcheck")))
+                .hasSize(6)
+                .allSatisfy(service -> assertThat(service.healthcheck()).noneMatch(word -> word.contains("tagbahn")));
+    }
+
+    /** Runs a service's health check against a node. The first address that it tries refuses the connection. */
+    private static int check(Service service, TestingNode node) throws Exception {
+        List<String> command = service.healthcheck().stream()
+                .map(word -> word.replace("$$", "$").replace("/8500", "/" + node.httpPort()))
+                .map(word -> word.replace("node-1", "127.0.0.2").replaceAll("node-\\d", "127.0.0.1"))
+                .toList();
+        return new ProcessBuilder(command).start().waitFor();
+    }
+
+    @Tag("slow") // needs bash
+    @Test
+    void sampleHealthCheckFindsTheSampleRegistration(@TempDir Path data) throws Exception {
         Service sample = requireNonNull(ContainerFiles.services().get("sample"));
         String registry = String.valueOf(sample.map("environment").get(RegistryOptions.VARIABLE));
         assertThat(Stream.of(registry.split(",", -1))
@@ -172,16 +190,12 @@ final class ContainersTest {
                 .allSatisfy(
                         (name, condition) -> assertThat(condition).isEqualTo(Map.of("condition", "service_healthy")));
         try (TestingNode node = TestingNode.start(data)) {
-            List<String> check = sample.healthcheck();
-            List<String> ask = check.subList(1, check.size());
-            assertThat(TestingRun.at(node, ask.toArray(String[]::new)).exitCode())
-                    .isEqualTo(1);
+            assertThat(check(sample, node)).isEqualTo(1);
             List<String> once = new ArrayList<>(sample.list("command"));
             once.add("--once");
             Outcome registered = TestingRun.at(node, once.toArray(String[]::new));
             assertThat(registered.exitCode()).as(registered.err()).isZero();
-            assertThat(TestingRun.at(node, ask.toArray(String[]::new)).exitCode())
-                    .isZero();
+            assertThat(check(sample, node)).isZero();
         }
     }
 }
