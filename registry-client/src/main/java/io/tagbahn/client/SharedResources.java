@@ -138,7 +138,12 @@ final class SharedResources implements AutoCloseable {
                 address,
                 connection(address, pace),
                 new ThriftPolls(
-                        () -> connection(address, pace), config.connection().callsPendingMax(), pace, timer, nanos));
+                        () -> connection(address, pace),
+                        config.connection().callsPendingMax(),
+                        pace,
+                        timer,
+                        nanos,
+                        random));
     }
 
     /** Creates a connection that opens on the first call. */

@@ -5,6 +5,7 @@ import io.tagbahn.model.RegistryException;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,7 +51,9 @@ final class HeartbeatPublisher implements SmartLifecycle {
         threads.setDaemon(true);
         ScheduledExecutorService started = Executors.newSingleThreadScheduledExecutor(threads);
         thread = started;
-        started.scheduleWithFixedDelay(this::tick, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
+        // A random start, so that applications that have started together list the services at different times.
+        long firstMillis = ThreadLocalRandom.current().nextLong(interval.toMillis() / 2, interval.toMillis() + 1);
+        started.scheduleWithFixedDelay(this::tick, firstMillis, interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void tick() {

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import org.springframework.beans.factory.ObjectProvider;
 
 /**
@@ -53,7 +54,11 @@ final class RegistryHealth implements AutoCloseable {
         }
         registry.statusAsync().whenComplete((node, error) -> {
             connection = error == null ? new Report("UP", Map.of("node", node.id())) : unknown(Causes.reason(error));
-            registry.after(interval, this::probe);
+            // Jitter, so that applications that have started together drift apart.
+            registry.after(
+                    interval.multipliedBy(ThreadLocalRandom.current().nextInt(80, 101))
+                            .dividedBy(100),
+                    this::probe);
         });
     }
 

@@ -53,8 +53,7 @@ public final class Caller implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Caller.class);
     private static final Duration SWEEP = Duration.ofSeconds(1);
-    private static final RandomGenerator RANDOM =
-            () -> ThreadLocalRandom.current().nextLong();
+    static final RandomGenerator RANDOM = () -> ThreadLocalRandom.current().nextLong();
 
     private final CallerContext context;
     private final HostFeed feed;

@@ -6,6 +6,7 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryInventory;
 import io.tagbahn.client.Watches;
 import io.tagbahn.concurrent.Futures;
+import io.tagbahn.concurrent.Jitter;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
@@ -136,7 +137,7 @@ final class MissingInstances {
                 missingSinceNanos.clear();
             }
         }
-        registry.after(POLL, this::poll);
+        registry.after(Jitter.shorten(POLL, Caller.RANDOM), this::poll);
         if (!stillMissing.isEmpty()) {
             onWithdrawn.accept(stillMissing);
         }

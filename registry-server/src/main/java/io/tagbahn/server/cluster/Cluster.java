@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster;
 
+import io.tagbahn.concurrent.Jitter;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
@@ -141,7 +142,8 @@ public final class Cluster implements AutoCloseable {
         this.hybridClock = () -> Instant.ofEpochMilli(local.clock().millis(now.get()));
         this.replica = new InProcessReplica(self, local, ownership, logServer, listings, config.copyBytesMax());
         this.peers = new Replicas(replica, connections);
-        this.context = new ClusterContext(ownership, local, peers, config, timer, ticker);
+        this.context =
+                new ClusterContext(ownership, local, peers, config, timer, ticker, new Jitter(random.nextLong()));
         CopyTransfer transfer = new CopyTransfer(config.copyBytesMax());
         this.coordinator = new WriteCoordinator(context, hints, transfer, hybridClock);
         this.overrides = new OverrideRepair(context, now);
@@ -435,6 +437,10 @@ public final class Cluster implements AutoCloseable {
                 .sync()
                 .pullFromMajority()
                 .thenApply(done -> context.local().findOverride(id));
+    }
+
+    public Jitter jitter() {
+        return context.jitter();
     }
 
     public OverrideCleanup overrideCleanup() {

@@ -52,7 +52,7 @@ public record CatalogPages(
         }
         return known.get().after().isPresent()
                 ? page(known.get().position(), known.get().after(), limit)
-                : changes(known.get().position(), limit, view.limitWait(wait));
+                : changes(known.get().position(), limit, wait);
     }
 
     /** The keys of all namespaces are for this node's index of names, which lookups also need while results are marked. */

@@ -30,7 +30,7 @@ public record CatalogView(boolean allowsPartial, Predicate<String> isVisible, lo
         return filterVersion != 0;
     }
 
-    Duration limitWait(Duration wait) {
+    public Duration limitWait(Duration wait) {
         return isFiltered() && wait.compareTo(FILTERED_WAIT_MAX) > 0 ? FILTERED_WAIT_MAX : wait;
     }
 

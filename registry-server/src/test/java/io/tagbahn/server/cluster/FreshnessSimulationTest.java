@@ -359,6 +359,7 @@ final class FreshnessSimulationTest {
         var parked = shop.at("n0").get("/v1/" + blocking + "&consistent", shop.operator.withNamespace(BLUE));
         shop.cluster.run(MOMENT);
         shop.cluster.kill("n1");
+        long killedNanos = shop.cluster.nowNanos();
 
         for (String query : List.of("?consistent", "?leader", "?max_stale=2s")) {
             assertThatThrownBy(() -> consul(shop, health + query)).hasCauseInstanceOf(NotReady.class);
@@ -367,8 +368,9 @@ final class FreshnessSimulationTest {
         for (String path : Arrays.asList(blocking, health, health + "?stale", health + "?max_stale=1h")) {
             WebResponse stale = consul(shop, path);
             assertThat(stale.headers()).containsEntry("X-Consul-KnownLeader", "false");
+            long sinceMillis = (shop.cluster.nowNanos() - killedNanos) / SimulatedCluster.MILLI;
             assertThat(Long.valueOf(stale.headers().get("X-Consul-LastContact")))
-                    .isBetween(49_000L, 70_000L);
+                    .isBetween(sinceMillis, sinceMillis + 10_000);
         }
         assertThatThrownBy(() -> shop.await(parked)).hasMessageContaining("only 1 of 3 nodes");
         assertThat(consul(shop, "agent/services").status()).isEqualTo(200);

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A watch follows the mark and the total of its result, also while the instances stay the same. */
 final class WatchMarksSimulationTest {
 
-    private static final Optional<Duration> WAIT = Optional.of(Duration.ofSeconds(15));
+    private static final Optional<Duration> WAIT = Optional.of(Duration.ofSeconds(30));
     private static final CallContext CALLER = CallContext.NONE;
 
     enum Kind {

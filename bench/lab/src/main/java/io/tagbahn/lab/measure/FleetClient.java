@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.lab.measure;
 
+import io.tagbahn.concurrent.Jitter;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.thrift.Discovery;
@@ -21,6 +22,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -235,7 +237,10 @@ final class FleetClient {
                 connection.ping();
             }
         }
-        after(current().pace.interval().toMillis(), this::ping);
+        after(
+                Jitter.shorten(current().pace.interval(), ThreadLocalRandom.current())
+                        .toMillis(),
+                this::ping);
     }
 
     private void returnToFavourite() {

@@ -58,7 +58,7 @@ final class Withdrawals {
             return;
         }
         if (waiting.isEmpty()) {
-            polling.after(INTERVAL, this::send);
+            polling.afterAbout(INTERVAL, this::send);
         }
         waiting.put(request, missing);
     }

@@ -266,7 +266,7 @@ public final class CatalogMirror {
         log.debug("cannot update the copy of the tags: {}", error.getMessage());
         int earlier = failures++;
         return isTooLarge || Failures.isNotAllowed(error)
-                ? next -> polling.after(DENIED_PAUSE, next)
+                ? next -> polling.afterAbout(DENIED_PAUSE, next)
                 : next -> polling.afterBackoff(earlier, next);
     }
 

@@ -161,8 +161,9 @@ final class NamespaceCopy implements NamespaceTags.Listener {
                         (records, error) ->
                                 settle(askedNanos, error == null ? records : new HostRecords(List.of(), ids)),
                         tags.thread())
-                .whenComplete(
-                        (records, error) -> tags.client().polling().after(error == null ? RECHECK : RETRY_DELAY, () -> {
+                .whenComplete((records, error) -> tags.client()
+                        .polling()
+                        .afterAbout(error == null ? RECHECK : RETRY_DELAY, () -> {
                             isChecking = false;
                             departureCheck.request();
                         }));

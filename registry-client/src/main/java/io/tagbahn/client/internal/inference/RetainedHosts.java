@@ -106,8 +106,8 @@ final class RetainedHosts {
         CompletionStage<Void> reads = CompletableFuture.allOf(undecided.entrySet().stream()
                 .map(hosts -> read(data.tagsOf(hosts.getKey()), hosts.getValue()))
                 .toArray(CompletableFuture<?>[]::new));
-        reads.whenComplete(
-                (done, error) -> client.polling().after(error == null ? RECHECK : NamespaceCopy.RETRY_DELAY, () -> {
+        reads.whenComplete((done, error) -> client.polling()
+                .afterAbout(error == null ? RECHECK : NamespaceCopy.RETRY_DELAY, () -> {
                     isChecking = false;
                     checkTask.request();
                 }));

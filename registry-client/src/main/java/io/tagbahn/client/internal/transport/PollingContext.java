@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.transport;
 
+import io.tagbahn.concurrent.Jitter;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Backoff;
 import java.time.Duration;
@@ -52,6 +53,11 @@ public record PollingContext(
         };
         calls.restarts().addPoll(resume);
         return after(pauseAfter(failures), resume);
+    }
+
+    /** Like {@link #after}, for periodic requests, whose interval gets jitter. */
+    public boolean afterAbout(Duration interval, Runnable call) {
+        return after(Jitter.shorten(interval, random), call);
     }
 
     /** Schedules the next poll. Returns false if the client is closed. */

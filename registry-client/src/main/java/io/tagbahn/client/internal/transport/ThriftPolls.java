@@ -3,6 +3,7 @@ package io.tagbahn.client.internal.transport;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
+import io.tagbahn.concurrent.Jitter;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Unreachable;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 import org.apache.thrift.TBase;
 
 /**
@@ -50,6 +52,7 @@ public final class ThriftPolls {
     private final PingPace pace;
     private final Scheduler timer;
     private final LongSupplier nanos;
+    private final RandomGenerator random;
 
     @GuardedBy("this")
     private final List<Lane> lanes = new ArrayList<>();
@@ -66,12 +69,14 @@ public final class ThriftPolls {
             int callsPendingMax,
             PingPace pace,
             Scheduler timer,
-            LongSupplier nanos) {
+            LongSupplier nanos,
+            RandomGenerator random) {
         this.connect = connect;
         this.pollsPerConnectionMax = Math.max(1, callsPendingMax - 1);
         this.pace = pace;
         this.timer = timer;
         this.nanos = nanos;
+        this.random = random;
     }
 
     /** Sends a poll. Cancelling the stage gives the poll up. */
@@ -140,7 +145,7 @@ public final class ThriftPolls {
         if (!ticking) {
             ticking = true;
             try {
-                timer.after(pace.interval(), this::tick);
+                timer.after(Jitter.shorten(pace.interval(), random), this::tick);
             } catch (RejectedExecutionException e) {
                 closed = true; // the client is closed
             }

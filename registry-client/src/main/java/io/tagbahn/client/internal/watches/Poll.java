@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Fetches a value that cannot be watched at a fixed interval, and reports its changes and failures. Thread-safe. */
+/** Fetches a value that cannot be watched periodically, and reports its changes and failures. Thread-safe. */
 public final class Poll<T> {
 
     private final PollingContext polling;
@@ -92,7 +92,7 @@ public final class Poll<T> {
         if (changed) {
             listener.request();
         }
-        polling.after(interval, this::poll);
+        polling.afterAbout(interval, this::poll);
     }
 
     public void close() {

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,7 +50,7 @@ class ThriftPollsTest {
         return RpcClient.create(loops, address, RpcClientConfig.defaults(), new SplittableRandom(1));
     }
 
-    private void startPoll() {
+    private void startPoll(RandomGenerator random) {
         RpcService service = RpcService.builder()
                 .method(
                         "members",
@@ -63,7 +64,7 @@ class ThriftPollsTest {
                 .build();
         RpcServer server = RpcServer.start(
                 loops, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), service, RpcLimits.defaults());
-        new ThriftPolls(() -> new ThriftConnection(connect(server.address()), timer), 10, pace, timer, timer)
+        new ThriftPolls(() -> new ThriftConnection(connect(server.address()), timer), 10, pace, timer, timer, random)
                 .call(
                         "members",
                         new Discovery.members_args(),
@@ -73,7 +74,7 @@ class ThriftPollsTest {
 
     /** Answers the first ping after a delay, and returns the time that the second one is given. */
     private long secondDeadlineMillis(Duration delay, NodeStatus status) {
-        startPoll();
+        startPoll(() -> 0);
         timer.run(Duration.ofSeconds(1).plus(delay));
         await().until(() -> pings.size() == 1);
         assertThat(pings.get(0).deadlineMillis()).isEqualTo(1_500);
@@ -91,6 +92,15 @@ class ThriftPollsTest {
     @Test
     void nodeOfAnyReleaseThatRespondsSlowlyGetsMoreTime() {
         assertThat(secondDeadlineMillis(Duration.ofMillis(900), status())).isEqualTo(2_700);
+    }
+
+    @Test
+    void pingsComeEarlyAtRandom() {
+        startPoll(() -> -1);
+
+        timer.run(Duration.ofMillis(801));
+
+        await().until(() -> pings.size() == 1);
     }
 
     @Test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.ownership;
 
+import io.tagbahn.concurrent.Jitter;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.cluster.replica.LocalStore;
@@ -25,7 +26,8 @@ public record ClusterContext(
         Replicas peers,
         ClusterConfig config,
         Scheduler timer,
-        LongSupplier ticker) {
+        LongSupplier ticker,
+        Jitter jitter) {
 
     public ClusterView view() {
         return ownership.view();
@@ -77,11 +79,11 @@ public record ClusterContext(
         return ownership.isClosed();
     }
 
-    /** Runs a task after a delay, and then at an interval until the node stops. */
+    /** Runs a task after a delay, and then at a jittered interval until the node stops. */
     public void repeat(Duration delay, Duration interval, Runnable task) {
         timer.after(delay, () -> {
             if (!isClosed()) {
-                repeat(interval, interval, task);
+                repeat(jitter.shorten(interval), interval, task);
                 task.run();
             }
         });

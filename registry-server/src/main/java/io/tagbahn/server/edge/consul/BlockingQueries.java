@@ -366,7 +366,7 @@ final class BlockingQueries implements AutoCloseable {
                     watch,
                     Group.of(cached.version().namespaces(), request.query().topics()));
         }
-        Duration wait = request.viewer().untilExpiry(patience);
+        Duration wait = request.viewer().pollWait(patience);
         watch.parked.put(
                 request,
                 new Parked(

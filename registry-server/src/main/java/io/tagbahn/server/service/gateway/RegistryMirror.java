@@ -411,9 +411,9 @@ public final class RegistryMirror implements AutoCloseable {
             guard.whileAllowed(caller, poll);
         }
 
-        /** Shortens the wait of a long poll, so that it ends when the token expires. */
-        public Duration untilExpiry(Duration wait) {
-            return guard.untilExpiry(caller, wait);
+        /** Shortens the wait of a long poll at random, and so that it ends when the token expires. */
+        public Duration pollWait(Duration wait) {
+            return guard.pollWait(caller, wait);
         }
     }
 }

@@ -498,9 +498,9 @@ public final class RequestGuard {
         polls.endDenied();
     }
 
-    /** Shortens the wait of a long poll, so that it ends when the caller's token expires. */
-    Duration untilExpiry(Principal caller, Duration wait) {
-        return access.untilExpiry(caller, wait);
+    /** Shortens the wait of a long poll at random, and so that it ends when the caller's token expires. */
+    Duration pollWait(Principal caller, Duration wait) {
+        return access.untilExpiry(caller, data.cluster().jitter().shortenPoll(wait));
     }
 
     private void checkStillValid(Principal caller) {

@@ -149,7 +149,7 @@ public final class Watches {
                         watcher,
                         poll.token(),
                         poll.delta(),
-                        patience(poll),
+                        patience(poll.patience(), poll),
                         left(WAIT_MAX, poll.deadlineNanos())));
         if (context.fallback() && isOutdated(target, guard.namespaces())) {
             hub.endPolls(target::equals); // the namespace changed while the poll was starting
@@ -218,7 +218,9 @@ public final class Watches {
                 view,
                 poll.deadlineNanos());
         return rechecked(guard.whileAllowed(
-                caller, pages.next(poll.token(), limit, patience(poll)).toCompletableFuture()));
+                caller,
+                pages.next(poll.token(), limit, patience(view.limitWait(poll.patience()), poll))
+                        .toCompletableFuture()));
     }
 
     private <T> CompletionStage<T> rechecked(CompletionStage<T> polled) {
@@ -228,8 +230,8 @@ public final class Watches {
         }));
     }
 
-    private Duration patience(Poll poll) {
-        return left(guard.untilExpiry(caller, poll.patience()), poll.deadlineNanos());
+    private Duration patience(Duration wait, Poll poll) {
+        return guard.pollWait(caller, left(wait, poll.deadlineNanos()));
     }
 
     /** Shortens the wait so that a "no change" response still arrives before the deadline. */
