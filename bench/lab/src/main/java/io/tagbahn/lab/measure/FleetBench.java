@@ -148,16 +148,25 @@ public final class FleetBench {
                         "some watches lack instances " + START_MAX.toSeconds() + " s after the first start");
             }
             System.out.printf("first start: complete after %.1f s%n", (System.nanoTime() - startNanos) / 1e9);
-            if (!options.steady().isZero()) {
-                measureSteadyState(cluster.nodes(), fleet, options.steady());
+            List<String> failures = new ArrayList<>();
+            if (!options.steady().isZero()
+                    && measureSteadyState(cluster.nodes(), fleet, options.steady())
+                                    .failedCalls()
+                            > 0) {
+                failures.add("calls failed in the steady phase");
             }
-            return options.nodes() == 1
-                    ? new FleetRestarts(cluster, fleet, options.launcher(), options.against()).run(options.rounds())
-                    : new FleetFailover(cluster, fleet, httpPorts).run();
+            failures.addAll(
+                    options.nodes() == 1
+                            ? new FleetRestarts(cluster, fleet, options.launcher(), options.against())
+                                    .run(options.rounds())
+                            : new FleetFailover(cluster, fleet, httpPorts).run());
+            return failures;
         }
     }
 
-    private static void measureSteadyState(List<NodeProcess> nodes, Fleet fleet, Duration length) throws IOException {
+    private static Fleet.Counts measureSteadyState(List<NodeProcess> nodes, Fleet fleet, Duration length)
+            throws IOException {
+        Fleet.Counts atStart = fleet.counts();
         Waiting.pause(length);
         List<Duration> cpu = new ArrayList<>();
         nodes.forEach(node -> cpu.add(ProcessUsage.cpu(node.pid())));
@@ -166,7 +175,9 @@ public final class FleetBench {
         for (int i = 0; i < nodes.size(); i++) {
             cpu.set(i, ProcessUsage.cpu(nodes.get(i).pid()).minus(cpu.get(i)));
         }
-        System.out.println("steady: " + fleet.counts().minus(before));
+        Fleet.Counts steady = fleet.counts().minus(before);
+        System.out.println("warm-up: " + before.minus(atStart));
+        System.out.println("steady: " + steady);
         for (int i = 0; i < nodes.size(); i++) {
             long pid = nodes.get(i).pid();
             System.out.printf(
@@ -176,6 +187,7 @@ public final class FleetBench {
                     ProcessUsage.residentBytes(pid).orElse(0) >> 20,
                     liveHeapMebibytes(pid));
         }
+        return steady;
     }
 
     /** The histogram follows a full collection, and ends with the total of bytes. */
