@@ -632,8 +632,11 @@ service Peer {
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 
-  /** Returns a page of the recent lease events of the namespace that `Caller.ns` names. The first page is after 0. */
-  LeaseEvents leaseEvents(1: required Caller caller, 2: required i64 after)
+  /**
+   * Returns a page of the recent lease events of the namespace that `Caller.ns` names. The first page is after 0.
+   * If a service or any ids are given, only the events that name one of them are needed.
+   */
+  LeaseEvents leaseEvents(1: required Caller caller, 2: required i64 after, 3: string serviceName, 4: list<string> ids)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 

@@ -47,6 +47,7 @@ import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.write.LeaseExpiry;
 import io.tagbahn.server.cluster.write.WriteCoordinator;
 import io.tagbahn.server.protocol.Change;
+import io.tagbahn.server.protocol.LeaseEventFilter;
 import io.tagbahn.server.protocol.OntologyVersion;
 import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.OverridePage;
@@ -380,8 +381,8 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** See {@link LostInstances#read}. */
-    public CompletionStage<List<LostInstances.Lost>> lost(Namespace namespace, long deadlineNanos) {
-        return LostInstances.read(context, namespace, deadlineNanos);
+    public CompletionStage<List<LostInstances.Lost>> lost(LeaseEventFilter filter, long deadlineNanos) {
+        return LostInstances.read(context, filter, deadlineNanos);
     }
 
     /** Counts the registered instances of every namespace that has any. */

@@ -30,6 +30,7 @@ import io.tagbahn.server.protocol.EntryList;
 import io.tagbahn.server.protocol.Grouping;
 import io.tagbahn.server.protocol.InstanceDigest;
 import io.tagbahn.server.protocol.LeaseEvent;
+import io.tagbahn.server.protocol.LeaseEventFilter;
 import io.tagbahn.server.protocol.LeaseEventPage;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LogPosition;
@@ -284,8 +285,8 @@ final class InProcessReplica implements Replica {
     }
 
     @Override
-    public CompletionStage<LeaseEventPage> leaseEvents(Namespace namespace, long after, long deadlineNanos) {
-        return CompletableFuture.completedFuture(local.leaseEvents().page(namespace, after, copyBytesMax));
+    public CompletionStage<LeaseEventPage> leaseEvents(LeaseEventFilter filter, long after, long deadlineNanos) {
+        return CompletableFuture.completedFuture(local.leaseEvents().page(filter, after, copyBytesMax));
     }
 
     @Override

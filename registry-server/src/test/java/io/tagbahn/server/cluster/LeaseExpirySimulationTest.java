@@ -20,6 +20,7 @@ import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.cluster.read.LostInstances;
 import io.tagbahn.server.cluster.replica.LeaseEventLog;
 import io.tagbahn.server.node.NodeConfig;
+import io.tagbahn.server.protocol.LeaseEventFilter;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.sim.Seeds;
 import io.tagbahn.server.sim.SwimCluster;
@@ -232,7 +233,7 @@ class LeaseExpirySimulationTest {
 
         CompletableFuture<List<LostInstances.Lost>> lost = cluster.node("n1")
                 .cluster
-                .lost(Namespace.DEFAULT, cluster.deadline())
+                .lost(LeaseEventFilter.all(Namespace.DEFAULT), cluster.deadline())
                 .toCompletableFuture();
         cluster.run(Duration.ofSeconds(1));
         assertThat(lost).isCompletedWithValue(List.of());

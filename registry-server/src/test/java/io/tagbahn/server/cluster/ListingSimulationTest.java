@@ -27,6 +27,7 @@ import io.tagbahn.server.cluster.read.ServiceCensus;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.Grouping;
 import io.tagbahn.server.protocol.HealthVerdict;
+import io.tagbahn.server.protocol.LeaseEventFilter;
 import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.RecordFilter;
 import io.tagbahn.server.protocol.ScanCursor;
@@ -262,10 +263,13 @@ final class ListingSimulationTest {
                             .deregister(new LeaseRef(new InstanceId("retired" + i + "b"), 1), deadline(cluster)));
         }
 
-        List<LostInstances.Lost> lost = await(cluster, first.lost(Namespace.DEFAULT, deadline(cluster)));
+        List<LostInstances.Lost> lost =
+                await(cluster, first.lost(LeaseEventFilter.all(Namespace.DEFAULT), deadline(cluster)));
 
         assertThat(lost).hasSize(40).allMatch(each -> each.record().id().value().startsWith("lost"));
-        assertThat(await(cluster, cluster.node("n1").cluster.lost(Namespace.DEFAULT, deadline(cluster))))
+        assertThat(await(
+                        cluster,
+                        cluster.node("n1").cluster.lost(LeaseEventFilter.all(Namespace.DEFAULT), deadline(cluster))))
                 .isEqualTo(lost);
     }
 

@@ -25,6 +25,7 @@ import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
 import io.tagbahn.server.protocol.Grouping;
 import io.tagbahn.server.protocol.LeaseEvent;
+import io.tagbahn.server.protocol.LeaseEventFilter;
 import io.tagbahn.server.protocol.LeaseEventPage;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LogPosition;
@@ -293,8 +294,8 @@ final class SimulatedLink implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<LeaseEventPage> leaseEvents(Namespace namespace, long after, long deadlineNanos) {
-        return listing(deadlineNanos, node -> node.leaseEvents(namespace, after, deadlineNanos));
+    public CompletionStage<LeaseEventPage> leaseEvents(LeaseEventFilter filter, long after, long deadlineNanos) {
+        return listing(deadlineNanos, node -> node.leaseEvents(filter, after, deadlineNanos));
     }
 
     @Override

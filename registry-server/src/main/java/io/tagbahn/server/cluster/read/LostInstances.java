@@ -3,16 +3,15 @@ package io.tagbahn.server.cluster.read;
 
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Loss;
-import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.replica.FeatureSupport;
 import io.tagbahn.server.cluster.replica.LeaseEventLog;
 import io.tagbahn.server.cluster.replica.Replica;
-import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.LeaseEvent;
+import io.tagbahn.server.protocol.LeaseEventFilter;
 import io.tagbahn.server.replication.BatchLimits;
 import io.tagbahn.server.store.RegistrationStore;
 import java.time.Instant;
@@ -77,20 +76,47 @@ public final class LostInstances {
      * Returns the latest expiry of each service and set of tags, newest first. A later deregistration in the same service
      * cancels an expiry. Nodes that do not respond in time, or run an earlier release, are left out.
      */
-    public static CompletionStage<List<Lost>> read(ClusterContext context, Namespace namespace, long deadlineNanos) {
-        ClusterView view = context.view();
-        List<Replica> nodes = view.reachable().keySet().stream()
-                .flatMap(node -> context.peers().get(node, view).stream())
-                .toList();
-        return FeatureSupport.ask(nodes, node -> events(node, namespace, 0, new ArrayList<>(), deadlineNanos))
-                .thenCompose(answered -> {
-                    Map<String, List<LeaseEvent>> byNode = answered.responses();
+    public static CompletionStage<List<Lost>> read(
+            ClusterContext context, LeaseEventFilter filter, long deadlineNanos) {
+        List<Replica> nodes = context.replicas(context.view());
+        return collect(nodes, filter, filter.service().isEmpty() ? deadlineNanos : context.readDeadline(deadlineNanos))
+                .thenCompose(byNode -> completeService(nodes, filter, byNode, deadlineNanos))
+                .thenCompose(byNode -> {
                     LostInstances all = new LostInstances();
                     new TreeMap<>(byNode).forEach((node, events) -> events.forEach(event -> all.add(node, event)));
                     List<Lost> lost = all.lost();
                     return FeatureSupport.ask(nodes, node -> all.repair(context, node, byNode.get(node.id())))
                             .thenApply(repaired -> lost);
                 });
+    }
+
+    private static CompletionStage<Map<String, List<LeaseEvent>>> collect(
+            List<Replica> nodes, LeaseEventFilter filter, long deadlineNanos) {
+        return FeatureSupport.ask(nodes, node -> events(node, filter, 0, new ArrayList<>(), deadlineNanos))
+                .thenApply(FeatureSupport::responses);
+    }
+
+    /** Denials and some deregistrations name no service, so a read of a service asks again with the ids of its expiries. */
+    private static CompletionStage<Map<String, List<LeaseEvent>>> completeService(
+            List<Replica> nodes, LeaseEventFilter filter, Map<String, List<LeaseEvent>> byNode, long deadlineNanos) {
+        Set<InstanceId> ids = byNode.values().stream()
+                .flatMap(List::stream)
+                .filter(LeaseEvent.Expired.class::isInstance)
+                .map(LeaseEvent::id)
+                .collect(Collectors.toSet());
+        if (filter.service().isEmpty() || ids.isEmpty()) {
+            return CompletableFuture.completedFuture(byNode);
+        }
+        LeaseEventFilter wider = ids.size() > LeaseEventFilter.IDS_MAX
+                ? LeaseEventFilter.all(filter.namespace())
+                : new LeaseEventFilter(filter.namespace(), filter.service(), ids);
+        return collect(nodes, wider, deadlineNanos);
+    }
+
+    /** Copies deregistrations to all nodes. Never fails: a later read reaches the nodes that do not respond. */
+    public static CompletionStage<?> share(ClusterContext context, List<LeaseEvent> events, long deadlineNanos) {
+        return FeatureSupport.ask(
+                context.replicas(context.view()), node -> node.storeLeaseEvents(events, deadlineNanos));
     }
 
     /**
@@ -116,12 +142,12 @@ public final class LostInstances {
     }
 
     private static CompletionStage<List<LeaseEvent>> events(
-            Replica node, Namespace namespace, long after, List<LeaseEvent> soFar, long deadlineNanos) {
-        return node.leaseEvents(namespace, after, deadlineNanos).thenCompose(page -> {
-            soFar.addAll(page.events());
+            Replica node, LeaseEventFilter filter, long after, List<LeaseEvent> soFar, long deadlineNanos) {
+        return node.leaseEvents(filter, after, deadlineNanos).thenCompose(page -> {
+            page.events().stream().filter(filter::selects).forEach(soFar::add);
             return page.next().isEmpty()
                     ? CompletableFuture.completedFuture(soFar)
-                    : events(node, namespace, page.next().getAsLong(), soFar, deadlineNanos);
+                    : events(node, filter, page.next().getAsLong(), soFar, deadlineNanos);
         });
     }
 

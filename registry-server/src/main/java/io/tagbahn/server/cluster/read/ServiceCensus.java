@@ -87,13 +87,6 @@ public final class ServiceCensus {
                         : CompletableFuture.failedFuture(error));
     }
 
-    /** Counts the instances whose records pass a test. This reads all records, so it is slower. */
-    public CompletionStage<Result> count(Predicate<Change.RecordCopy> counted) {
-        return homes.askFewest((replica, among) ->
-                        countHere(replica, among, Grouping.BY_SERVICE, counted, ScanCursor.START, new HashMap<>()))
-                .thenApply(shares -> sum(shares).byService(group -> true));
-    }
-
     /** Counts the instances of every namespace that has any. The next homes count for a node of an earlier release. */
     public static CompletionStage<Map<Namespace, Integer>> byNamespace(
             Ownership ownership, Replicas peers, long deadlineNanos) {

@@ -9,6 +9,7 @@ import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.LeaseEvent;
+import io.tagbahn.server.protocol.LeaseEventFilter;
 import io.tagbahn.server.protocol.LeaseEventPage;
 import io.tagbahn.server.replication.BatchLimits;
 import io.tagbahn.server.store.DepartureListener;
@@ -247,11 +248,11 @@ public final class LeaseEventLog implements DepartureListener {
                 .sum();
     }
 
-    /** Returns the events of a namespace that follow a position. They are saved at once, because a caller is about to rely on them. */
-    public LeaseEventPage page(Namespace namespace, long after, int pageBytesMax) {
+    /** Returns the selected events that follow a position. They are saved at once, because a caller is about to rely on them. */
+    public LeaseEventPage page(LeaseEventFilter filter, long after, int pageBytesMax) {
         flush();
-        List<Logged> rest = logged(namespace).stream()
-                .filter(each -> each.position() > after)
+        List<Logged> rest = logged(filter.namespace()).stream()
+                .filter(each -> each.position() > after && filter.selects(each.event()))
                 .sorted(Comparator.comparingLong(Logged::position))
                 .toList();
         List<Logged> page = BatchLimits.first(rest, Integer.MAX_VALUE, pageBytesMax, Logged::bytes);

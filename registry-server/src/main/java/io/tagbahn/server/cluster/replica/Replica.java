@@ -15,6 +15,7 @@ import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
 import io.tagbahn.server.protocol.Grouping;
 import io.tagbahn.server.protocol.LeaseEvent;
+import io.tagbahn.server.protocol.LeaseEventFilter;
 import io.tagbahn.server.protocol.LeaseEventPage;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LogPosition;
@@ -109,8 +110,8 @@ public interface Replica {
     /** Like {@link #countServices}, but counts all records by namespace. */
     CompletionStage<CountPage> countNamespaces(int bucket, Set<String> among, long deadlineNanos);
 
-    /** Returns a page of the recent lease events that the node has seen in a namespace. The first page is after 0. */
-    CompletionStage<LeaseEventPage> leaseEvents(Namespace namespace, long after, long deadlineNanos);
+    /** Returns a page of the recent lease events that the node has seen. The first page is after 0. */
+    CompletionStage<LeaseEventPage> leaseEvents(LeaseEventFilter filter, long after, long deadlineNanos);
 
     /** Stores lease events that other nodes have seen, and returns how many of them were new to the node. */
     CompletionStage<Integer> storeLeaseEvents(List<LeaseEvent> events, long deadlineNanos);

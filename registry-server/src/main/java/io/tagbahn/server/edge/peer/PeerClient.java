@@ -9,6 +9,7 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.rpc.RpcClient;
@@ -25,6 +26,7 @@ import io.tagbahn.server.protocol.CountPage;
 import io.tagbahn.server.protocol.EntryList;
 import io.tagbahn.server.protocol.Grouping;
 import io.tagbahn.server.protocol.LeaseEvent;
+import io.tagbahn.server.protocol.LeaseEventFilter;
 import io.tagbahn.server.protocol.LeaseEventPage;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LogPosition;
@@ -298,11 +300,15 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
-    public CompletionStage<LeaseEventPage> leaseEvents(Namespace namespace, long after, long deadlineNanos) {
+    public CompletionStage<LeaseEventPage> leaseEvents(LeaseEventFilter filter, long after, long deadlineNanos) {
         return call(
                 "leaseEvents",
                 deadlineNanos,
-                from -> new Peer.leaseEvents_args(from.deepCopy().setNs(namespace.name()), after),
+                from -> new Peer.leaseEvents_args(
+                        from.deepCopy().setNs(filter.namespace().name()),
+                        after,
+                        filter.service().map(ServiceName::value).orElse(null),
+                        filter.ids().stream().map(InstanceId::value).toList()),
                 Peer.leaseEvents_result::new,
                 result -> WireLeaseEvents.fromWire(result.getSuccess()));
     }

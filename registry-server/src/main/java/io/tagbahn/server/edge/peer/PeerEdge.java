@@ -271,7 +271,11 @@ public final class PeerEdge {
                 Peer.leaseEvents_result::new,
                 Peer.leaseEvents_result::setSuccess,
                 (local, arguments, deadline) -> local.replica()
-                        .leaseEvents(namespace(arguments.getCaller().getNs()), arguments.getAfter(), deadline)
+                        .leaseEvents(
+                                WireLeaseEvents.filter(
+                                        namespace(arguments.getCaller().getNs()), arguments),
+                                arguments.getAfter(),
+                                deadline)
                         .thenApply(WireLeaseEvents::toWire));
         method(
                 "storeLeaseEvents",

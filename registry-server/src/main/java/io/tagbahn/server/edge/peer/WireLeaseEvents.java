@@ -2,19 +2,23 @@
 package io.tagbahn.server.edge.peer;
 
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.protocol.LeaseEvent;
+import io.tagbahn.server.protocol.LeaseEventFilter;
 import io.tagbahn.server.protocol.LeaseEventPage;
 import io.tagbahn.thrift.peer.LeaseDenied;
 import io.tagbahn.thrift.peer.LeaseDeregistered;
 import io.tagbahn.thrift.peer.LeaseEvents;
 import io.tagbahn.thrift.peer.LeaseExpired;
+import io.tagbahn.thrift.peer.Peer;
 import io.tagbahn.wire.WireErrors;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 import org.apache.thrift.TDeserializer;
 import org.apache.thrift.TException;
 import org.apache.thrift.TSerializer;
@@ -45,6 +49,14 @@ public final class WireLeaseEvents {
         } catch (TException | RuntimeException e) {
             throw new IOException("it is damaged", e);
         }
+    }
+
+    static LeaseEventFilter filter(Namespace namespace, Peer.leaseEvents_args wire) {
+        List<String> ids = wire.isSetIds() ? wire.getIds() : List.of();
+        return new LeaseEventFilter(
+                namespace,
+                Optional.ofNullable(wire.getServiceName()).map(ServiceName::new),
+                ids.stream().map(InstanceId::new).collect(Collectors.toSet()));
     }
 
     static LeaseEvents toWire(LeaseEventPage page) {

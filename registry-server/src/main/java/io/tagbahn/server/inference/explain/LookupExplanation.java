@@ -88,6 +88,13 @@ public final class LookupExplanation {
         this.deadlineNanos = deadlineNanos;
     }
 
+    /** Returns the only service whose instances the explanation can name, if there is one. */
+    public Optional<ServiceName> onlyService() {
+        return service.isEmpty() && conditions.get(0) instanceof Condition.Named named
+                ? Optional.of(named.service())
+                : service;
+    }
+
     /** Adds a registration, which replaces what the index says about its instance. */
     public void addRegistered(Candidate candidate) {
         candidates.put(Key.of(candidate), candidate);

@@ -150,7 +150,7 @@ public final class Explanations {
         private List<InstanceSelector> selectors() {
             return service.map(name -> List.of(InstanceSelector.of(name)))
                     .orElseGet(() -> Stream.of(InstanceStatus.OUT_OF_SERVICE, InstanceStatus.DRAINING)
-                            .map(status -> new InstanceSelector(Optional.empty(), Optional.of(status), false))
+                            .map(status -> new InstanceSelector(explanation.onlyService(), Optional.of(status), false))
                             .toList());
         }
 
@@ -191,7 +191,7 @@ public final class Explanations {
 
         private CompletionStage<Void> readLost(Principal reader) {
             Records records = new Records(guard, reader, CallContext.NONE);
-            return records.lost(deadlineNanos)
+            return records.lost(explanation.onlyService(), deadlineNanos)
                     .thenCompose(all -> explanation.blamed(all.stream()
                             .map(lost -> lostCandidate(reader, lost))
                             .toList()))

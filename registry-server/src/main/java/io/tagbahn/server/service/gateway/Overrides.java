@@ -2,8 +2,8 @@
 package io.tagbahn.server.service.gateway;
 
 import io.tagbahn.model.DegradedReason;
-import io.tagbahn.model.InstanceCounts;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceSelector;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.ListedOverride;
 import io.tagbahn.model.Page;
@@ -15,8 +15,8 @@ import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.ReadGap;
-import io.tagbahn.server.cluster.read.ServiceCensus;
 import io.tagbahn.server.listing.OverrideReasons;
+import io.tagbahn.server.listing.RegistrationReader;
 import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.OperatorOverride;
@@ -25,6 +25,7 @@ import io.tagbahn.server.protocol.OverridePage;
 import io.tagbahn.server.replication.BatchLimits;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +33,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -57,9 +59,35 @@ public final class Overrides {
     public CompletionStage<Page<List<ListedOverride>>> page(
             Optional<ServiceName> service, Optional<String> cursor, long deadlineNanos) {
         Optional<InstanceId> after = cursor.map(new Exports(guard, caller)::key);
-        CompletionStage<Set<String>> operated =
-                seesAll() ? CompletableFuture.completedFuture(Set.of()) : servicesOperatedByTags(deadlineNanos);
-        return operated.thenCompose(services -> new Listing(service, services, deadlineNanos).readAfter(after));
+        CompletionStage<Set<String>> operated = seesAll()
+                ? CompletableFuture.completedFuture(Set.of())
+                : servicesOperatedByTags(service, deadlineNanos);
+        return operated.thenCombine(
+                        mayBelongTo(service, deadlineNanos),
+                        (services, mayBelong) -> new Listing(service, mayBelong, services, deadlineNanos))
+                .thenCompose(listing -> listing.readAfter(after));
+    }
+
+    /** Returns a test for the overrides whose records a listing needs. An instance may have inherited another service's override. */
+    private CompletionStage<Predicate<OverrideCopy>> mayBelongTo(Optional<ServiceName> service, long deadlineNanos) {
+        if (service.isEmpty()) {
+            return CompletableFuture.completedFuture(copy -> true);
+        }
+        Set<InstanceId> registered = new HashSet<>();
+        return forEachInstance(service, view -> registered.add(view.instance().id()), deadlineNanos)
+                .thenApply(reason -> copy -> {
+                    InstanceId id = StoreKeys.plain(copy.id());
+                    return reason == DegradedReason.INCOMPLETE
+                            || registered.contains(id)
+                            || serviceOf(id, copy.override()).equals(service.map(ServiceName::value));
+                });
+    }
+
+    private CompletionStage<DegradedReason> forEachInstance(
+            Optional<ServiceName> service, Consumer<RegistrationView> visitor, long deadlineNanos) {
+        InstanceSelector selector = service.map(InstanceSelector::of).orElse(InstanceSelector.ALL);
+        return RegistrationReader.of(this::cluster, caller.namespace(), selector)
+                .forEach(visitor, Runnable::run, deadlineNanos);
     }
 
     /** Returns true if an instance that is not registered has an override which the caller may clear. */
@@ -67,20 +95,23 @@ public final class Overrides {
         return cluster()
                 .override(StoreKeys.key(caller.namespace(), id))
                 .thenApply(found -> found.map(OverrideReasons::unmarked).orElse(OperatorOverride.NONE))
-                .thenCompose(override -> mayOperateDeparted(id, override, Set.of())
-                        ? CompletableFuture.completedFuture(true)
-                        : servicesOperatedByTags(deadlineNanos)
-                                .thenApply(operated -> mayOperateDeparted(id, override, operated)));
+                .thenCompose(override -> {
+                    boolean isAllowed = mayOperateDeparted(id, override, Set.of());
+                    Optional<String> service = serviceOf(id, override);
+                    return isAllowed || service.isEmpty()
+                            ? CompletableFuture.completedFuture(isAllowed)
+                            : servicesOperatedByTags(service.map(ServiceName::new), deadlineNanos)
+                                    .thenApply(operated -> operated.contains(service.get()));
+                });
     }
 
     private boolean seesAll() {
         return caller.isUnlimited(Scope.READ) || caller.isUnlimited(Scope.OPERATE);
     }
 
-    private boolean mayOperate(Change.RecordCopy record) {
-        Change.RecordCopy plain = record.plain();
+    private boolean mayOperate(RegistrationView view) {
         return Permissions.mayOperate(
-                caller, plain.instance(), plain.entries(), plain.generation(), guard.closureFor(caller));
+                caller, view.instance(), view.tags(), view.generation(), guard.closureFor(caller));
     }
 
     private boolean mayOperateDeparted(InstanceId id, OperatorOverride override, Set<String> operated) {
@@ -103,29 +134,20 @@ public final class Overrides {
     }
 
     /** Returns the services whose registered instances the caller may all operate. Only a rule without names needs this scan. */
-    private CompletionStage<Set<String>> servicesOperatedByTags(long deadlineNanos) {
+    private CompletionStage<Set<String>> servicesOperatedByTags(Optional<ServiceName> only, long deadlineNanos) {
         if (caller.limits(Scope.OPERATE).stream().allMatch(TokenLimits::isOfNames)) {
             return CompletableFuture.completedFuture(Set.of());
         }
-        ServiceCensus census = cluster().census(caller.namespace(), deadlineNanos);
-        return census.count(this::mayOperate)
-                .thenCombine(
-                        census.countAll().thenApply(Overrides::requireComplete),
-                        (own, all) -> own.byService().entrySet().stream()
-                                .filter(service -> service.getValue().total()
-                                        >= all.byService()
-                                                .getOrDefault(service.getKey(), InstanceCounts.NONE)
-                                                .total())
-                                .map(Map.Entry::getKey)
-                                .collect(Collectors.toSet()));
-    }
-
-    /** An instance that is missing from the count may be outside the token's limits. */
-    private static ServiceCensus.Result requireComplete(ServiceCensus.Result counts) {
-        if (counts.degradedReason() == DegradedReason.INCOMPLETE) {
-            throw ReadGap.PARTIAL_DATA.error();
-        }
-        return counts;
+        Map<String, Boolean> isOperated = new HashMap<>();
+        Consumer<RegistrationView> check =
+                view -> isOperated.merge(view.instance().serviceName().value(), mayOperate(view), Boolean::logicalAnd);
+        return forEachInstance(only, check, deadlineNanos).thenApply(reason -> {
+            if (reason == DegradedReason.INCOMPLETE) {
+                throw ReadGap.PARTIAL_DATA.error(); // a missing instance may be outside the token's limits
+            }
+            isOperated.values().removeIf(operated -> !operated);
+            return isOperated.keySet();
+        });
     }
 
     private Cluster cluster() {
@@ -136,13 +158,19 @@ public final class Overrides {
     private final class Listing {
 
         private final Optional<String> wanted;
+        private final Predicate<OverrideCopy> mayBelong;
         private final Set<String> operated;
         private final long deadlineNanos;
         private final List<ListedOverride> rows = new ArrayList<>();
         private long bytes;
 
-        Listing(Optional<ServiceName> service, Set<String> operated, long deadlineNanos) {
+        Listing(
+                Optional<ServiceName> service,
+                Predicate<OverrideCopy> mayBelong,
+                Set<String> operated,
+                long deadlineNanos) {
             this.wanted = service.map(ServiceName::value);
+            this.mayBelong = mayBelong;
             this.operated = operated;
             this.deadlineNanos = deadlineNanos;
         }
@@ -152,7 +180,7 @@ public final class Overrides {
                     .statusOverrides(caller.namespace(), after, deadlineNanos)
                     .thenCompose(stored -> {
                         List<InstanceId> keys = stored.copies().stream()
-                                .filter(copy -> copy.override().isInEffect())
+                                .filter(copy -> copy.override().isInEffect() && mayBelong.test(copy))
                                 .map(OverrideCopy::id)
                                 .toList();
                         return readRecords(keys, new HashMap<>())
@@ -219,10 +247,9 @@ public final class Overrides {
                 return true;
             }
             if (record.isPresent()) {
-                return mayOperate(record.get())
-                        || guard.visibility(caller)
-                                .visible(RegistrationView.of(record.get()))
-                                .isPresent();
+                RegistrationView view = RegistrationView.of(record.get());
+                return mayOperate(view)
+                        || guard.visibility(caller).visible(view).isPresent();
             }
             return mayOperateDeparted(id, override, operated)
                     || serviceOf(id, override)

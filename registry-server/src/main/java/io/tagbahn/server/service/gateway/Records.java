@@ -12,6 +12,7 @@ import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Selector;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.ServiceSummary;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.Closure;
@@ -30,6 +31,7 @@ import io.tagbahn.server.listing.RegistrationsCursor;
 import io.tagbahn.server.listing.RegistrationsPage;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.Grouping;
+import io.tagbahn.server.protocol.LeaseEventFilter;
 import io.tagbahn.server.protocol.ScanCursor;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
@@ -126,7 +129,7 @@ public final class Records {
 
     /** Returns the services that have instances in any status, and the lost ones. */
     public CompletionStage<ServiceList> services(long deadlineNanos) {
-        return countByService(deadlineNanos).thenCombine(lost(deadlineNanos), (census, lost) -> {
+        return countByService(deadlineNanos).thenCombine(lost(Optional.empty(), deadlineNanos), (census, lost) -> {
             Map<String, ServiceSummary> byName = new HashMap<>();
             census.byService().forEach((name, counts) -> byName.put(name, new ServiceSummary(name, counts)));
             for (LostInstance instance : lost) {
@@ -169,11 +172,15 @@ public final class Records {
     /**
      * Returns the instances whose leases expired in the last hour, newest first: one for each service and set of tags, unless
      * an instance of the service has deregistered since. A service may have other instances. This asks every node.
+     *
+     * @param service if present, other services may be left out
      */
-    public CompletionStage<List<LostInstance>> lost(long deadlineNanos) {
+    public CompletionStage<List<LostInstance>> lost(Optional<ServiceName> service, long deadlineNanos) {
         TokenVisibility visibility = guard.visibility(caller);
         return cluster()
-                .lost(caller.namespace(), guard.preliminaryDeadline(deadlineNanos))
+                .lost(
+                        new LeaseEventFilter(caller.namespace(), service, Set.of()),
+                        guard.preliminaryDeadline(deadlineNanos))
                 .thenApply(all -> all.stream()
                         .flatMap(lost -> visibility
                                 .visible(RegistrationView.of(lost.record()))

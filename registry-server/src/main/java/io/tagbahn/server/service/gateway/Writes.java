@@ -31,6 +31,7 @@ import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.CheckResult;
 import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.LeaseEvent;
+import io.tagbahn.server.protocol.LeaseEventFilter;
 import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.protocol.WeightChange;
@@ -42,6 +43,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -222,40 +224,39 @@ public final class Writes {
     /** Records the deregistration of an instance if it is lost, so that its service is no longer listed. */
     private CompletionStage<?> retire(InstanceId key, Optional<Change.RecordCopy> known, long deadlineNanos) {
         if (known.isEmpty()) {
-            return readLost(deadlineNanos).thenCompose(all -> retireLost(key, all, deadlineNanos));
+            LeaseEventFilter filter = new LeaseEventFilter(caller.namespace(), Optional.empty(), Set.of(key));
+            return guard.data()
+                    .cluster()
+                    .lost(filter, guard.preliminaryDeadline(deadlineNanos))
+                    .thenCompose(lost -> retireLost(key, lost, deadlineNanos));
         }
         // The lease may have expired since the record was read, and then no home has logged a deregistration.
-        guard.data().store().leaseEvents().retireLater(retirement(key, known.get()));
-        // A silent lease may come from a paused home that missed its expiry.
-        // Reading the lost instances copies the retirement to the other nodes.
+        LeaseEvent.Deregistered retirement = retirement(key, known.get());
+        guard.data().store().leaseEvents().retireLater(retirement);
+        // A silent lease may come from a paused home that missed its expiry, which the other homes have logged.
         boolean isSilent = !known.get().isPersistent()
                 && known.get().leftMillis() <= known.get().leaseMillis() / 3;
-        return isSilent ? readLost(deadlineNanos) : CompletableFuture.completedFuture(null);
+        return isSilent ? share(retirement, deadlineNanos) : CompletableFuture.completedFuture(null);
     }
 
-    private CompletionStage<?> retireLost(InstanceId key, List<LostInstances.Lost> all, long deadlineNanos) {
+    private CompletionStage<?> retireLost(InstanceId key, List<LostInstances.Lost> lost, long deadlineNanos) {
         var events = guard.data().store().leaseEvents();
-        List<Change.RecordCopy> lost = all.stream()
-                .map(LostInstances.Lost::record)
-                .filter(record -> record.id().equals(key))
-                .toList();
         if (lost.isEmpty() && caller.isUnlimited()) {
             // The lease may have expired on the other side of a partition, which reports the loss after the heal.
             long nowMillis = guard.data().hybridMillis();
             return events.retire(new LeaseEvent.Deregistered(key, Optional.empty(), nowMillis, nowMillis));
         }
-        List<CompletionStage<Boolean>> retired = lost.stream()
+        return Futures.all(lost.stream()
+                .map(LostInstances.Lost::record)
                 .filter(record -> mayModify(record.plain()))
-                .map(record -> events.retire(retirement(key, record)))
-                .toList();
-        // Reading again copies the retirement to the other nodes.
-        return retired.isEmpty()
-                ? CompletableFuture.completedFuture(null)
-                : Futures.all(retired).thenCompose(saved -> readLost(deadlineNanos));
+                .map(record -> retirement(key, record))
+                .map(retirement -> events.retire(retirement).thenCompose(saved -> share(retirement, deadlineNanos)))
+                .toList());
     }
 
-    private CompletionStage<List<LostInstances.Lost>> readLost(long deadlineNanos) {
-        return guard.data().cluster().lost(caller.namespace(), guard.preliminaryDeadline(deadlineNanos));
+    private CompletionStage<?> share(LeaseEvent retirement, long deadlineNanos) {
+        return LostInstances.share(
+                guard.data().cluster().context(), List.of(retirement), guard.preliminaryDeadline(deadlineNanos));
     }
 
     private LeaseEvent.Deregistered retirement(InstanceId key, Change.RecordCopy record) {

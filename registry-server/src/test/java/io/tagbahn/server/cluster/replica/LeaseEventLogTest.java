@@ -11,6 +11,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.protocol.LeaseEvent;
+import io.tagbahn.server.protocol.LeaseEventFilter;
 import io.tagbahn.server.protocol.LeaseEventPage;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +32,7 @@ final class LeaseEventLogTest {
     private List<LeaseEvent> events(Namespace namespace) {
         List<LeaseEvent> events = new ArrayList<>();
         for (OptionalLong after = OptionalLong.of(0); after.isPresent(); ) {
-            LeaseEventPage page = log.page(namespace, after.getAsLong(), 1 << 20);
+            LeaseEventPage page = log.page(LeaseEventFilter.all(namespace), after.getAsLong(), 1 << 20);
             events.addAll(page.events());
             after = page.next();
         }
