@@ -633,6 +633,14 @@ service Peer {
             4: tagbahn.InvalidArgument invalidArgument)
 
   /**
+   * Names instances that the sender keeps although their leases have lapsed. A receiver that stores one marks the results of its
+   * namespace for two seconds. Returns how many of the instances concern the receiver.
+   */
+  i32 announceHeld(1: required Caller caller, 2: required list<string> ids)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
+  /**
    * Returns a page of the recent lease events of the namespace that `Caller.ns` names. The first page is after 0.
    * If a service or any ids are given, only the events that name one of them are needed.
    */

@@ -141,7 +141,7 @@ public final class Cluster implements AutoCloseable {
         changeLogs.onWakeNeeded(logServer::wakeSoon);
         Supplier<Now> now = () -> new Now(ticker.getAsLong(), clock.millis());
         this.hybridClock = () -> Instant.ofEpochMilli(local.clock().millis(now.get()));
-        this.replica = new InProcessReplica(self, local, ownership, logServer, listings, config.copyBytesMax());
+        this.replica = new InProcessReplica(self, local, ownership, logServer, listings, config.copyBytesMax(), ticker);
         this.peers = new Replicas(replica, connections);
         this.context =
                 new ClusterContext(ownership, local, peers, config, timer, ticker, new Jitter(random.nextLong()));

@@ -71,6 +71,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /** This node's replica. It serves the local coordinator and the calls of other nodes from the local store. */
@@ -87,6 +88,7 @@ final class InProcessReplica implements Replica {
     private final ChangeLogServer changeLogs;
     private final Executor listings;
     private final int copyBytesMax;
+    private final LongSupplier ticker;
     private final PersistentReplica persistent;
     private final LongAdder recordsListed = new LongAdder();
 
@@ -97,13 +99,15 @@ final class InProcessReplica implements Replica {
             Ownership ownership,
             ChangeLogServer changeLogs,
             Executor listings,
-            int copyBytesMax) {
+            int copyBytesMax,
+            LongSupplier ticker) {
         this.id = id;
         this.local = local;
         this.ownership = ownership;
         this.changeLogs = changeLogs;
         this.listings = listings;
         this.copyBytesMax = copyBytesMax;
+        this.ticker = ticker;
         this.persistent = new InProcessPersistentReplica(local, copyBytesMax);
     }
 
@@ -186,6 +190,12 @@ final class InProcessReplica implements Replica {
 
     @Override
     public CompletionStage<RenewResponse> renew(List<LeaseRef> leases, long deadlineNanos) {
+        if (local.listening().backlogNanos(ticker.getAsLong()) > 0
+                && !ownership.view().isAlone()) {
+            // The instances may have crashed since, and the other homes got these heartbeats in time.
+            return CompletableFuture.failedFuture(
+                    new NotReady("this node has just resumed from a pause", Optional.empty()));
+        }
         return local.heartbeat(leases, deadlineNanos)
                 .thenApply(result -> new RenewResponse(ownership.status(), result));
     }
@@ -282,6 +292,11 @@ final class InProcessReplica implements Replica {
         ReplicaStatus node = ownership.status(namespace);
         BucketCounter counter = BucketCounter.of(ownership.view(), namespace, grouping, among, bucket, copyBytesMax);
         return local.walk(deadlineNanos, counter).thenApply(done -> counter.page(node));
+    }
+
+    @Override
+    public CompletionStage<Integer> announceHeld(List<InstanceId> ids, long deadlineNanos) {
+        return local.write(deadlineNanos, (store, now) -> store.held().announced(ids, now));
     }
 
     @Override

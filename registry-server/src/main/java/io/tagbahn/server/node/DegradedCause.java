@@ -33,7 +33,7 @@ enum DegradedCause {
     SELF_PRESERVATION(
             "self-preservation has paused expiry", parts -> store(parts).isSelfPreserving()),
     SILENT_HOME(
-            "a lapsed lease waits for a silent home, or for a heartbeat that this node could not hear",
+            "a lapsed lease is held by another node, or waits for a silent home or for a heartbeat that this node could not hear",
             parts -> store(parts).hasOverdueLeases()),
     SILENT_IMPORT(
             "an import has stopped renewing its copies",

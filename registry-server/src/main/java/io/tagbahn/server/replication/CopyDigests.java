@@ -9,6 +9,7 @@ import io.tagbahn.server.store.ContentHash;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.Now;
 import io.tagbahn.server.store.RegistrationStore;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +44,8 @@ public final class CopyDigests {
     public static List<InstanceId> merge(
             List<CopyDigest> digests, Predicate<InstanceId> confirms, RegistrationStore store, Now now) {
         List<InstanceId> missing = new ArrayList<>();
+        long ageMillis =
+                Duration.ofNanos(store.listening().backlogNanos(now.nanos())).toMillis();
         for (CopyDigest digest : digests) {
             Optional<InstanceSnapshot> stored = store.snapshot(digest.id(), now);
             if (stored.isEmpty() || !includes(stored.get(), digest)) {
@@ -51,7 +54,7 @@ public final class CopyDigests {
             }
             digest.leftMillis()
                     .ifPresent(left ->
-                            store.prolong(new LeaseRef(digest.id(), stored.get().generation()), left, now));
+                            store.prolong(new LeaseRef(digest.id(), stored.get().generation()), left - ageMillis, now));
             if (confirms.test(digest.id())) {
                 store.confirm(digest.id());
             }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.store;
 
+import io.tagbahn.model.InstanceId;
 import java.util.List;
 
 /**
@@ -8,9 +9,11 @@ import java.util.List;
  *
  * @param ended instances whose leases expired; they have been removed
  * @param ending instances whose leases have lapsed here, and which the other homes must be asked about
+ * @param held the announcements of {@link HeldLeases} for the other nodes
  * @param more whether expired leases remain for the next pass
  */
-public record Expiry(List<InstanceSnapshot> ended, List<InstanceSnapshot> ending, boolean more) {
+public record Expiry(
+        List<InstanceSnapshot> ended, List<InstanceSnapshot> ending, List<List<InstanceId>> held, boolean more) {
 
     public Expiry {
         ended = List.copyOf(ended);

@@ -26,15 +26,21 @@ record LeaseCensus(int total, int silent, int arrived, long typicalNanos) {
     /**
      * @param sample leases chosen evenly from all {@code total}
      * @param isCurrentHome selects the leases that count. A former home gets no heartbeats for the records that it still has.
+     * @param countsSilence selects the leases that may count as silent
      */
-    static LeaseCensus of(List<StoredInstance> sample, int total, Predicate<InstanceId> isCurrentHome, long nowNanos) {
+    static LeaseCensus of(
+            List<StoredInstance> sample,
+            int total,
+            Predicate<InstanceId> isCurrentHome,
+            Predicate<StoredInstance> countsSilence,
+            long nowNanos) {
         List<StoredInstance> counted = sample.stream()
                 .filter(lease -> !isExempt(lease) && isCurrentHome.test(lease.id()))
                 .toList();
         double scale = (double) total / Math.max(1, sample.size());
         int countedTotal = total - (int) (scale * (sample.size() - counted.size()));
         long[] silent = counted.stream()
-                .filter(lease -> isSilent(lease, nowNanos) && lease.holdLeftNanos() > 0)
+                .filter(lease -> isSilent(lease, nowNanos) && lease.holdLeftNanos() > 0 && countsSilence.test(lease))
                 .mapToLong(StoredInstance::leaseNanos)
                 .toArray();
         if (silent.length == 0) {

@@ -2,6 +2,7 @@
 package io.tagbahn.server.store;
 
 import io.tagbahn.model.InstanceId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,6 +25,9 @@ final class LeaseTable {
     /** Retaining a lease is about this many times cheaper than expiring it. */
     private static final int RETAINED_PER_EXPIRED = 20;
 
+    /** Other homes take a promise as time left, so it must end before their {@linkplain HeldLeases mark} does. */
+    private static final Duration PROMISE_MAX = HeldLeases.MARK_DURATION.dividedBy(2);
+
     private final LeaseHeap running = new LeaseHeap();
     /** Lapsed leases, ordered by the end of their hold. */
     private final LeaseHeap retained = new LeaseHeap();
@@ -31,10 +35,12 @@ final class LeaseTable {
     private final Set<StoredInstance> lapsed = new LinkedHashSet<>();
 
     private final SelfPreservation preservation;
+    private final ListeningClock listening;
 
     private final Predicate<InstanceId> isCurrentHome;
 
-    LeaseTable(SelfPreservationConfig config, Predicate<InstanceId> isCurrentHome) {
+    LeaseTable(SelfPreservationConfig config, ListeningClock listening, Predicate<InstanceId> isCurrentHome) {
+        this.listening = listening;
         this.isCurrentHome = isCurrentHome;
         this.preservation = new SelfPreservation(config);
     }
@@ -86,9 +92,9 @@ final class LeaseTable {
         }
     }
 
-    /** Returns the time for which this node promises to keep a lease: during a pause, up to one heartbeat interval. */
+    /** Returns the time for which this node promises to keep a lease. During a pause, a lapsed lease gets a short time too. */
     long promisedNanos(StoredInstance instance, long nowNanos) {
-        long intervalNanos = instance.leaseNanos() / LeaseCensus.HEARTBEATS_PER_LEASE;
+        long intervalNanos = Math.min(PROMISE_MAX.toNanos(), instance.leaseNanos() / LeaseCensus.HEARTBEATS_PER_LEASE);
         long heldNanos = isExpiryPaused() ? Math.min(intervalNanos, instance.holdEndsNanos() - nowNanos) : 0;
         return Math.max(0, Math.max(heldNanos, instance.expiresNanos() - nowNanos));
     }
@@ -112,6 +118,9 @@ final class LeaseTable {
             if (isExpiryPaused() && next.get().holdLeftNanos() > 0) {
                 retain(next.get(), nowNanos);
             } else {
+                if (!listening.countsSilence(next.get())) {
+                    next.get().holdEndsNanos(nowNanos + next.get().holdLeftNanos()); // see retain
+                }
                 due.add(next.get());
             }
         }
@@ -124,7 +133,16 @@ final class LeaseTable {
         List<StoredInstance> sample = new ArrayList<>();
         running.sample(stride, sample);
         retained.sample(stride, sample);
-        return LeaseCensus.of(sample, size(), isCurrentHome, nowNanos);
+        // An interruption of this node neither starts a pause nor ends one.
+        return LeaseCensus.of(
+                sample, size(), isCurrentHome, lease -> isExpiryPaused() || listening.countsSilence(lease), nowNanos);
+    }
+
+    /** Returns up to {@code max} of the leases that self-preservation retains. */
+    List<StoredInstance> sampleRetained(int max) {
+        List<StoredInstance> sample = new ArrayList<>();
+        retained.sample(1 + retained.size() / max, sample);
+        return sample;
     }
 
     /**

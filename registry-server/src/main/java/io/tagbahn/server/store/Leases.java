@@ -19,6 +19,8 @@ import java.util.function.Predicate;
 final class Leases {
 
     private final SelfPreservationConfig config;
+    private final ListeningClock listening;
+    private final HeldLeases held;
     private final Map<Namespace, LeaseTable> tables = new LinkedHashMap<>();
     private volatile Map<Namespace, ExpiryPause> pauses = Map.of();
 
@@ -29,14 +31,20 @@ final class Leases {
 
     private volatile Set<Namespace> overdue = Set.of();
 
-    Leases(SelfPreservationConfig config) {
+    /** The number of the recheck interval in which the held leases were last announced. */
+    private long announcedRound;
+
+    Leases(SelfPreservationConfig config, ListeningClock listening, HeldLeases held) {
+        this.listening = listening;
+        this.held = held;
         this.config = config;
     }
 
     /** Returns the table for an instance's lease. It is valid until the next {@link #due}. */
     LeaseTable of(StoredInstance instance) {
         return tables.computeIfAbsent(
-                StoreKeys.namespace(instance.id()), first -> new LeaseTable(config, id -> isCurrentHome.test(id)));
+                StoreKeys.namespace(instance.id()),
+                first -> new LeaseTable(config, listening, id -> isCurrentHome.test(id)));
     }
 
     /** Returns the namespaces in which self-preservation has paused expiry. Thread-safe. */
@@ -53,13 +61,32 @@ final class Leases {
         of(instance).extend(instance, nowNanos + RegistrationStore.RECHECK_INTERVAL.toNanos());
         if (!instance.isEnding()) {
             instance.markEnding(nowNanos);
-        } else if (isCurrentHome.test(instance.id())
-                && overdueNanos.put(StoreKeys.namespace(instance.id()), nowNanos) == null) {
-            overdue = Set.copyOf(overdueNanos.keySet());
+        } else if (isCurrentHome.test(instance.id())) {
+            overdueNanos.put(StoreKeys.namespace(instance.id()), nowNanos);
+            held.add(instance.id());
         }
     }
 
-    /** Returns the namespaces in which a lapsed lease has recently outlasted its first check. Thread-safe. */
+    /** Updates {@link #overdue} at the end of a tick, and returns the announcements of held leases that are due. */
+    List<List<InstanceId>> publishHeld(long nowNanos) {
+        long intervalNanos = RegistrationStore.RECHECK_INTERVAL.toNanos();
+        overdueNanos.values().removeIf(since -> nowNanos - since > 2 * intervalNanos);
+        Set<Namespace> marked = held.heldElsewhere(nowNanos);
+        marked.addAll(overdueNanos.keySet());
+        overdue = Set.copyOf(marked);
+        if (nowNanos / intervalNanos == announcedRound) {
+            return List.of();
+        }
+        announcedRound = nowNanos / intervalNanos;
+        tables.values().stream()
+                .flatMap(table -> table.sampleRetained(HeldLeases.SAMPLE_MAX).stream())
+                .map(StoredInstance::id)
+                .filter(isCurrentHome)
+                .forEach(held::add);
+        return held.takeAnnouncements();
+    }
+
+    /** Returns the namespaces in which a lapsed lease has recently outlasted its first check, or is held by another node. Thread-safe. */
     Set<Namespace> overdue() {
         return overdue;
     }
@@ -71,11 +98,6 @@ final class Leases {
     /** See {@link LeaseTable#due}. */
     List<StoredInstance> due(int max, long nowNanos) {
         tables.values().removeIf(table -> table.size() == 0);
-        if (overdueNanos
-                .values()
-                .removeIf(since -> nowNanos - since > 2 * RegistrationStore.RECHECK_INTERVAL.toNanos())) {
-            overdue = Set.copyOf(overdueNanos.keySet());
-        }
         List<StoredInstance> due = new ArrayList<>();
         Map<Namespace, ExpiryPause> paused = new HashMap<>();
         tables.forEach((namespace, table) -> {

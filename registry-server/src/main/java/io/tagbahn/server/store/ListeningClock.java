@@ -18,6 +18,9 @@ public final class ListeningClock {
     /** A longer gap between two ticks is a pause of the process or of the store's writer. */
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
+    /** After a longer pause, the age of the messages that have waited matters to a lease. */
+    private static final Duration LONG_PAUSE = Duration.ofSeconds(5);
+
     /** After this many default leases without any heartbeat, the services are taken to be gone. */
     private static final int LEASES_WITHOUT_CLIENTS_MAX = 2;
 
@@ -53,6 +56,12 @@ public final class ListeningClock {
     @GuardedBy("this")
     private long awaitedUntilNanos;
 
+    @GuardedBy("this")
+    private long longPauseNanos;
+
+    @GuardedBy("this")
+    private long resumedNanos;
+
     private volatile boolean heard;
 
     ListeningClock(LeaseTerms settings) {
@@ -69,6 +78,10 @@ public final class ListeningClock {
         started = true;
         tickedNanos = nowNanos;
         uptimeNanos += elapsedNanos;
+        if (elapsedNanos > LONG_PAUSE.toNanos()) {
+            longPauseNanos = elapsedNanos;
+            resumedNanos = nowNanos;
+        }
         if (!accepting && !heard && awaitedUntilNanos > 0) {
             awaitedUntilNanos += elapsedNanos;
         }
@@ -130,6 +143,14 @@ public final class ListeningClock {
         return missedNanos + (gapNanos > PAUSE.toNanos() ? gapNanos : 0);
     }
 
+    /** Returns how long a message that is read now may have waited in its socket. It is 0, except in the second after a long pause. */
+    public synchronized long backlogNanos(long nowNanos) {
+        if (started && nowNanos - tickedNanos > LONG_PAUSE.toNanos()) {
+            return nowNanos - tickedNanos;
+        }
+        return nowNanos - resumedNanos < PAUSE.toNanos() ? longPauseNanos : 0;
+    }
+
     /**
      * Returns true if a lapsed lease may expire. After an interruption, the node must have listened for as long again, for the
      * whole lease, or for {@link #LEASES_OWED_MAX} default leases, whichever is shortest.
@@ -137,6 +158,15 @@ public final class ListeningClock {
      */
     synchronized boolean allowsExpiry(StoredInstance lapsed) {
         return !awaitsFirstHeartbeat(lapsed) && (owedNanos == 0 || uninterruptedNanos >= lapsed.leaseNanos());
+    }
+
+    /**
+     * Returns true if a lease's silence is not just this node's own interruption. That is so shortly before {@link #allowsExpiry}, so
+     * that self-preservation can start before the first lease expires.
+     */
+    synchronized boolean countsSilence(StoredInstance lease) {
+        long leadNanos = PAUSE.toNanos() / 2;
+        return owedNanos <= leadNanos || uninterruptedNanos + leadNanos >= lease.leaseNanos();
     }
 
     /** Returns true for a restored lease, until the node has listened for its whole duration. */

@@ -347,7 +347,7 @@ public final class RegistrationStore {
             state.checkpointed.forgetExpired(now);
             persistent.purge(now);
         }
-        return new Expiry(ended, ending, more);
+        return new Expiry(ended, ending, state.leases().publishHeld(now.nanos()), more);
     }
 
     /**
@@ -361,7 +361,7 @@ public final class RegistrationStore {
                 .map(stored -> expire(stored, now));
     }
 
-    /** Like {@link #expire}, on a former home whose copy has outlived the record on the homes. It reports no departure. */
+    /** Like {@link #expire}, for a copy that has outlived the record on all other homes. It reports no departure. */
     public void discard(LeaseRef lease, long askedNanos, Now now) {
         lapsedSince(lease, askedNanos).ifPresent(stored -> state.drop(stored, stored.generation(), true, now));
     }
@@ -380,6 +380,10 @@ public final class RegistrationStore {
 
     public ListeningClock listening() {
         return state.listening;
+    }
+
+    public HeldLeases held() {
+        return state.held;
     }
 
     public ImportedCopies imported() {

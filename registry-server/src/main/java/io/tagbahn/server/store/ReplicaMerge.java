@@ -11,6 +11,7 @@ import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.OverrideCopy;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.RecordFingerprint;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -78,9 +79,12 @@ final class ReplicaMerge {
         PostingDiff diff = state.postingDiff(known, state.ownedOf(entries));
         checkLimits(copy.id(), known, diff);
         mergeOverride(copy.id(), copy.override(), now);
+        // Too little time does no harm, because the other homes are asked before a lease expires.
+        long left = Math.min(copy.leftMillis(), copy.leaseMillis())
+                - Duration.ofNanos(state.listening.backlogNanos(now.nanos())).toMillis();
         if (known != null && order == Order.SAME && diff.isEmpty() && isDuplicate(copy, known)) {
             state.confirm(known);
-            long left = Math.max(Math.min(copy.leftMillis(), copy.leaseMillis()), state.leftMillis(known, now));
+            left = Math.max(left, state.leftMillis(known, now));
             state.lease(known, copy.leaseMillis(), Math.max(0, left), now);
             return applied(copy.generation());
         }
@@ -91,7 +95,6 @@ final class ReplicaMerge {
         }
         StoredInstance stored = state.upsert(known, copy.instance(), fingerprint, copy.verdict(), now);
         state.record(stored, entries, diff);
-        long left = Math.min(copy.leftMillis(), copy.leaseMillis());
         boolean wasHome = stored.isHome();
         if (order == Order.SAME && wasHome) {
             // A restored lease that another home passes on is no sign of life, and each delay would add to its time.

@@ -40,6 +40,7 @@ final class StoreState {
     final PersistentTable persistent;
     final HybridClock clock = new HybridClock();
     final CheckedInstances checked = new CheckedInstances();
+    final HeldLeases held = new HeldLeases(this::find);
     final ImportedCopies imported = new ImportedCopies();
     final CheckpointedLeases checkpointed = new CheckpointedLeases(this);
 
@@ -60,8 +61,8 @@ final class StoreState {
     StoreState(StoreLimits limits, LeaseTerms leaseLimits, SelfPreservationConfig preservation) {
         this.limits = limits;
         this.leaseLimits = leaseLimits;
-        this.leases = new Leases(preservation);
         this.listening = new ListeningClock(leaseLimits);
+        this.leases = new Leases(preservation, listening, held);
         this.instanceLimit = new SharedLimit(limits.instancesMax());
         this.entryLimit = new SharedLimit(limits.entriesMax());
         this.postings = new Postings(entryLimit);

@@ -294,6 +294,11 @@ final class SimulatedLink implements RemoteReplica {
     }
 
     @Override
+    public CompletionStage<Integer> announceHeld(List<InstanceId> ids, long deadlineNanos) {
+        return callNewMethod(deadlineNanos, node -> node.announceHeld(ids, deadlineNanos));
+    }
+
+    @Override
     public CompletionStage<LeaseEventPage> leaseEvents(LeaseEventFilter filter, long after, long deadlineNanos) {
         return listing(deadlineNanos, node -> node.leaseEvents(filter, after, deadlineNanos));
     }

@@ -279,7 +279,24 @@ class SelfPreservationTest {
         assertThat(everPaused).isFalse();
     }
 
-    /** A home in self-preservation reports one heartbeat interval as left, and the other homes accept that. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void interruptionOfTheNodeStartsAPauseOnlyIfNoHeartbeatsFollow(boolean heartbeatsFollow) {
+        silence(100, 100);
+        store.listening().tick(now().nanos(), true);
+        millis += 60_000;
+        beating = instance -> heartbeatsFollow;
+
+        for (int tick = 0; tick < 50; tick++) {
+            store.listening().tick(now().nanos(), true);
+            run(TICK_MILLIS);
+        }
+
+        assertThat(store.instanceCount()).isEqualTo(100);
+        assertThat(everPaused).isNotEqualTo(heartbeatsFollow);
+    }
+
+    /** A home in self-preservation reports a second as left, and the other homes accept that. */
     @Test
     void extensionsFromOtherHomesDoNotProlongTheHold() {
         store.ownAll(true);

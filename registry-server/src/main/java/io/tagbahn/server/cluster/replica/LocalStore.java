@@ -347,14 +347,16 @@ public final class LocalStore implements AutoCloseable {
         return writes.submit(deadlineNanos, now -> {
             List<InstanceSnapshot> ended = new ArrayList<>();
             lapsed.forEach(lease -> store.expire(lease, askedNanos, now).ifPresent(ended::add));
-            Expiry expiry = new Expiry(ended, List.of(), false);
+            Expiry expiry = new Expiry(ended, List.of(), List.of(), false);
             report(expiry, now);
             return expiry;
         });
     }
 
     private void report(Expiry expiry, Now now) {
-        if (!expiry.ended().isEmpty() || !expiry.ending().isEmpty()) {
+        if (!expiry.ended().isEmpty()
+                || !expiry.ending().isEmpty()
+                || !expiry.held().isEmpty()) {
             expiryListener.accept(expiry);
         }
         expired.add(expiry.ended().size());
@@ -491,7 +493,7 @@ public final class LocalStore implements AutoCloseable {
         return store.checkpointed().index();
     }
 
-    /** Returns true while a lapsed lease waits for a silent home. */
+    /** Returns true while a lapsed lease waits for a silent home, or is held by another node. */
     public boolean hasOverdueLeases() {
         return !store.overdueNamespaces().isEmpty();
     }

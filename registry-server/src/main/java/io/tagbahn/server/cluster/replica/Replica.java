@@ -110,6 +110,9 @@ public interface Replica {
     /** Like {@link #countServices}, but counts all records by namespace. */
     CompletionStage<CountPage> countNamespaces(int bucket, Set<String> among, long deadlineNanos);
 
+    /** Tells the node that these instances are kept although their leases have lapsed. Returns how many of them concern it. */
+    CompletionStage<Integer> announceHeld(List<InstanceId> ids, long deadlineNanos);
+
     /** Returns a page of the recent lease events that the node has seen. The first page is after 0. */
     CompletionStage<LeaseEventPage> leaseEvents(LeaseEventFilter filter, long after, long deadlineNanos);
 

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.write;
 
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
+import io.tagbahn.server.replication.BatchLimits;
 import io.tagbahn.server.replication.Hints;
 import io.tagbahn.server.store.Expiry;
 import io.tagbahn.server.store.InstanceSnapshot;
@@ -22,6 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Decides with the other homes whether a lease that has lapsed on this node expires.
@@ -47,6 +50,16 @@ public final class LeaseExpiry {
         }
         confirmWithHomes(view, expiry.ending());
         sendRemovals(view, expiry.ended());
+        expiry.held().forEach(ids -> announceHeld(view, ids));
+    }
+
+    /** A failure needs no retry, because the announcements repeat. */
+    private void announceHeld(ClusterView view, List<InstanceId> held) {
+        List<InstanceId> ids =
+                BatchLimits.first(held, held.size(), context.config().copyBytesMax(), BatchLimits::bytesOf);
+        context.replicas(view).stream()
+                .filter(node -> !node.id().equals(view.self()) && !node.isStalled())
+                .forEach(node -> node.announceHeld(ids, context.callDeadline()));
     }
 
     private void confirmWithHomes(ClusterView view, List<InstanceSnapshot> ending) {
@@ -73,7 +86,7 @@ public final class LeaseExpiry {
         }
         for (CompletionStage<LeaseTtlResponse> call : calls) {
             call.thenAccept(left -> context.local().write(context.callDeadline(), (store, now) -> {
-                prolong(store, leases, left, now);
+                prolong(store, leases, left, askedNanos, now);
                 return left;
             }));
         }
@@ -108,11 +121,13 @@ public final class LeaseExpiry {
             for (LeaseTtlResponse response : responses) {
                 leftMillis = Math.max(leftMillis, response.leftMillis().get(i));
             }
-            if (view.isHome(leases.get(i).instanceId())) {
-                if (leftMillis <= 0) {
-                    expired.add(leases.get(i));
-                }
-            } else if (leftMillis == LeaseTtlResponse.UNKNOWN
+            if (view.isHome(leases.get(i).instanceId()) && leftMillis <= 0) {
+                expired.add(leases.get(i));
+            }
+            // A home that was paused delays its own expiries. Anti-entropy would meanwhile revive what the others have
+            // expired.
+            if (leftMillis == LeaseTtlResponse.UNKNOWN
+                    && !responses.isEmpty()
                     && responses.stream().allMatch(left -> left.node().bootstrapped())) {
                 outlived.add(leases.get(i));
             }
@@ -128,10 +143,12 @@ public final class LeaseExpiry {
         }
     }
 
-    private static void prolong(RegistrationStore store, List<LeaseRef> leases, LeaseTtlResponse left, Now now) {
+    private static void prolong(
+            RegistrationStore store, List<LeaseRef> leases, LeaseTtlResponse left, long askedNanos, Now now) {
+        long ageMillis = TimeUnit.NANOSECONDS.toMillis(now.nanos() - askedNanos);
         for (int i = 0; i < Math.min(leases.size(), left.leftMillis().size()); i++) {
-            if (left.leftMillis().get(i) > 0) {
-                store.prolong(leases.get(i), left.leftMillis().get(i), now);
+            if (left.leftMillis().get(i) > ageMillis) {
+                store.prolong(leases.get(i), left.leftMillis().get(i) - ageMillis, now);
             }
         }
     }

@@ -300,6 +300,17 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
+    public CompletionStage<Integer> announceHeld(List<InstanceId> ids, long deadlineNanos) {
+        return call(
+                "announceHeld",
+                deadlineNanos,
+                from -> new Peer.announceHeld_args(
+                        from, ids.stream().map(InstanceId::value).toList()),
+                Peer.announceHeld_result::new,
+                Peer.announceHeld_result::getSuccess);
+    }
+
+    @Override
     public CompletionStage<LeaseEventPage> leaseEvents(LeaseEventFilter filter, long after, long deadlineNanos) {
         return call(
                 "leaseEvents",

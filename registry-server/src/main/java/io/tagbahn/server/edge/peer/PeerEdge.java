@@ -136,6 +136,15 @@ public final class PeerEdge {
                         .renew(WireLease.leases("leases", arguments.getLeases()), deadline)
                         .thenApply(WirePeer::toWire));
         method(
+                "announceHeld",
+                Peer.announceHeld_args::new,
+                Peer.announceHeld_args::getCaller,
+                Peer.announceHeld_result::new,
+                (result, count) -> result.setSuccess(count),
+                (local, arguments, deadline) -> local.replica()
+                        .announceHeld(
+                                arguments.getIds().stream().map(InstanceId::new).toList(), deadline));
+        method(
                 "leases",
                 Peer.leases_args::new,
                 Peer.leases_args::getCaller,
