@@ -8,10 +8,9 @@ import org.jspecify.annotations.Nullable;
 /** The functions that a query may call by IRI: only the XSD casts, so that no class is loaded dynamically. */
 final class Casts extends FunctionRegistry {
 
-    /** Also registers the casts, because Jena 6 looks them up without calling {@link #get}. */
-    Casts() {
-        CheckedQuery.CASTS.forEach(
-                iri -> put(iri, FunctionRegistry.standardRegistry().get(iri)));
+    /** Jena 6 calls this method instead of {@link #get}. */
+    public @Nullable FunctionFactory getFunctionFactory(String iri) {
+        return get(iri);
     }
 
     @Override
