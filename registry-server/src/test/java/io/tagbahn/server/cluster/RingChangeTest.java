@@ -362,6 +362,42 @@ class RingChangeTest {
                 .isFalse();
     }
 
+    /** The joining node and the other paused node cannot confirm anything, but two homes on the current ring can. */
+    @Tag("slow")
+    @Test
+    void pausedOwnerDropsExpiredInstancesWhileAnotherNodeJoins() {
+        cluster.repairInterval = Duration.ofDays(1);
+        start(5);
+        SimulatedNode owner = cluster.node("n4");
+        List<InstanceId> expired = records.stream()
+                .filter(record -> !isHome(view(), owner, record))
+                .map(Change.RecordCopy::id)
+                .toList();
+        for (SimulatedNode node : cluster.running()) {
+            if (node != owner) {
+                for (InstanceId id : expired) {
+                    node.store.releaseHome(new LeaseRef(id, 1), cluster.now());
+                    node.store.apply(new Change.Removal(id, 1, /* ended= */ true), cluster.now());
+                }
+            }
+        }
+        cluster.start(JOINER);
+        assertThat(cluster.runUntil(() -> view().hasJoiningMembers(), Duration.ofMinutes(1)))
+                .isTrue();
+        owner.process.pause(Duration.ofMillis(1_500));
+        cluster.node("n3").process.pause(Duration.ofMillis(1_500));
+        cluster.run(Duration.ofSeconds(2));
+        awaitReady(6);
+
+        assertThat(expired).isNotEmpty();
+        for (SimulatedNode node : cluster.running()) {
+            assertThat(expired.stream()
+                            .filter(id -> node.store.snapshot(id, cluster.now()).isPresent()))
+                    .as("expired instances on %s", node.id)
+                    .isEmpty();
+        }
+    }
+
     private void actAsEarlierRelease(String node) {
         cluster.newMethodFaults.put(node, RegistryFault.unknownMethod("unknown method", new IllegalStateException()));
     }

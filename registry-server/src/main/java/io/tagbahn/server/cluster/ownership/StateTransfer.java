@@ -24,8 +24,9 @@ import io.tagbahn.server.ring.Placement;
 import io.tagbahn.text.Plural;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -55,7 +56,7 @@ import org.slf4j.LoggerFactory;
  * <p>Meanwhile it pulls the persistent registrations of all nodes. Even a node that is still joining has them on disk.
  *
  * <p>Last, it asks the homes about every local copy that the transfer has not confirmed. If this node may have missed
- * deletions, it drops those that a quorum of their homes does not know.
+ * deletions, or has read the postings of nodes that may have, it drops those that a quorum of their homes does not know.
  *
  * <p>A failed page is retried with jittered backoff until the transfer is cancelled.
  */
@@ -151,7 +152,9 @@ public final class StateTransfer {
                                             run::pull),
                                     (copied, pulled) -> null);
                 })
-                .thenCompose(done -> order.sweep() ? run.sweep() : CompletableFuture.completedFuture(null))
+                .thenCompose(done -> order.sweep() || run.digestPass() == TransferScope.Pass.DIGESTS_WITH_POSTINGS
+                        ? run.sweep()
+                        : CompletableFuture.completedFuture(null))
                 .whenComplete((done, error) -> {
                     if (error != null) {
                         log.error("state transfer failed", error);
@@ -201,8 +204,8 @@ public final class StateTransfer {
         private final Set<String> intact = ConcurrentHashMap.newKeySet();
         /** The sources that have left instances to the second pass. Those of an earlier release never do. */
         private final Set<String> withDigests = ConcurrentHashMap.newKeySet();
-        /** The sources whose own data may be incomplete for the ring. */
-        private final Set<String> incomplete = ConcurrentHashMap.newKeySet();
+        /** For each source, what its pages could confirm, by the complete rings that it reported with them. */
+        private final Map<String, Map<List<Long>, Predicate<InstanceId>>> confirmations = new ConcurrentHashMap<>();
 
         private volatile boolean sourceLostData;
         private volatile boolean cancelled;
@@ -381,13 +384,12 @@ public final class StateTransfer {
         }
 
         private CompletionStage<List<ApplyOutcome>> merge(String source, ReplicaStatus node, List<Change> changes) {
-            if (!node.completeRings().contains(view.hash())) {
-                incomplete.add(source);
-            }
             if (node.hasLostData()) {
                 sourceLostData = true;
             }
-            Predicate<InstanceId> confirms = confirmedBy(source, node);
+            Predicate<InstanceId> confirms = confirmations
+                    .computeIfAbsent(source, first -> new ConcurrentHashMap<>())
+                    .computeIfAbsent(node.completeRings(), rings -> confirmedBy(source, node));
             return changes.isEmpty()
                     ? CompletableFuture.completedFuture(List.of())
                     : local.merge(
@@ -410,9 +412,14 @@ public final class StateTransfer {
         }
 
         private CompletionStage<Void> sweep() {
-            Set<String> complete = new HashSet<>(sources);
-            complete.removeAll(incomplete);
-            return retried(() -> unconfirmed.sweep(complete, () -> !cancelled, walkDeadlineNanos()));
+            return retried(
+                    () -> unconfirmed.sweep(held, this::wouldHaveConfirmed, () -> !cancelled, walkDeadlineNanos()));
+        }
+
+        private boolean wouldHaveConfirmed(String source, InstanceId id) {
+            Collection<Predicate<InstanceId>> pages =
+                    confirmations.getOrDefault(source, Map.of()).values();
+            return !pages.isEmpty() && pages.stream().allMatch(confirms -> confirms.test(id));
         }
 
         private long deadlineNanos() {

@@ -12,9 +12,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * The local copies that no home with complete data has confirmed during a state transfer. They may be left over from an
@@ -50,8 +51,7 @@ final class UnconfirmedCopies {
                     for (InstanceSnapshot stored : store.unconfirmed(bucket, now)) {
                         if (!stored.posted().isEmpty()
                                 && !view.pendingHomes(stored.id()).contains(view.self())
-                                && held.map(share -> !share.hasRecord(stored.id()) && share.gainsAny(stored.posted()))
-                                        .orElse(true)) {
+                                && isTransferred(stored, held)) {
                             view.homes(stored.id())
                                     .forEach(home -> byHome.computeIfAbsent(home, node -> new ArrayList<>())
                                             .add(stored.id()));
@@ -61,18 +61,33 @@ final class UnconfirmedCopies {
                 .thenApply(done -> byHome);
     }
 
+    private static boolean isTransferred(InstanceSnapshot stored, Optional<HeldShare> held) {
+        return held.map(share -> !share.hasRecord(stored.id()) && share.gainsAny(stored.posted()))
+                .orElse(true);
+    }
+
     /**
-     * Drops the postings of each instance that a quorum of its homes would have sent if it existed.
+     * Drops the postings of each instance that a quorum of its homes would have sent if it existed. The homes on either ring
+     * count, because a joining home has no data yet.
      *
-     * @param complete the nodes that supplied complete data
+     * @param knows whether a home had the latest state of an instance throughout the transfer
      * @param valid false once the transfer has been replaced, since another may have marked the store again
      */
-    CompletionStage<Void> sweep(Set<String> complete, BooleanSupplier valid, long deadlineNanos) {
+    CompletionStage<Void> sweep(
+            Optional<HeldShare> held,
+            BiPredicate<String, InstanceId> knows,
+            BooleanSupplier valid,
+            long deadlineNanos) {
         return local.walk(deadlineNanos, (store, bucket, now) -> {
             for (InstanceSnapshot stored : store.unconfirmed(bucket, now)) {
-                List<String> homes = view.pendingHomes(stored.id());
+                Predicate<List<String>> isQuorum = homes -> homes.stream()
+                                .filter(home -> knows.test(home, stored.id()))
+                                .count()
+                        > homes.size() / 2;
                 if (!stored.home()
-                        && homes.stream().filter(complete::contains).count() > homes.size() / 2
+                        && isTransferred(stored, held)
+                        && (isQuorum.test(view.pendingHomes(stored.id()))
+                                || isQuorum.test(view.currentHomes(stored.id())))
                         && valid.getAsBoolean()) {
                     store.apply(new Change.Removal(stored.id(), stored.generation(), true), now);
                 }

@@ -426,6 +426,10 @@ public final class ClusterView {
         return pendingHomes.owns(self, id.value()) || currentHomes.owns(self, id.value());
     }
 
+    public List<String> currentHomes(InstanceId id) {
+        return currentHomes.owners(id.value());
+    }
+
     /** Returns true if a node is a home of the instance on the current ring. */
     public boolean isCurrentHome(String node, InstanceId id) {
         return currentHomes.owns(node, id.value());
