@@ -30,6 +30,9 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
     /** Most waiting readers; further ones are rejected. */
     static final int WAITING_MAX = 10_000;
 
+    /** The log of names is not among these, because names are few. It gets a quarter of their size. */
+    public static final int FULL_SIZE_LOGS = 3;
+
     private final ChangeLog entries;
     private final ChangeLog names;
     private final ChangeLog touches;
@@ -78,7 +81,8 @@ public final class ChangeLogs implements EntryListener, AutoCloseable {
     public ChangeLogs(long epoch, Retention entries, LongSupplier ticker) {
         this.entries = new ChangeLog(epoch, entries, ticker);
         Retention others = new Retention(TOUCHES_MAX, entries.bytesMax(), entries.readCharsMax());
-        this.names = new ChangeLog(epoch, others, ticker);
+        this.names = new ChangeLog(
+                epoch, new Retention(TOUCHES_MAX, entries.bytesMax() / 4, entries.readCharsMax()), ticker);
         this.touches = new ChangeLog(epoch, others, ticker);
         this.records = new ChangeLog(epoch, others, ticker);
         this.readCharsMax = entries.readCharsMax();

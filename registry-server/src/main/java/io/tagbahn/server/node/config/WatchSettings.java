@@ -46,6 +46,6 @@ public final class WatchSettings {
                 settings.within(BYTES, CacheBudget.WATCHES.bytesMax()),
                 settings.get(READERS),
                 settings.get(CHANGES),
-                settings.within(CHANGE_BYTES, CacheBudget.CHANGE_LOGS.bytesMax() / ChangeLogs.Log.values().length));
+                settings.within(CHANGE_BYTES, CacheBudget.CHANGE_LOGS.bytesMax() / ChangeLogs.FULL_SIZE_LOGS));
     }
 }
