@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
             "Compare single-name with multi-tag registration.",
             "",
             "The command registers the same tags one per call, 30 per call and all in one call, in alternating rounds after a warm-up."
-                    + " It starts three nodes, unless you give --registry. TAGBAHN_REGISTRY alone does not select your cluster.",
+                    + " It starts three nodes, unless you give --registry. That option's usual defaults do not apply here, so that you never load a cluster by accident.",
             "",
             "On your cluster, the instances have weight 0 and names that begin with 'tagbahn-bench-'. They are removed at the end, also after Ctrl-C."
                     + " If you kill the command, they expire after ten minutes, and count as lost services."
