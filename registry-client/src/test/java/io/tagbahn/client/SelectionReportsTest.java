@@ -17,13 +17,17 @@ import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Reasoning;
+import io.tagbahn.semantics.SelectionReport;
 import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.semantics.description.JudgedDescriptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -218,6 +222,48 @@ final class SelectionReportsTest {
         assertThat(drain(host).strandedCallers())
                 .extracting(CallerRow::query)
                 .containsExactly("--sparql fastest.rq (other values)");
+    }
+
+    @Test
+    void editedQueryReplacesAVersionOnlyWhileThatIsOutOfUse() {
+        Registration former = deploy("acme", 1, 9);
+        Registration current = deploy("debit", 2, 1);
+        reportFormerVersion(Duration.ofHours(3));
+        runJob(1, index -> index.select(FASTEST.with("days", 2)));
+
+        assertThat(drain(former).isSafe()).isTrue();
+        assertThat(drain(current).isSafe()).isFalse();
+        assertThat(callers()).flatExtracting(CallerRow::services).containsExactly("debit");
+
+        reportFormerVersion(Duration.ofSeconds(30));
+        assertThat(drain(former).isSafe()).isFalse();
+        assertThat(drain(current).isSafe()).isFalse();
+    }
+
+    @Test
+    void oldReportWithOtherValuesStillCountsAndTheRefusalGivesItsAge() {
+        Registration former = deploy("acme", 1, 9);
+        deploy("debit", 2, 1);
+        reportFormerVersion(Duration.ofHours(3));
+        runJob(1, index -> index.select(FASTEST.with("days", 3)));
+
+        assertThat(doubts(former)).contains("checkout", "3h", "--callers-since").doesNotContain("Try again");
+    }
+
+    /** Reports that another version of fastest.rq has selected the service acme. */
+    private void reportFormerVersion(Duration idle) {
+        String values = "--bind days=2";
+        var question = new SelectionReport.Question(
+                1, SelectionReport.digest(values), "--sparql fastest.rq", values, Optional.empty());
+        var report = new SelectionReport(question, List.of("acme"), List.of(), JudgedDescriptions.of(List.of()));
+        var delivery =
+                new SelectionReport.Delivery(report, List.of(new ServiceName("acme")), idle, OptionalLong.empty());
+        try (RegistryClient client = connect(0)) {
+            client.runtime()
+                    .calls()
+                    .read((node, context) -> node.inventory().report(delivery, context))
+                    .join();
+        }
     }
 
     private RegistryClient connect(int node) {

@@ -37,8 +37,9 @@ public record RowSelection(
 
     /** Returns a hash of a query's terms that is the same on every node. A collision only selects more rows. */
     public static int digest(RecordedQuery query) {
+        // All versions of a question are read together, because one may replace another.
         return query instanceof RecordedQuery.Inferred inferred
-                ? Long.hashCode(inferred.report().question().id())
+                ? digest(inferred.report().question().text())
                 : digest(String.join(" ", query.terms()));
     }
 

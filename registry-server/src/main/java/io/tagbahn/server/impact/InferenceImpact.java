@@ -126,7 +126,8 @@ final class InferenceImpact {
                 "The selection " + asked.text() + " of " + callers.phrase("caller", "callers") + " depends on " + cause
                         + ".",
                 Optional.of(
-                        "The registry cannot run a caller's reasoning. Test each caller with the new ontology, and then pass its name to --ignore-caller."),
+                        "The registry cannot run a caller's reasoning. Test each caller with the new ontology, and then pass its name to --ignore-caller."
+                                + " If 'tagbahn callers' shows that the selection is no longer in use, pass a shorter --callers-since."),
                 Optional.empty());
     }
 }

@@ -360,7 +360,12 @@ public final class CallerRecord {
                     hasSuccessor ? byToken.keySet().iterator().next() : caller.tokenId(), row, RecordedLookup::merge);
         }
         List<RecordedLookup> rows = new ArrayList<>(byInfers.getOrDefault(false, List.of()));
-        reports.values().forEach(byToken -> rows.addAll(byToken.values()));
+        rows.addAll(QuestionVersions.current(
+                reports.values().stream()
+                        .flatMap(byToken -> byToken.values().stream())
+                        .toList(),
+                token -> sources.access().byId(token).isPresent(),
+                lookups.nowMillis()));
         return new ClusterLookups(rows, merged.knownSinceMillis(), merged.incomplete());
     }
 

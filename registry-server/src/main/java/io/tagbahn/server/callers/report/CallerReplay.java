@@ -8,9 +8,12 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.model.Scope;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.PatternTerms;
+import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.server.access.Access;
+import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.callers.CallerIdentity;
 import io.tagbahn.server.callers.RecordedLookup;
@@ -232,6 +235,17 @@ final class CallerReplay {
         } catch (InvalidArgument | InvalidServiceName | NotReady e) {
             return new BitSet(); // the lookup fails too
         }
+    }
+
+    /** Returns true if a caller's token lets its reasoner read the whole description of an instance. */
+    boolean mayReadDescription(RecordedLookup row, RegistrationView registration) {
+        Instance instance = registration.instance();
+        Principal lister = holder(asked(row), instance.namespace()).withoutFallback();
+        return lister.has(Scope.READ)
+                && registration.tags().stream()
+                        .filter(tag -> OwnedIri.subjectOf(tag).isPresent())
+                        .allMatch(tag -> Permissions.mayReadOn(lister, tag, closure)
+                                .test(instance.serviceName().value()));
     }
 
     /** The rows of a token that has ended still say what its holder depends on. */

@@ -83,7 +83,10 @@ final class CallerReport {
     private record Line(RowKey key, Answer answer, RecordedLookup lookup, boolean isNewcomerDemand) {
 
         boolean isUnmet() {
+            // Only its caller can update a report, and a person may never ask again.
+            boolean isTrial = key.interactive() && lookup.query() instanceof RecordedQuery.Inferred;
             return answer.unmet()
+                    && !isTrial
                     && !key.monitor()
                     && (lookup.showsDemand() || (isNewcomerDemand && !lookup.isWaived()));
         }

@@ -30,7 +30,9 @@ import io.tagbahn.server.callers.Replay.Group;
 import io.tagbahn.server.impact.SafetyRule;
 import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.protocol.RecordFilter;
+import io.tagbahn.text.Durations;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -41,6 +43,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -207,6 +210,9 @@ public final class Withdrawal {
                 .thenComparing(CallerRow::namespace));
         private final Map<String, Doubt> readers = new TreeMap<>();
 
+        /** For each caller, the least age of its blocking reports that are out of use. */
+        private final Map<String, Duration> oldReports = new HashMap<>();
+
         /** The questions of one reasoning have judged the same descriptions, so one search serves them all. */
         private final Set<Map.Entry<String, JudgedDescriptions>> explained = new HashSet<>();
 
@@ -240,7 +246,7 @@ public final class Withdrawal {
                 return;
             }
             if (row.query() instanceof RecordedQuery.Everything) {
-                doubt(caller, "reads the whole registry", used.stream().map(Service::of));
+                doubt(row, "reads the whole registry", used.stream().map(Service::of));
                 return;
             }
             List<Group> kept = loss.kept();
@@ -250,6 +256,7 @@ public final class Withdrawal {
                         && explained.add(Map.entry(name, inferred.report().judged()))) {
                     noteUnjudged(row, inferred.report(), name);
                 }
+                noteAge(row, name);
                 return;
             }
             // One service is enough, unless another may be the one that has the wanted family.
@@ -258,10 +265,7 @@ public final class Withdrawal {
                     .map(Service::of)
                     .forEach(reliedOn::add);
             if (row.query().hasUnrecordedFilter()) {
-                doubt(
-                        caller,
-                        "has a filter that was not recorded",
-                        used.stream().map(Service::of));
+                doubt(row, "has a filter that was not recorded", used.stream().map(Service::of));
             }
         }
 
@@ -271,17 +275,50 @@ public final class Withdrawal {
             remaining.values().stream()
                     .filter(each -> namespaces.contains(each.instance().namespace())
                             && report.judged().lacksAnyOf(each.tags()))
-                    .map(RegistrationView::instance)
-                    .filter(each ->
-                            showsService(each.namespace(), each.serviceName().value()))
-                    .min(Comparator.comparing((Instance each) ->
-                                    !row.lastFound().contains(each.serviceName().value()))
-                            .thenComparing(Instance::id))
-                    .map(each -> "The caller " + name + " has not yet judged the description of " + each.id()
-                            + (each.namespace().equals(row.caller().namespace())
-                                    ? ". Try again when it has."
-                                    : " in the fallback " + each.namespace() + "."))
-                    .ifPresent(summary -> readers.put(name, new Doubt(summary, Optional.of(name))));
+                    .filter(each -> showsService(
+                            each.instance().namespace(), Service.of(each).name()))
+                    .min(Comparator.comparing((RegistrationView each) ->
+                                    !row.lastFound().contains(Service.of(each).name()))
+                            .thenComparing(each -> !replay.mayReadDescription(row, each))
+                            .thenComparing(each -> each.instance().id()))
+                    .ifPresent(each -> readers.put(name, new Doubt(whyUnjudged(row, each, name), Optional.of(name))));
+        }
+
+        private String whyUnjudged(RecordedLookup row, RegistrationView registration, String name) {
+            Instance instance = registration.instance();
+            boolean isFallback = !instance.namespace().equals(row.caller().namespace());
+            String description = "the description of " + instance.id()
+                    + (isFallback ? " in the fallback " + instance.namespace() : "");
+            if (!replay.mayReadDescription(row, registration)) {
+                return "The token of the caller " + name + " cannot read " + description
+                        + ". To select that provider, the caller needs a read rule with a tag-prefix that covers it.";
+            }
+            String advice = isFallback || silence(row).isPresent()
+                    ? ""
+                    : " Try again in a second, or in two minutes if its query or rules have just been edited.";
+            return "The caller " + name + " has not yet judged " + description + "." + advice;
+        }
+
+        /** Returns the time since a reported question was last asked, unless it may still be in use. */
+        private Optional<Duration> silence(RecordedLookup row) {
+            return Optional.of(Duration.ofMillis(names.nowMillis() - row.lastSeenMillis()))
+                    .filter(age -> row.query() instanceof RecordedQuery.Inferred
+                            && age.compareTo(QuestionVersions.SILENCE) > 0);
+        }
+
+        private void noteAge(RecordedLookup row, String name) {
+            silence(row).ifPresent(age -> oldReports.merge(name, age, BinaryOperator.minBy(Comparator.naturalOrder())));
+        }
+
+        /** Adds the age of a caller's blocking report to the doubt about that caller. */
+        private void explainAge(String name, Duration age) {
+            String summary = "The report of " + name + " is about a question that it last asked "
+                    + Durations.format(age.truncatedTo(ChronoUnit.MINUTES))
+                    + " ago. If it no longer asks that question, pass a shorter --callers-since.";
+            readers.merge(
+                    name,
+                    new Doubt(summary, Optional.of(name)),
+                    (known, added) -> new Doubt(known.summary() + " " + summary, Optional.of(name)));
         }
 
         /** If all reported providers have gone, the caller may depend on the new descriptions of their services. */
@@ -292,24 +329,26 @@ public final class Withdrawal {
                         .filter(each -> report.judged().lacksAnyOf(each.tags()))
                         .map(Service::of)
                         .filter(service -> row.lastFound().contains(service.name()));
-                doubt(caller, "has not yet judged a description that would leave", redescribed);
+                doubt(row, "has not yet judged a description that would leave", redescribed);
             }
         }
 
-        private void doubt(CallerIdentity caller, String cause, Stream<Service> used) {
+        private void doubt(RecordedLookup row, String cause, Stream<Service> used) {
+            CallerIdentity caller = names.caller(row);
             String name = shownName(caller);
             Set<Service> services = used.collect(Collectors.toSet());
             lost.stream()
                     .filter(offer -> services.contains(offer.service()) && offer.mattersTo(caller))
                     .min(Comparator.comparing(Offer::kind))
-                    .ifPresent(offer -> readers.put(
-                            name,
-                            new Doubt(
-                                    "The caller " + name + " " + cause + ", and may need " + describe(offer) + ".",
-                                    Optional.of(name))));
+                    .ifPresent(offer -> {
+                        String summary = "The caller " + name + " " + cause + ", and may need " + describe(offer) + ".";
+                        readers.put(name, new Doubt(summary, Optional.of(name)));
+                        noteAge(row, name);
+                    });
         }
 
         Judgement judgement() {
+            oldReports.forEach(this::explainAge);
             List<Doubt> doubts = Stream.concat(
                             readers.values().stream().limit(LISTED_MAX),
                             rule.doubts(gaps, !lost.isEmpty()).stream().map(gap -> new Doubt(gap, Optional.empty())))

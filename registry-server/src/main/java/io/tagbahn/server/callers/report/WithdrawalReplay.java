@@ -106,6 +106,10 @@ final class WithdrawalReplay {
         return before.called(row, WITH_LEAVING).isEmpty();
     }
 
+    boolean mayReadDescription(RecordedLookup row, RegistrationView registration) {
+        return before.mayReadDescription(row, registration);
+    }
+
     /** Returns the namespaces that may answer a query. */
     List<Namespace> namespaces(RecordedLookup row) {
         return before.topic(row).namespaces();
