@@ -152,6 +152,66 @@ final class InferringCallersTest {
                 .isEqualTo(2);
     }
 
+    @Test
+    void refusalSaysThatTheCallersTokenCannotReadADescription() throws IOException {
+        shop.succeed("namespace create narrow");
+        deploy("narrow", "seen", "a :card ; :days 1");
+        deploy("narrow", "hidden", "a :card ; :days 2");
+        String token = shop.token("read namespace=narrow tag-prefix=https://shop.example/ns#seen");
+        ask("by-query", token, Reasoning.rdfs(), index -> index.select(SOON));
+
+        assertThat(run(shop.root(), "deregister seen --if-safe -n narrow").err())
+                .contains("token of the caller by-query cannot read the description of hidden", "tag-prefix")
+                .doesNotContain("Try again");
+    }
+
+    @Test
+    void selectorReadsOnlyTheDescriptionsThatItsTokenCovers() throws IOException {
+        shop.succeed("namespace create limited");
+        deploy("limited", "model-a", "a :wallet ; :price 2");
+        deploy("limited", "other", "a :wallet ; :price 1");
+        String query = writePriceQuery();
+
+        Outcome covered = run(
+                shop.token("read namespace=limited concept=wallet tag-prefix=https://shop.example/ns#model-"),
+                "discover --sparql",
+                query);
+        Outcome hidden =
+                run(shop.token("read namespace=limited concept=wallet"), "discover --why model-a --sparql", query);
+
+        assertThat(covered.out()).contains("model-a").doesNotContain("other");
+        assertThat(hidden.out()).contains("the token may not read it");
+        assertThat(hidden.err()).contains("is unknown", "a limited token");
+    }
+
+    @Test
+    void selectionOfAPersonIsNeverUnmet() throws IOException {
+        shop.succeed("namespace create trial");
+        deploy("trial", "gone", "a :wallet ; :price 2");
+        shop.succeed("discover -n trial --sparql", writePriceQuery());
+        shop.succeed("deregister gone -n trial");
+        run(shop.root(), "discover -n trial --sparql", writePriceQuery());
+
+        assertThat(shop.succeed("callers -n trial --json").out())
+                .contains("price.rq")
+                .doesNotContain("\"unmet\":true");
+    }
+
+    @Test
+    void reasonerThatFindsNothingWithoutTheTagsSuggestsThem() {
+        String rules = folder.resolve("fast.rules").toString();
+
+        assertThat(run(shop.root(), "discover --concept fast-payment --reasoner", rules)
+                        .err())
+                .contains("--with-tags");
+    }
+
+    private static String writePriceQuery() throws IOException {
+        return Files.writeString(
+                        folder.resolve("price.rq"), "SELECT ?provider { ?provider <https://shop.example/ns#price> ?p }")
+                .toString();
+    }
+
     private static void ask(
             String caller, String token, Reasoning reasoning, Function<SemanticIndex, SemanticAnswer> question) {
         try (RegistryClient client = RegistryClient.connect(

@@ -167,7 +167,7 @@ public final class FactGraph {
         }
         return TermWarnings.about(
                 iri,
-                "is unknown: no ontology and no tag has it"
+                TermWarnings.UNKNOWN
                         + known.nearest(iri)
                                 .map(meant -> "; did you mean " + meant + "?")
                                 .orElse(""));

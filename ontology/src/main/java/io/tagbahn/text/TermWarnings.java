@@ -19,6 +19,10 @@ public final class TermWarnings {
     public static final String MEANINGLESS =
             "is not a concept, and no available instance has it as its name or as a tag";
 
+    /** The problem of a term that a selector names, but that its facts lack. */
+    public static final String UNKNOWN =
+            "is unknown: no ontology and no visible tag has it (a limited token may hide tags)";
+
     private static final String START = "the term '";
 
     private TermWarnings() {}
@@ -31,6 +35,11 @@ public final class TermWarnings {
     /** Returns true for the warning about a term that means nothing. */
     public static boolean isMeaningless(String diagnostic) {
         return diagnostic.startsWith(START) && diagnostic.contains("' " + MEANINGLESS);
+    }
+
+    /** Returns true for the warning about an unknown term in a selector. */
+    public static boolean isUnknown(String diagnostic) {
+        return diagnostic.startsWith(START) && diagnostic.contains("' " + UNKNOWN);
     }
 
     /** Returns the warnings about terms that are among the diagnostics of a result. */

@@ -333,8 +333,12 @@ public final class DiscoverCommand implements Callable<Integer> {
         return print(new QueryReport(result), explanation, hint, terms);
     }
 
-    /** Explains an empty result for the first service name in the query. */
+    /** Explains an empty result by the reasoner's options, or for the first service name in the query. */
     private Optional<String> hint(RegistryClient client, List<Tag> exact, List<String> explanation) {
+        if (reasoner.ignoresTags() && (concept != null || statement != null)) {
+            return Optional.of(
+                    "the reasoner has read only the ontologies; add --with-tags to let it read the providers' facts");
+        }
         if (name != null && underName(client, name).isPresent()) {
             return Optional.of("'" + name + "' is a tag of other services; use --tag " + name);
         }

@@ -59,6 +59,10 @@ final class ReasonerOptions {
         return reasoner != null || withTags || !hiddenOntologies.isEmpty();
     }
 
+    boolean ignoresTags() {
+        return reasoner != null && !withTags;
+    }
+
     /** The selected reasoner; reads its rules file. */
     Optional<Reasoning> reasoning() {
         if (reasoner == null) {

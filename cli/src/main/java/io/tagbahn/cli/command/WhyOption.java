@@ -77,7 +77,8 @@ final class WhyOption {
         List<String> lines = new ArrayList<>(
                 List.of("'" + name + (selected.isEmpty() ? "' is not in the result" : "' is in the result")));
         if (hosts.isEmpty()) {
-            lines.add("no instance of it is registered in this namespace; to ask about a fallback, use --namespace");
+            lines.add("either it has no instance in this namespace, or the token may not read it;"
+                    + " to ask about a fallback, use --namespace");
         }
         try {
             index.explain(query, selected, hosts).stream()
