@@ -105,7 +105,8 @@ public final class Dispatcher {
      * Starts the selections that are not pinned, and returns whether all of them have their hosts. They are dropped
      * unless they are prepared again or pinned within a few seconds.
      *
-     * @throws io.tagbahn.model.InvalidArgument if a query or a reasoner has failed, or the registry refuses a copy
+     * @throws io.tagbahn.model.InvalidArgument if a query or a reasoner has failed, a query with an unknown term selects
+     *     nothing, or the registry refuses a copy
      */
     public boolean prepare(Protocol protocol, Collection<Destination> destinations) {
         return targets.prepare(protocol, destinations);

@@ -14,6 +14,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unauthorized;
+import io.tagbahn.text.TermWarnings;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -186,10 +187,27 @@ final class TargetCache implements AutoCloseable {
                     throw new InvalidArgument(entry.name, String.valueOf(error.getMessage()));
                 }
                 // A registry that has just restarted may lack the hosts that the old routes still retain.
-                isReady &= entry.relay.isListed() && (entry.relay.hostCount() > 0 || !entry.relay.mayBeIncomplete());
+                boolean isLoaded =
+                        entry.relay.isListed() && (entry.relay.hostCount() > 0 || !entry.relay.mayBeIncomplete());
+                if (isLoaded && entry.relay.hostCount() == 0) {
+                    requireKnownTerms(entry);
+                }
+                isReady &= isLoaded;
             }
         }
         return isReady;
+    }
+
+    /** An empty selection with an unknown term is probably misspelt, and would fail every request of its route. */
+    private static void requireKnownTerms(Entry entry) {
+        for (String warning : entry.relay.termWarnings()) {
+            if (TermWarnings.isUnknown(warning)) {
+                throw new InvalidArgument(
+                        entry.name,
+                        "selects nothing. Correct the query, or send SIGHUP once an ontology or a provider has its terms: "
+                                + warning);
+            }
+        }
     }
 
     /** Replaces the pinned targets of a protocol. */

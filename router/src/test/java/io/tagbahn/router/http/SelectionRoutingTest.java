@@ -154,6 +154,27 @@ final class SelectionRoutingTest {
 
     @Tag("slow")
     @Test
+    void emptySelectionIsRejectedOnlyIfATermIsUnknown() throws IOException {
+        Router router = fixture.router(ROUTES);
+
+        write("cheapest.rq", QUERY.replace(":fee", ":fees"));
+        await().until(() -> {
+            assertThat(fixture.get(router, "/cheapest").body()).isEqualTo("giro");
+            return fixture.metrics(router).contains("reload_failures_total 1");
+        });
+
+        write(
+                "cheapest.rq",
+                QUERY.replace("ORDER BY ?fee", "ORDER BY ?d")
+                        .replace("FILTER", "OPTIONAL { ?provider :rebate ?r } FILTER"));
+        awaitMove(router, "/cheapest", "giro", "acme");
+
+        write("cheapest.rq", QUERY.replace("?d <=", "?d + 100 <="));
+        await().until(() -> fixture.get(router, "/cheapest").statusCode() == 503);
+    }
+
+    @Tag("slow")
+    @Test
     void duringAnOutageNewSelectionsWaitButOtherChangesApply() throws IOException {
         Router router = fixture.router(ROUTES);
         fixture.node.close();
