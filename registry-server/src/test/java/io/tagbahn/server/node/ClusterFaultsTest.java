@@ -305,7 +305,8 @@ class ClusterFaultsTest {
             register(cluster.at("a"), i);
         }
 
-        eventually(() -> cluster.lost().contains("b"));
-        assertThat(cluster.lost()).doesNotContain("a", "c");
+        eventually(() -> cluster.lostBy("a").contains("b"));
+        assertThat(cluster.lostBy("a")).containsExactly("b");
+        assertThat(cluster.lostBy("c")).isSubsetOf("b");
     }
 }

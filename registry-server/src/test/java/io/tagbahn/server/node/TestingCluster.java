@@ -34,7 +34,7 @@ final class TestingCluster implements AutoCloseable {
     private final Map<String, List<Runnable>> listeners = new HashMap<>();
     private final Map<String, Node> nodes = new TreeMap<>();
     private final Map<String, TestingCaller> callers = new HashMap<>();
-    private final Set<String> lost = ConcurrentHashMap.newKeySet();
+    private final Map<String, Set<String>> lost = new ConcurrentHashMap<>();
 
     TestingCluster(Path folder, int replicas, Map<String, String> more) {
         this.folder = folder;
@@ -87,7 +87,7 @@ final class TestingCluster implements AutoCloseable {
 
         @Override
         public void lost(String id) {
-            lost.add(id);
+            lostBy(self).add(id);
         }
 
         @Override
@@ -220,9 +220,9 @@ final class TestingCluster implements AutoCloseable {
         nodes.remove(id);
     }
 
-    /** Members to which some node has lost its connection. */
-    Set<String> lost() {
-        return lost;
+    /** Members to which a node has lost its connection. */
+    Set<String> lostBy(String node) {
+        return lost.computeIfAbsent(node, first -> ConcurrentHashMap.newKeySet());
     }
 
     List<String> ids() {
