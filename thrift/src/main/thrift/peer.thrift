@@ -49,6 +49,11 @@ struct Caller {
   8: optional RecordFilter filter
   /** The groups that `countServices` counts. Release 0.2.0 ignores it. */
   9: optional Grouping grouping
+  /** Narrows `entries` and `changes` to the plain names of all namespaces. Release 0.3.0 ignores it. */
+  10: optional bool namesOnly
+  /** Narrows `leaseEvents` to the events that name this service or one of `eventIds`. Release 0.3.0 ignores both. */
+  11: optional string eventService
+  12: optional list<string> eventIds
 }
 
 /** The status of the responding node. */
@@ -599,9 +604,7 @@ service Peer {
   Looked lookup(1: required Caller caller, 2: required list<string> entries)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded)
 
-  /** @param namesOnly asks for the plain names of all namespaces, with an empty prefix; an earlier release lists tags too */
-  EntryList entries(1: required Caller caller, 2: required string prefix, 3: string after, 4: required i32 limit,
-                    5: bool namesOnly)
+  EntryList entries(1: required Caller caller, 2: required string prefix, 3: string after, 4: required i32 limit)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded)
 
   /**
@@ -640,11 +643,8 @@ service Peer {
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 
-  /**
-   * Returns a page of the recent lease events of the namespace that `Caller.ns` names. The first page is after 0.
-   * If a service or any ids are given, only the events that name one of them are needed.
-   */
-  LeaseEvents leaseEvents(1: required Caller caller, 2: required i64 after, 3: string serviceName, 4: list<string> ids)
+  /** Returns a page of the recent lease events of the namespace that `Caller.ns` names. The first page is after 0. */
+  LeaseEvents leaseEvents(1: required Caller caller, 2: required i64 after)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 
@@ -775,10 +775,9 @@ service Peer {
    *
    * @param touches true for every change that affects lookups, false for added and removed entries only
    * @param since the position to read from; if absent, only the current position is returned
-   * @param namesOnly narrows the added and removed entries to plain names; an earlier release ignores it
    */
   LoggedChanges changes(1: required Caller caller, 2: required bool touches, 3: LogPosition since,
-                        4: required i32 limit, 5: required i64 waitMillis, 6: bool namesOnly)
+                        4: required i32 limit, 5: required i64 waitMillis)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded)
 
   /** Like `changes`, for the log of changed records. Its entries are instance ids. */

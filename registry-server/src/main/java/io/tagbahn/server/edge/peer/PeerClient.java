@@ -225,12 +225,14 @@ public final class PeerClient implements RemoteReplica {
 
     @Override
     public CompletionStage<EntryList> entries(String prefix, Optional<String> after, int limit, long deadlineNanos) {
-        return list(deadlineNanos, from -> new Peer.entries_args(from, prefix, after.orElse(null), limit, false));
+        return list(deadlineNanos, from -> new Peer.entries_args(from, prefix, after.orElse(null), limit));
     }
 
     @Override
     public CompletionStage<EntryList> names(Optional<String> after, int limit, long deadlineNanos) {
-        return list(deadlineNanos, from -> new Peer.entries_args(from, "", after.orElse(null), limit, true));
+        return list(
+                deadlineNanos,
+                from -> new Peer.entries_args(from.deepCopy().setNamesOnly(true), "", after.orElse(null), limit));
     }
 
     private CompletionStage<EntryList> list(long deadlineNanos, Function<Caller, Peer.entries_args> arguments) {
@@ -316,10 +318,14 @@ public final class PeerClient implements RemoteReplica {
                 "leaseEvents",
                 deadlineNanos,
                 from -> new Peer.leaseEvents_args(
-                        from.deepCopy().setNs(filter.namespace().name()),
-                        after,
-                        filter.service().map(ServiceName::value).orElse(null),
-                        filter.ids().stream().map(InstanceId::value).toList()),
+                        from.deepCopy()
+                                .setNs(filter.namespace().name())
+                                .setEventService(
+                                        filter.service().map(ServiceName::value).orElse(null))
+                                .setEventIds(filter.ids().stream()
+                                        .map(InstanceId::value)
+                                        .toList()),
+                        after),
                 Peer.leaseEvents_result::new,
                 result -> WireLeaseEvents.fromWire(result.getSuccess()));
     }
@@ -458,9 +464,11 @@ public final class PeerClient implements RemoteReplica {
                 deadlineNanos,
                 from -> {
                     Peer.changes_args arguments = new Peer.changes_args()
-                            .setCaller(from)
+                            .setCaller(
+                                    log == ChangeLogs.Log.NAMES
+                                            ? from.deepCopy().setNamesOnly(true)
+                                            : from)
                             .setTouches(log == ChangeLogs.Log.TOUCHES)
-                            .setNamesOnly(log == ChangeLogs.Log.NAMES)
                             .setLimit(limit)
                             .setWaitMillis(wait.toMillis());
                     since.ifPresent(position -> arguments.setSince(WireLog.toWire(position)));

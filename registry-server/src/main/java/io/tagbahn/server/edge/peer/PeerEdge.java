@@ -178,7 +178,7 @@ public final class PeerEdge {
                 Peer.entries_result::setSuccess,
                 (local, arguments, deadline) -> {
                     Optional<String> after = Optional.ofNullable(arguments.getAfter());
-                    CompletionStage<EntryList> listed = arguments.isNamesOnly()
+                    CompletionStage<EntryList> listed = arguments.getCaller().isNamesOnly()
                             ? local.replica().names(after, arguments.getLimit(), deadline)
                             : local.replica().entries(arguments.getPrefix(), after, arguments.getLimit(), deadline);
                     return listed.thenApply(WirePeer::toWire);
@@ -194,7 +194,9 @@ public final class PeerEdge {
                         .changes(
                                 arguments.isTouches()
                                         ? ChangeLogs.Log.TOUCHES
-                                        : arguments.isNamesOnly() ? ChangeLogs.Log.NAMES : ChangeLogs.Log.ENTRIES,
+                                        : arguments.getCaller().isNamesOnly()
+                                                ? ChangeLogs.Log.NAMES
+                                                : ChangeLogs.Log.ENTRIES,
                                 Optional.ofNullable(arguments.getSince()).map(WireLog::fromWire),
                                 changesLimit(arguments.getLimit()),
                                 changesWait(arguments.getWaitMillis()),
@@ -282,7 +284,7 @@ public final class PeerEdge {
                 (local, arguments, deadline) -> local.replica()
                         .leaseEvents(
                                 WireLeaseEvents.filter(
-                                        namespace(arguments.getCaller().getNs()), arguments),
+                                        namespace(arguments.getCaller().getNs()), arguments.getCaller()),
                                 arguments.getAfter(),
                                 deadline)
                         .thenApply(WireLeaseEvents::toWire));

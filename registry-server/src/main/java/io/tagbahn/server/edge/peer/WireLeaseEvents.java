@@ -7,11 +7,11 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.protocol.LeaseEvent;
 import io.tagbahn.server.protocol.LeaseEventFilter;
 import io.tagbahn.server.protocol.LeaseEventPage;
+import io.tagbahn.thrift.peer.Caller;
 import io.tagbahn.thrift.peer.LeaseDenied;
 import io.tagbahn.thrift.peer.LeaseDeregistered;
 import io.tagbahn.thrift.peer.LeaseEvents;
 import io.tagbahn.thrift.peer.LeaseExpired;
-import io.tagbahn.thrift.peer.Peer;
 import io.tagbahn.wire.WireErrors;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -51,11 +51,11 @@ public final class WireLeaseEvents {
         }
     }
 
-    static LeaseEventFilter filter(Namespace namespace, Peer.leaseEvents_args wire) {
-        List<String> ids = wire.isSetIds() ? wire.getIds() : List.of();
+    static LeaseEventFilter filter(Namespace namespace, Caller wire) {
+        List<String> ids = wire.isSetEventIds() ? wire.getEventIds() : List.of();
         return new LeaseEventFilter(
                 namespace,
-                Optional.ofNullable(wire.getServiceName()).map(ServiceName::new),
+                Optional.ofNullable(wire.getEventService()).map(ServiceName::new),
                 ids.stream().map(InstanceId::new).collect(Collectors.toSet()));
     }
 
