@@ -463,11 +463,11 @@ test('lists come in pages of 100', async () => {
   await go('#/services?prefix=many-');
   const names = page.locator('table[aria-label=Services] td:first-child a');
   await eventually('first page', async () => await names.count() === 100 || names.count());
-  await page.locator('main button.more').click();
+  await page.locator('main button.more:visible').click();
   await eventually('second page', async () => await names.count() === 200 || names.count());
-  await page.locator('main button.more').click();
+  await page.locator('main button.more:visible').click();
   await eventually('last page', async () => await names.count() === 250 || names.count());
-  assert.equal(await page.locator('main button.more').isVisible(), false);
+  assert.equal(await page.locator('main button.more:visible').isVisible(), false);
 
   const rows = page.locator('table[aria-label=Instances] tbody tr');
   await go('#/instances');
