@@ -206,7 +206,7 @@ final class InProcessReplica implements Replica {
             List<Long> left = new ArrayList<>(leases.size());
             for (LeaseRef lease : leases) {
                 left.add(store.snapshot(lease.instanceId(), now)
-                        .filter(stored -> stored.home() && stored.generation() == lease.generation())
+                        .filter(stored -> stored.home() && stored.generation() >= lease.generation())
                         .map(InstanceSnapshot::leftMillis)
                         .orElse(LeaseTtlResponse.UNKNOWN));
             }

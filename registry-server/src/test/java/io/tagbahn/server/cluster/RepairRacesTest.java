@@ -131,6 +131,21 @@ final class RepairRacesTest {
         assertThat(cards.posts("n3", tag)).isFalse();
     }
 
+    @Test
+    void homeThatMissedANewGenerationKeepsTheInstanceUntilTheNewLeaseEnds() {
+        String kept = cards.tagOf("n2");
+        cards.await(cards.begin("n4", cards.command(RegisterMode.REPLACE, Duration.ofSeconds(1), kept)));
+        cards.cut("n4", "n2");
+        cards.await(cards.begin("n4", cards.command(RegisterMode.REPLACE, Duration.ofSeconds(3), kept)));
+
+        cluster.run(Duration.ofSeconds(2));
+        assertThat(cards.generationAt("n2")).isLessThan(cards.generationAt("n0"));
+        assertThat(cards.posts("n2", kept)).isTrue();
+
+        cluster.run(Duration.ofMillis(1_500));
+        assertThat(cards.posts("n2", kept)).isFalse();
+    }
+
     private void cutPowerAndStartAllButFirstHome() {
         cluster.run(Duration.ofSeconds(2));
         cluster.running().forEach(node -> cluster.kill(node.id));

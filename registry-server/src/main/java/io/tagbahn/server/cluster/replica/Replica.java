@@ -73,7 +73,10 @@ public interface Replica {
 
     CompletionStage<RenewResponse> renew(List<LeaseRef> leases, long deadlineNanos);
 
-    /** Returns the remaining time of leases that are about to expire on another home. */
+    /**
+     * Returns the remaining time of leases that are about to expire on another home. The lease of a newer generation counts
+     * too, so that a node that has missed it keeps the live instance until its copy is repaired.
+     */
     CompletionStage<LeaseTtlResponse> leases(List<LeaseRef> leases, long deadlineNanos);
 
     CompletionStage<LookupResponse<InstanceView>> lookup(List<String> entries, long deadlineNanos);
