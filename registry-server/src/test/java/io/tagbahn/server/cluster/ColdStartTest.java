@@ -3,22 +3,29 @@ package io.tagbahn.server.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.read.LookupResult;
+import io.tagbahn.server.cluster.read.RecordBatch;
+import io.tagbahn.server.cluster.read.RecordList;
 import io.tagbahn.server.protocol.RegisterCommand;
+import io.tagbahn.server.protocol.ScanCursor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -42,20 +49,7 @@ class ColdStartTest {
         SimulatedNode coordinator = first(cluster, true).orElseThrow();
 
         cluster.kill(first(cluster, false).orElseThrow().id);
-        List<CompletableFuture<?>> writes = new ArrayList<>();
-        for (String service : SERVICES) {
-            RegisterRequest request = new RegisterRequest(
-                    Instance.of(new ServiceName(service), HostPort.parse("10.0.0.1:80")),
-                    List.of(),
-                    Optional.of(Duration.ofHours(1)),
-                    RegisterMode.REPLACE,
-                    OptionalLong.empty());
-            writes.add(coordinator
-                    .cluster
-                    .coordinator()
-                    .register(RegisterCommand.of(request), cluster.deadline())
-                    .toCompletableFuture());
-        }
+        List<CompletableFuture<?>> writes = registerServices(cluster, coordinator);
         assertThat(cluster.runUntil(() -> first(cluster, false).isEmpty(), PATIENCE))
                 .isTrue();
         cluster.run(Duration.ofSeconds(1));
@@ -68,6 +62,99 @@ class ColdStartTest {
             assertThat(found.join().degraded()).isFalse();
             assertThat(found.join().peers()).filteredOn(List::isEmpty).isEmpty();
         }
+    }
+
+    @Tag("slow")
+    @Test
+    void recordsAreFoundWhileAllTheirHomesAreJoining() {
+        SimulatedCluster cluster = oneReadyAndThreeJoiningNodes();
+        List<InstanceId> ids =
+                SERVICES.stream().map(service -> instanceOf(service).id()).toList();
+
+        RecordBatch batch = await(cluster, cluster.node("n0").cluster.newestRecords(ids, cluster.deadline()));
+
+        assertThat(batch.absent()).isEmpty();
+        assertThat(batch.unanswered()).isEmpty();
+        assertThat(batch.present()).hasSameSizeAs(ids);
+    }
+
+    @Tag("slow")
+    @Test
+    void formerHomeCannotTellThatARecordIsAbsent() {
+        SimulatedCluster cluster = oneReadyAndThreeJoiningNodes();
+        List<InstanceId> ids =
+                SERVICES.stream().map(service -> instanceOf(service).id()).toList();
+        List.of("n1", "n2", "n3").forEach(cluster::crash);
+
+        RecordBatch batch = await(cluster, cluster.node("n0").cluster.newestRecords(ids, cluster.deadline()));
+
+        assertThat(batch.absent()).isEmpty();
+        assertThat(batch.unknown()).isNotEmpty();
+    }
+
+    @Tag("slow")
+    @Test
+    void listingIsMarkedWhileAllHomesOfARecordAreJoining() {
+        SimulatedCluster cluster = oneReadyAndThreeJoiningNodes();
+        cluster.run(Duration.ofSeconds(6)); // the previous ring goes out of use
+
+        RecordList listed = await(
+                cluster, cluster.node("n0").cluster.records(ScanCursor.START, SERVICES.size(), cluster.deadline()));
+
+        assertThat(listed.records()).hasSizeLessThan(SERVICES.size());
+        assertThat(listed.degradedReason()).isEqualTo(DegradedReason.INCOMPLETE);
+    }
+
+    /** The last of the joining nodes has just taken over records from n0. */
+    private static SimulatedCluster oneReadyAndThreeJoiningNodes() {
+        SimulatedCluster cluster = new SimulatedCluster(1, 3);
+        cluster.keptJoining.addAll(List.of("n0", "n1", "n2", "n3"));
+        startAndAwaitData(cluster, 0);
+        startAndAwaitData(cluster, 1);
+        startAndAwaitData(cluster, 2);
+        cluster.keptJoining.remove("n0");
+        assertThat(cluster.runUntil(cluster.node("n0").cluster::isReady, PATIENCE))
+                .isTrue();
+        registerServices(cluster, cluster.node("n0")).forEach(write -> await(cluster, write));
+        startAndAwaitData(cluster, 3);
+        assertThat(cluster.node("n0").cluster.view().currentRing().size()).isEqualTo(4);
+        return cluster;
+    }
+
+    private static void startAndAwaitData(SimulatedCluster cluster, int number) {
+        cluster.start(number);
+        assertThat(cluster.runUntil(() -> cluster.running().size() > number, PATIENCE))
+                .isTrue();
+        assertThat(cluster.runUntil(cluster.node("n" + number).cluster.ownership()::isBootstrapped, PATIENCE))
+                .isTrue();
+    }
+
+    private static <T> T await(SimulatedCluster cluster, CompletionStage<T> call) {
+        CompletableFuture<T> response = call.toCompletableFuture();
+        assertThat(cluster.runUntil(response::isDone, PATIENCE)).isTrue();
+        return response.join();
+    }
+
+    private static Instance instanceOf(String service) {
+        return Instance.of(new ServiceName(service), HostPort.parse("10.0.0.1:80"));
+    }
+
+    private static List<CompletableFuture<?>> registerServices(SimulatedCluster cluster, SimulatedNode coordinator) {
+        List<CompletableFuture<?>> writes = new ArrayList<>();
+        for (String service : SERVICES) {
+            RegisterRequest request = new RegisterRequest(
+                    instanceOf(service),
+                    List.of(),
+                    Optional.of(Duration.ofHours(1)),
+                    RegisterMode.REPLACE,
+                    OptionalLong.empty());
+            writes.add(coordinator
+                    .cluster
+                    .coordinator()
+                    .register(RegisterCommand.of(request), cluster.deadline())
+                    .toCompletableFuture());
+        }
+        return writes;
     }
 
     private static Optional<SimulatedNode> first(SimulatedCluster cluster, boolean ready) {

@@ -141,6 +141,9 @@ public final class SimulatedCluster {
     /** The longest time that nodes started later take to load their ontologies; 0 to load them at once. */
     long loadNanosMax;
 
+    /** The nodes that copy their data, but whose features do not become ready. */
+    final Set<String> keptJoining = new HashSet<>();
+
     /** The nodes whose port refuses connections, because they were killed or have left. */
     final Set<String> refused = new HashSet<>();
 
@@ -400,7 +403,8 @@ public final class SimulatedCluster {
                 }
             });
             Access used = servicesNeedTokens ? access : Access.open();
-            cluster.start(List.of(ontologies::isReady, tokens::isReady, tables::isReady), used::isAvailable);
+            BooleanSupplier mayJoin = () -> !keptJoining.contains(id);
+            cluster.start(List.of(ontologies::isReady, tokens::isReady, tables::isReady, mayJoin), used::isAvailable);
             cache.start();
             ontologies.start();
             tokens.start();

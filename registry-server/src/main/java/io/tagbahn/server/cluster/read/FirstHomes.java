@@ -30,7 +30,11 @@ final class FirstHomes {
     record Responses<A>(ClusterView view, List<A> all, int failed) {
 
         DegradedReason degradedReason(Function<A, ReplicaStatus> statusOf) {
-            boolean incomplete = failed >= view.homesWanted();
+            // Joining members are not asked, although they form the current ring while no member is ready.
+            long skipped = view.currentRing().ids().stream()
+                    .filter(node -> view.isJoining(node) && !node.equals(view.self()))
+                    .count();
+            boolean incomplete = failed + skipped >= view.homesWanted();
             boolean expiryPaused = false;
             for (A response : all) {
                 ReplicaStatus node = statusOf.apply(response);

@@ -68,8 +68,8 @@ public record RecordBatch(
             Evidence known = new Evidence();
             evidence.put(id, known);
             for (String home : homes.apply(id)) {
-                // A joining node may have records from before a deletion.
-                if (!view.isJoining(home) || view.isAlone()) {
+                // While no member is ready, the joining ones form the current ring.
+                if (!view.isJoining(home) || view.isCurrentHome(home, id)) {
                     byHome.computeIfAbsent(home, node -> new ArrayList<>()).add(id);
                     // A leaving home may stop at any moment, and its successor gets the same writes.
                     if (!view.isLeaving(home)) {
@@ -101,11 +101,19 @@ public record RecordBatch(
         // A node that is copying a larger share still has all of its current one.
         boolean hasCurrentShare =
                 page.node().completeRings().contains(view.listableRings().get(0).hash());
+        if (view.isJoining(home) && !view.isAlone() && !hasCurrentShare) {
+            // This node may have records from before a deletion, so the other homes decide.
+            asked.forEach(id -> Objects.requireNonNull(evidence.get(id)).awaited--);
+            return;
+        }
         boolean beyond = false;
         for (InstanceId id : asked) {
             Evidence known = Objects.requireNonNull(evidence.get(id));
             known.unread |= beyond;
-            known.vouched |= complete || (hasCurrentShare && view.isCurrentHome(home, id));
+            // A former home still receives writes, but no longer returns the record.
+            known.vouched |= view.isCurrentHome(home, id)
+                    ? complete || hasCurrentShare
+                    : complete && view.pendingHomes(id).contains(home);
             if (!view.isLeaving(home)) {
                 known.awaited--;
             }
