@@ -19,10 +19,6 @@ final class IntMap {
         Arrays.fill(keys, ABSENT);
     }
 
-    int size() {
-        return size;
-    }
-
     int get(int key) {
         int slot = slot(key);
         return keys[slot] == key ? values[slot] : ABSENT;

@@ -67,8 +67,4 @@ final class Bulkhead {
         }
         all.forEach(slot -> slot.complete(null));
     }
-
-    synchronized int free() {
-        return free;
-    }
 }

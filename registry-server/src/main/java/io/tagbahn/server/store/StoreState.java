@@ -137,10 +137,6 @@ final class StoreState {
         owned = newOwned;
     }
 
-    boolean owns(String entry) {
-        return owned.test(entry);
-    }
-
     @Nullable
     StoredInstance find(InstanceId id) {
         return instances.get(id);

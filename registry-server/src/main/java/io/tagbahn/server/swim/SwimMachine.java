@@ -456,11 +456,6 @@ public final class SwimMachine {
         return rules.members();
     }
 
-    /** Returns a number that increases whenever the list of other members changes. */
-    public long version() {
-        return rules.version();
-    }
-
     /** Returns whether this node has joined a cluster or started its own. */
     public boolean joined() {
         return self.phase() == LocalMember.Phase.MEMBER;

@@ -177,10 +177,6 @@ final class CallerReplay {
     }
 
     /** Like {@link #called}, and includes the instances that have weight 0 or lack the wanted port. */
-    List<Group> returned(RecordedLookup row, Set<Standing> standings) {
-        return returned(asked(row), standings);
-    }
-
     List<Group> returned(Asked asked, Set<Standing> standings) {
         return results.computeIfAbsent(new Request(asked, standings), this::lookUp)
                 .returned();

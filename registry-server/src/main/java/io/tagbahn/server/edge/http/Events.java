@@ -15,10 +15,6 @@ import java.util.function.Function;
  */
 public record Events(Object query, Source source, Function<CompletionStage<?>, Source> opening) {
 
-    public Events(Object query, Source source) {
-        this(query, source, ended -> source);
-    }
-
     /** Fetches events by long polling. */
     @FunctionalInterface
     public interface Source {
