@@ -252,6 +252,22 @@ final class GossipTest {
     }
 
     @Test
+    void nodeThatStopsWhileJoiningNeverBecomesReady() {
+        try (GossipingNodes nodes = new GossipingNodes(folder)) {
+            TestNodes.awaitReady(List.of(nodes.start("a")));
+            // The node listens only on IPv4, so nobody reaches it, and its join cannot end.
+            Node joining = nodes.start("b", Map.of("cluster.seeds", nodes.address("a"), "node.advertise", "[::1]:1"));
+
+            CompletableFuture<Void> stopped = CompletableFuture.runAsync(joining::close);
+
+            await().pollInterval(Duration.ofMillis(1))
+                    .failFast("b is ready", () -> joining.cluster().isReady())
+                    .until(stopped::isDone);
+            assertThat(stopped).isCompleted();
+        }
+    }
+
+    @Test
     void nonLoopbackNodeNeedsExplicitPermissionToJoin() {
         assertThatThrownBy(() -> TestNodes.start(
                         folder,

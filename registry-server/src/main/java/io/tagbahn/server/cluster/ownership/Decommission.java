@@ -5,6 +5,7 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.server.cluster.ClusterConfig;
 import io.tagbahn.server.cluster.replica.LeaseCheckpoint;
 import io.tagbahn.server.cluster.replica.Replica;
+import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
@@ -41,8 +42,7 @@ public final class Decommission {
     public void leave(Runnable stopServing) {
         if (!context.view().isAlone() && !context.freshness().isWithdrawn()) {
             long endNanos = context.deadlineAfter(context.config().handover());
-            beginLeaving();
-            if (!awaitHandover(endNanos)) {
+            if (hasShare() && !handOver(endNanos)) {
                 log.warn(
                         "the other nodes have not taken over this node's data within cluster.handover ({} ms), so it counts"
                                 + " as failed; wait until they are ready before you stop another node",
@@ -54,8 +54,15 @@ public final class Decommission {
         depart();
     }
 
+    /** Others read from a leaving node, so one that is still joining a running cluster must skip that stage. */
+    private boolean hasShare() {
+        ClusterView view = context.view();
+        return !view.isJoining(view.self()) || view.all().stream().noneMatch(ClusterMember::isServing);
+    }
+
     /** Returns false if the time has run out, or the thread was interrupted. */
-    private boolean awaitHandover(long endNanos) {
+    private boolean handOver(long endNanos) {
+        beginLeaving();
         while (!othersHaveTakenOver(endNanos).toCompletableFuture().join()) {
             if (!pause() || context.nowNanos() - endNanos >= 0) {
                 return false;
