@@ -419,6 +419,9 @@ final class InProcessReplica implements Replica {
         long[] bytes = new long[1];
         long rejections = ownership.droppedCopies().rejections();
         return local.walk(deadlineNanos, (store, bucket, now) -> {
+                    if (!ownership.view().uses(digests)) {
+                        throw new NotReady("the ring has changed during the comparison", Optional.empty());
+                    }
                     List<InstanceDigest> here = new ArrayList<>();
                     digests.refresh(store, bucket, now);
                     long sum = digests.actual(requester, rank, bucket);

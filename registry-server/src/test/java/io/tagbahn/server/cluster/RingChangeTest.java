@@ -18,6 +18,7 @@ import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.RecordFingerprint;
 import io.tagbahn.server.protocol.RegisterCommand;
+import io.tagbahn.server.store.Buckets;
 import io.tagbahn.server.store.ContentHash;
 import io.tagbahn.server.store.InstanceSnapshot;
 import java.time.Duration;
@@ -360,6 +361,23 @@ class RingChangeTest {
 
         assertThat(cluster.runUntil(() -> node.store.leaseCount() < INSTANCES, Duration.ofSeconds(2)))
                 .isFalse();
+    }
+
+    @Tag("slow")
+    @Test
+    void changeOfTheRingEndsAComparisonOfDigests() {
+        start(4);
+        SimulatedNode node = cluster.node("n0");
+        node.writer().hold();
+        CompletionStage<?> compared = node.cluster.self().compare("n2", 0, new long[Buckets.COUNT], cluster.deadline());
+
+        begin(Event.LEAVE);
+        assertThat(cluster.runUntil(() -> view().isLeaving("n1"), Duration.ofSeconds(2)))
+                .isTrue();
+        node.writer().goOn();
+        cluster.run(Duration.ofMillis(100));
+
+        assertThat(compared).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("ring has changed");
     }
 
     /** The joining node and the other paused node cannot confirm anything, but two homes on the current ring can. */

@@ -110,6 +110,9 @@ public final class AntiEntropy {
         String self = view.self();
         return context.local()
                 .walk(deadlineNanos, (store, bucket, now) -> {
+                    if (!context.view().uses(digests)) {
+                        return;
+                    }
                     digests.refresh(store, bucket, now);
                     for (String node : view.reachable().keySet()) {
                         findings.digest(node)[bucket] = digests.expected(node, rank, bucket);
@@ -125,6 +128,9 @@ public final class AntiEntropy {
                     }
                 })
                 .thenCompose(done -> {
+                    if (!context.view().uses(digests)) {
+                        return CompletableFuture.completedFuture(0);
+                    }
                     List<CompletionStage<Integer>> repairs = new ArrayList<>();
                     for (String node : view.reachable().keySet()) {
                         Optional<Replica> peer = context.peers().get(node, view);

@@ -384,6 +384,11 @@ public final class ClusterView {
         return digests;
     }
 
+    /** Returns false for the digests of an earlier view's ring. Work on those would only delay the state transfer. */
+    public boolean uses(Digests other) {
+        return digests.equals(other);
+    }
+
     public boolean isStable() {
         return writeOwners.size() == 1;
     }
