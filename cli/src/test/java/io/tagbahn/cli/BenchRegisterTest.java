@@ -12,6 +12,7 @@ import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.TestClients;
 import io.tagbahn.model.NoPeersAvailable;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -99,6 +100,19 @@ final class BenchRegisterTest {
         assertThat(outcome.exitCode()).isNotZero();
         assertThat(outcome.err()).contains("small", "10").doesNotContain("may remain");
         assertNoServiceIn("small");
+    }
+
+    @Tag("slow")
+    @Test
+    void printsResultsThatItCannotSave(@TempDir Path folder) throws IOException {
+        shop.succeed("namespace create unsaved");
+        Path file = Files.createFile(folder.resolve("results"));
+
+        Outcome outcome = bench(new TestingRun(), shop.root(), "--tags 5 --duration 0s -n unsaved --out " + file);
+
+        assertThat(outcome.exitCode()).isNotZero();
+        assertThat(outcome.out()).contains("times as fast");
+        assertThat(outcome.err()).contains(file + " is not a directory");
     }
 
     @Tag("slow")

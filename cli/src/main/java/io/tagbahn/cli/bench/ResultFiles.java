@@ -54,18 +54,27 @@ final class ResultFiles {
         document.add("machine", MachineInfo.here());
         results.asMap().forEach(document::add);
         quickNote.ifPresent(note -> document.addProperty("quickRun", note));
-        Path kept = out;
-        if (kept != null) {
-            Folders.write(kept.resolve(name + ".json"), document + "\n");
-            Folders.write(kept.resolve(name + ".csv"), report.csv());
-            report.moreTables()
-                    .forEach((part, table) ->
-                            Folders.write(kept.resolve(name + "-" + part + ".csv"), Report.csv(table)));
-            String machine = MachineInfo.summary()
-                    + quickNote.map(note -> ". Quick run: " + note).orElse("");
-            Folders.write(kept.resolve(name + ".html"), report.html(machine));
-            report.plots().forEach((plot, svg) -> Folders.write(kept.resolve(name + "-" + plot + ".svg"), svg));
+        try {
+            if (out != null) {
+                save(out, name, document, report);
+            }
+        } finally {
+            print(document, report, environment); // a bad --out must not lose the results of a long run
         }
+    }
+
+    private void save(Path folder, String name, JsonObject document, Report report) {
+        Folders.write(folder.resolve(name + ".json"), document + "\n");
+        Folders.write(folder.resolve(name + ".csv"), report.csv());
+        report.moreTables()
+                .forEach((part, table) -> Folders.write(folder.resolve(name + "-" + part + ".csv"), Report.csv(table)));
+        String machine = MachineInfo.summary()
+                + quickNote.map(note -> ". Quick run: " + note).orElse("");
+        Folders.write(folder.resolve(name + ".html"), report.html(machine));
+        report.plots().forEach((plot, svg) -> Folders.write(folder.resolve(name + "-" + plot + ".svg"), svg));
+    }
+
+    private void print(JsonObject document, Report report, Environment environment) {
         if (json.isEnabled()) {
             environment.out().json(document);
             return;

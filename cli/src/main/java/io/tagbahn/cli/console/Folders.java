@@ -5,6 +5,7 @@ import io.tagbahn.text.Causes;
 import io.tagbahn.text.DurableFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -31,6 +32,8 @@ public final class Folders {
             DurableFiles.createDirectories(
                     Objects.requireNonNull(file.toAbsolutePath().getParent()));
             DurableFiles.replace(file, DurableFiles.Content.of(text));
+        } catch (FileAlreadyExistsException e) {
+            throw new UncheckedIOException("cannot write " + file + ": " + e.getFile() + " is not a directory", e);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file + ": " + Causes.reason(e), e);
         }
