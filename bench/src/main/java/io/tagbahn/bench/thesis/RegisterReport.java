@@ -122,7 +122,8 @@ public final class RegisterReport implements Report {
     @Override
     public List<String> legend() {
         return List.of(
-                "Calls and bytes count the requests of one round. Repeated calls are summed over all rounds.",
+                "Calls and bytes count the requests of one round.",
+                "Repeated calls are those that the client had to send again, summed over all rounds.",
                 "A ratio divides the single-name time by that row's time in the same round. The table has the median.",
                 "Every tag was discovered after each registration.");
     }
