@@ -11,14 +11,23 @@ import io.tagbahn.client.CallConfig;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.TestClients;
 import io.tagbahn.client.TlsConfig;
+import io.tagbahn.model.HostPort;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.net.EventLoops;
 import io.tagbahn.net.Pem;
 import io.tagbahn.net.TlsIdentity;
+import io.tagbahn.rpc.RpcLimits;
+import io.tagbahn.rpc.RpcServer;
+import io.tagbahn.rpc.RpcService;
+import io.tagbahn.server.edge.peer.GossipEdge;
 import io.tagbahn.server.security.KeyFolder;
 import io.tagbahn.testsupport.FreePorts;
 import io.tagbahn.testsupport.IssuedCertificate;
 import io.tagbahn.testsupport.IssuedCertificate.Usage;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -35,6 +44,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeAll;
@@ -108,7 +119,9 @@ final class JoinWithCertificatesTest {
         }
 
         void awaitMembership() {
-            await().until(() -> run.out().startsWith("ready") && Files.exists(data.resolve("peers")));
+            await().until(() ->
+                    outcome.isDone() || (run.out().startsWith("ready") && Files.exists(data.resolve("peers"))));
+            assertThat(outcome).as(run.err()).isNotDone();
         }
 
         String awaitError() {
@@ -217,6 +230,27 @@ final class JoinWithCertificatesTest {
             if (!hasForeignKeys) {
                 assertThat(odd.awaitError()).contains("cluster.keys-dir");
             }
+        }
+    }
+
+    @Tag("slow")
+    @Test
+    void rejectionEndsANodeOnlyOnceTheSeedSaysThatItHasACluster() {
+        AtomicInteger questions = new AtomicInteger();
+        BooleanSupplier isNew = () -> {
+            if (questions.incrementAndGet() < 3) {
+                throw new NotReady("node is starting", Optional.empty());
+            }
+            return false;
+        };
+        RpcService service =
+                GossipEdge.seed("another", false, () -> HostPort.parse("127.0.0.1:1"), isNew, System::nanoTime);
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        try (EventLoops loops = EventLoops.start("seed", 1, System::nanoTime);
+                RpcServer seed = RpcServer.start(loops, address, service, RpcLimits.defaults());
+                JoiningNode node = new JoiningNode("127.0.0.1:" + seed.address().getPort(), Map.of())) {
+            assertThat(node.awaitError()).contains("cluster.name");
+            assertThat(questions).hasValueGreaterThanOrEqualTo(3);
         }
     }
 

@@ -16,6 +16,8 @@ public record Refusal(String address, Kind kind, boolean fromNewNode, String rea
         /** One side does not accept the other's keys or certificate. Both are reloaded, so this can pass. */
         CREDENTIALS,
         /** The settings of the two nodes do not fit, so one of them must restart. */
-        SETTINGS
+        SETTINGS,
+        /** The settings do not fit, but the node has not said whether it is new. It may be exiting because the mistake is its own. */
+        UNCONFIRMED
     }
 }

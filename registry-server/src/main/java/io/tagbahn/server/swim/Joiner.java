@@ -177,6 +177,7 @@ final class Joiner {
         return switch (kind) {
             case UNAVAILABLE -> Long.MAX_VALUE;
             case CREDENTIALS -> 2 * config.aloneAfter().toNanos(); // time to replace the files
+            case UNCONFIRMED -> 2 * config.aloneAfter().toNanos(); // time to forget a seed that has exited
             case SETTINGS -> config.amongJoinersAfter().toNanos(); // time for another seed to accept this node
         };
     }

@@ -20,6 +20,8 @@ final class SeedMajorityTest {
         "3, 1, UNAVAILABLE, true, starts",
         "4, 1, CREDENTIALS, false, waits",
         "4, 1, UNAVAILABLE, false, waits",
+        "4, 1, UNCONFIRMED, false, waits",
+        "2, 3, UNCONFIRMED, false, exits",
         "2, 1, CREDENTIALS, true, waits",
         "2, 1, SETTINGS, true, waits",
         "2, 3, CREDENTIALS, true, exits",

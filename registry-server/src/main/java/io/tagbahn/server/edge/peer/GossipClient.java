@@ -6,6 +6,7 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.net.EventLoops;
@@ -72,6 +73,14 @@ public final class GossipClient implements Streams, SeedLookup {
 
     /** The refusing seeds that have never been in a cluster, as of their latest lookup. */
     private final Set<String> newSeeds = ConcurrentHashMap.newKeySet();
+
+    /** What a refusing seed says about itself. */
+    private enum SeedState {
+        NEW,
+        /** The seed has been in a cluster, or runs a release that cannot say. */
+        MEMBER,
+        UNKNOWN
+    }
 
     /**
      * @param cluster the cluster name
@@ -140,23 +149,20 @@ public final class GossipClient implements Streams, SeedLookup {
         return answer.handle((address, error) -> error == null
                         ? refusing.containsKey(address.toString())
                         : Futures.cause(error) instanceof Unauthorized)
-                .thenCompose(refuses -> refuses && joining ? askIfNew(seed) : CompletableFuture.completedFuture(false))
-                .thenAccept(isNew -> {
-                    if (isNew) {
+                .thenCompose(refuses ->
+                        refuses && joining ? askState(seed) : CompletableFuture.completedFuture(SeedState.UNKNOWN))
+                .thenCompose(state -> answer.whenComplete((address, error) -> {
+                    if (state == SeedState.NEW) {
                         newSeeds.add(seed);
                     } else {
                         newSeeds.remove(seed);
                     }
-                })
-                .thenCompose(done -> answer)
-                .whenComplete((address, error) -> {
                     runningSeeds.compute(seed, (same, before) -> address);
-                    note(seed, error);
-                });
+                    note(seed, state, error);
+                }));
     }
 
-    /** A seed that cannot say, such as one of an earlier release, may have a cluster. */
-    private CompletionStage<Boolean> askIfNew(String seed) {
+    private CompletionStage<SeedState> askState(String seed) {
         return askPublicPort(
                         seedTransports,
                         transport -> call(
@@ -165,9 +171,11 @@ public final class GossipClient implements Streams, SeedLookup {
                                 "isNewNode",
                                 new Gossip.isNewNode_args(),
                                 Gossip.isNewNode_result::new,
-                                Gossip.isNewNode_result::isSuccess,
+                                result -> result.isSuccess() ? SeedState.NEW : SeedState.MEMBER,
                                 SEED_TIMEOUT))
-                .exceptionally(error -> false);
+                .exceptionally(error -> Futures.cause(error) instanceof RegistryFault fault && fault.isUnknownMethod()
+                        ? SeedState.MEMBER
+                        : SeedState.UNKNOWN);
     }
 
     /** Asks a node's public port for its {@code cluster.replicas}. Every release reports it in every phase, without a token. */
@@ -232,7 +240,7 @@ public final class GossipClient implements Streams, SeedLookup {
     }
 
     /** Logs a seed's failure once, until the seed responds again. */
-    private void note(String seed, @Nullable Throwable error) {
+    private void note(String seed, SeedState state, @Nullable Throwable error) {
         if (error == null) {
             silent.remove(seed);
             refusing.remove(seed);
@@ -251,10 +259,10 @@ public final class GossipClient implements Streams, SeedLookup {
         }
         if (cause instanceof Unauthorized) {
             String reason = "seed " + seed + " rejected this node: " + cause.getMessage();
-            if (newSeeds.contains(seed)) {
-                refusalListener.accept(new Refusal(seed, Refusal.Kind.SETTINGS, true, reason));
-            } else {
-                rejectionListener.accept(new Unauthorized(reason));
+            switch (state) {
+                case NEW -> refusalListener.accept(new Refusal(seed, Refusal.Kind.SETTINGS, true, reason));
+                case MEMBER -> rejectionListener.accept(new Unauthorized(reason));
+                case UNKNOWN -> refusalListener.accept(new Refusal(seed, Refusal.Kind.UNCONFIRMED, false, reason));
             }
         }
     }
