@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.net;
 
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
@@ -46,6 +47,7 @@ public final class EventLoops implements AutoCloseable {
     private final MultiThreadIoEventLoopGroup group;
     private final LongSupplier nanoTicker;
     private final Map<ThreadAwareExecutor, LoopTimes> times = new ConcurrentHashMap<>();
+    private final Map<EventLoop, HandshakeQueue> handshakes = new ConcurrentHashMap<>();
     private final List<Progress> progress = new CopyOnWriteArrayList<>();
     private final ThreadPoolExecutor lookupThreads;
     private final HostLookup hostLookup;
@@ -93,6 +95,11 @@ public final class EventLoops implements AutoCloseable {
     /** Returns the timing data of one of these loops. */
     public LoopTimes times(EventLoop loop) {
         return Objects.requireNonNull(times.get(loop));
+    }
+
+    /** Returns a handler that makes an accepted connection's TLS handshake wait for its turn. Add it before the TLS handler. */
+    public ChannelHandler newHandshakeGate(EventLoop loop) {
+        return handshakes.computeIfAbsent(loop, HandshakeQueue::new).newGate();
     }
 
     /** Starts measuring how busy these loops are. */

@@ -20,7 +20,7 @@ final class Handshakes {
     /**
      * Creates the TLS handler of a new connection.
      *
-     * <p>The handshake (about 0.5 ms) runs on the event loop. On another thread it could fail after the connection has
+     * <p>The handshake runs on the event loop. On another thread it could fail after the connection has
      * closed, and Netty would log a warning for each such connection, which any unauthenticated sender could trigger.
      */
     static SslHandler handler(TlsProvider tls, Duration longest) {

@@ -7,6 +7,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.tagbahn.net.Addresses;
@@ -171,7 +172,9 @@ public final class RpcServer implements AutoCloseable {
 
     private void addTls(ChannelPipeline pipeline, ServerConnection connection, TlsProvider tls) {
         Duration timeout = shared.limits.firstFrameTimeout();
+        EventLoop loop = pipeline.channel().eventLoop();
         if (handshakeStart == HandshakeStart.ON_CONNECT) {
+            pipeline.addLast("gate", shared.loops.newHandshakeGate(loop));
             pipeline.addLast("tls", Handshakes.handler(tls, timeout));
             return;
         }
@@ -179,7 +182,8 @@ public final class RpcServer implements AutoCloseable {
             if (HttpReferral.isRequest(bytes)) {
                 connection.rejectHttp(bytes, CloseReason.NOT_TLS); // It ignores all input from now on.
             } else {
-                pipeline.addAfter(BEFORE_TLS, "tls", Handshakes.handler(tls, timeout));
+                pipeline.addAfter(BEFORE_TLS, "gate", shared.loops.newHandshakeGate(loop));
+                pipeline.addAfter("gate", "tls", Handshakes.handler(tls, timeout));
             }
         }));
     }

@@ -132,7 +132,9 @@ public final class HttpServer implements AutoCloseable {
         shared.tls.ifPresent(engines -> {
             SslHandler handler = new SslHandler(engines.newEngine());
             handler.setHandshakeTimeoutMillis(shared.limits.headTimeout().toMillis());
-            channel.pipeline().addLast("tls", handler);
+            channel.pipeline()
+                    .addLast("gate", shared.loops.newHandshakeGate(channel.eventLoop()))
+                    .addLast("tls", handler);
         });
         channel.pipeline()
                 .addLast("decoder", connection.decoder())
