@@ -59,3 +59,22 @@ class RestartingNode(OldNode):
         if result is None:
             raise ConnectionResetError
         return b"\x80\x01\0\x02" + name_and_sequence + result
+
+
+class SlowNode(OldNode):
+    """Answers lookups only once the server's barrier is full, and records the connections that sent them."""
+
+    NO_MEMBERS = b"\x0f\0\0" + b"\x0c\0\0\0\0" + b"\0"
+
+    def reply(self, method, name_and_sequence):
+        if method == "members":
+            return b"\x80\x01\0\x02" + name_and_sequence + self.NO_MEMBERS
+        if method != "tagDiscover":
+            return super().reply(method, name_and_sequence)
+        self.server.connections.add(self)
+        self.server.barrier.wait()
+        return b"\x80\x01\0\x02" + name_and_sequence + RestartingNode.LISTED
+
+    def finish(self):
+        super().finish()
+        self.server.closed.add(self)

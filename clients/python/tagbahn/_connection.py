@@ -59,6 +59,10 @@ class Connection:
         self.node_started_at: float = time.monotonic() - status.uptimeMillis / 1000
         self.knows_namespaces = False
 
+    @property
+    def silent_seconds(self) -> float:
+        return time.monotonic() - self._heard_at
+
     def call(self, method: str, request: Any, deadline: float) -> Any:
         return self._receive(method, self._send(method, request, deadline), deadline)
 

@@ -22,7 +22,9 @@ from ._result import Locality
 from ._wakeup import Wakeup
 
 ATTEMPTS_MIN = 3
-IDLE_CONNECTIONS_MAX = 4
+IDLE_CONNECTIONS_KEPT = 4
+IDLE_SECONDS_MAX = 30.0
+"""How long further connections are kept. Calls overlap when a node is slow, and new handshakes would slow it more."""
 NODES_MAX = 16
 REFRESH_SECONDS_MIN = 2.0
 REFRESH_SECONDS_MAX = 30.0
@@ -204,11 +206,16 @@ class Nodes:
             return None
 
     def _release(self, address: Address, connection: Connection) -> None:
-        self._idle.setdefault(address, deque()).append(connection)
-        self._close_idle(address, 0 if self._follower.is_stopped else IDLE_CONNECTIONS_MAX)
+        idle = self._idle.setdefault(address, deque())
+        idle.append(connection)
+        if self._follower.is_stopped:
+            self._close_idle(address)
+        with contextlib.suppress(IndexError):  # Other threads may have taken them all.
+            while len(idle) > IDLE_CONNECTIONS_KEPT and idle[0].silent_seconds > IDLE_SECONDS_MAX:
+                idle.popleft().close()
 
-    def _close_idle(self, address: Address, kept: int = 0) -> None:
-        while len(self._idle.get(address, ())) > kept and (connection := self._take(address)):
+    def _close_idle(self, address: Address) -> None:
+        while connection := self._take(address):
             connection.close()
 
     def _disconnect(self, address: Address, failed: Connection | None) -> None:
