@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs one part of the rehearsal inside its namespaces. It reads plan.json and writes report.txt."""
 
+import contextlib
+import fcntl
 import json
 import subprocess
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -37,6 +39,7 @@ EVENTS: dict[str, Callable[[Shop], None]] = {
     "retire": retirement.retire,
     "upload": events.upload,
 }
+RESTARTS = {"upgrade", "crash", "rolling-restart", "whole-restart", "power-cut"}
 
 
 @dataclass(frozen=True)
@@ -56,16 +59,26 @@ def perform(plan: Plan) -> tuple[str, bool]:
     if plan.stage == "controls":
         return controls.run(registry)
     shop = Shop(plan.stage, registry, [CALLERS[name] for name in plan.callers], plan.short)
-    shop.open()
+    with _turn():
+        shop.open()
     _await_other_shop()
     try:
         for event in plan.events:
-            EVENTS[event](shop)
+            with _turn() if event in RESTARTS else contextlib.nullcontext():
+                EVENTS[event](shop)
     except (RuntimeError, subprocess.TimeoutExpired) as error:
         shop.fail(f"the rehearsal stopped here: {error}")
     for flow in shop.flows:
         flow.stop()
     return report.render(plan.stage, shop.rows, shop.flows, shop.probes)
+
+
+@contextlib.contextmanager
+def _turn() -> Iterator[None]:
+    """Starting JVMs takes all of a small machine, so the stages take turns at it."""
+    with open("../turn.lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        yield
 
 
 def _await_other_shop() -> None:
