@@ -41,8 +41,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class PeerTlsTest {
 
-    private static final Duration DEADLINE = Duration.ofSeconds(20);
-    private static final Duration HANDSHAKE_MAX = Duration.ofMillis(500);
+    /** The largest messages take over ten seconds of CPU, because the JVM of the tests computes AES-GCM in software. */
+    private static final Duration DEADLINE = Duration.ofMinutes(2);
+
+    /** The limit of a real member port. */
+    private static final Duration HANDSHAKE_MAX = Duration.ofSeconds(5);
+
     private static final int CONNECTIONS_MAX = 20;
 
     @TempDir
@@ -72,8 +76,12 @@ final class PeerTlsTest {
         }
     }
 
-    /** Starts a server that echoes each request, prefixed with the caller's name. */
     private RpcServer server(Optional<TlsProvider> tls) {
+        return server(tls, HANDSHAKE_MAX);
+    }
+
+    /** Starts a server that echoes each request, prefixed with the caller's name. */
+    private RpcServer server(Optional<TlsProvider> tls, Duration handshakeMax) {
         RpcService service = RpcService.builder()
                 .method("exchange", Gossip.exchange_args::new, (arguments, call) -> {
                     Gossip.exchange_result result = new Gossip.exchange_result();
@@ -86,7 +94,7 @@ final class PeerTlsTest {
                 .build();
         InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         RpcLimits limits = RpcLimits.builder()
-                .firstFrameTimeout(HANDSHAKE_MAX)
+                .firstFrameTimeout(handshakeMax)
                 .connectionsMax(CONNECTIONS_MAX)
                 .build();
         return opened(
@@ -100,7 +108,7 @@ final class PeerTlsTest {
                 loops,
                 server.address(),
                 RpcClientConfig.builder()
-                        .connectTimeout(Duration.ofSeconds(2))
+                        .connectTimeout(HANDSHAKE_MAX)
                         .whileDisconnected(RpcClientConfig.WhileDisconnected.FAIL)
                         .build(),
                 tls,
@@ -216,7 +224,7 @@ final class PeerTlsTest {
 
     @Test
     void unfinishedHandshakeTimesOut() throws IOException {
-        RpcServer server = server(Optional.of(keys("one", "books", "a").accepting()));
+        RpcServer server = server(Optional.of(keys("one", "books", "a").accepting()), Duration.ofMillis(500));
         byte[] hello = hello();
         try (Socket silent = new Socket(
                         server.address().getAddress(), server.address().getPort());
@@ -245,7 +253,7 @@ final class PeerTlsTest {
 
     @Test
     void byteByByteHelloTimesOut() throws Exception {
-        RpcServer server = server(Optional.of(keys("one", "books", "a").accepting()));
+        RpcServer server = server(Optional.of(keys("one", "books", "a").accepting()), Duration.ofMillis(500));
         byte[] hello = hello();
         try (Socket slow =
                 new Socket(server.address().getAddress(), server.address().getPort())) {
