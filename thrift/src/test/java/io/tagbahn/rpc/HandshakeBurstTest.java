@@ -22,13 +22,14 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,8 +43,8 @@ final class HandshakeBurstTest {
     private final EventLoops loops = EventLoops.start("rpc-test", 1, System::nanoTime);
     private final List<Socket> sockets = new ArrayList<>();
 
-    /** The server's engines that have processed a ClientHello of the burst. */
-    private final Set<SSLEngine> started = ConcurrentHashMap.newKeySet();
+    /** The numbers of the clients whose ClientHello the server has processed, in that order. */
+    private final Set<Integer> started = new CopyOnWriteArraySet<>();
 
     private SSLContext context;
 
@@ -92,6 +93,16 @@ final class HandshakeBurstTest {
         }
     }
 
+    @Test
+    void newestConnectionGoesFirst() throws Exception {
+        try (RpcServer server = startServer(true)) {
+            sendBurst(server, () -> null);
+
+            await().until(() -> started.size() == CLIENTS);
+            assertThat(started).containsSubsequence(CLIENTS - 1, 0);
+        }
+    }
+
     private RpcServer startServer(boolean isMemberPort) {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         RpcService service = new TestService().service();
@@ -104,7 +115,6 @@ final class HandshakeBurstTest {
 
     /** Sends the burst and runs the task on the server's event loop, so that the server reads nothing in between. */
     private <T> T sendBurst(RpcServer server, Callable<T> task) throws Exception {
-        byte[] hello = createClientHello();
         int expected = server.stats().connectionsOpen() + CLIENTS;
         for (int i = 0; i < CLIENTS; i++) {
             sockets.add(
@@ -113,19 +123,19 @@ final class HandshakeBurstTest {
         await().until(() -> server.stats().connectionsOpen() == expected);
         return loops.group()
                 .submit(() -> {
-                    for (Socket socket : sockets) {
-                        socket.getOutputStream().write(hello);
+                    for (int i = 0; i < CLIENTS; i++) {
+                        sockets.get(i).getOutputStream().write(createClientHello(i));
                     }
                     return task.call();
                 })
                 .get();
     }
 
-    /** The message offers an application protocol, so that the server's engine reports when it processes it. */
-    private byte[] createClientHello() throws IOException {
+    /** The message offers the client's number as its application protocol, so that the server's engine reports when it processes it. */
+    private byte[] createClientHello(int client) throws IOException {
         SSLEngine engine = new Tls(true).newEngine();
         SSLParameters parameters = engine.getSSLParameters();
-        parameters.setApplicationProtocols(new String[] {"burst"});
+        parameters.setApplicationProtocols(new String[] {Integer.toString(client)});
         engine.setSSLParameters(parameters);
         ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
         engine.wrap(ByteBuffer.allocate(0), hello);
@@ -156,7 +166,7 @@ final class HandshakeBurstTest {
             SSLEngine engine = context.createSSLEngine();
             engine.setUseClientMode(isClient);
             engine.setHandshakeApplicationProtocolSelector((same, offered) -> {
-                started.add(engine);
+                started.add(Integer.valueOf(offered.get(0)));
                 return "";
             });
             return engine;
