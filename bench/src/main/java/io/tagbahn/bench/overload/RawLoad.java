@@ -90,20 +90,22 @@ final class RawLoad implements AutoCloseable, RawConnection.Answers {
         offered = new Offered((int) (asked.length().plus(asked.after()).toMillis() / Offered.SLOT_MILLIS) + 1);
         startNanos = ticker.getAsLong();
         nowNanos = startNanos;
-        long turnNanos = startNanos + asked.length().toNanos();
-        long endNanos = turnNanos + asked.after().toNanos();
-        double due = startNanos;
+        long firstPhaseNanos = asked.length().toNanos();
+        long lengthNanos = firstPhaseNanos + asked.after().toNanos();
+        long endNanos = startNanos + lengthNanos;
+        // When the next call is due, from the start. A closed loop has no schedule.
+        double due = asked.isClosed() ? lengthNanos : 0;
         closedLoopRuns = asked.isClosed();
         if (closedLoopRuns) {
             for (int i = 0; i < connections.size() * asked.inFlight(); i++) {
                 begin(nowNanos);
             }
         }
-        while (nowNanos < endNanos || oldest != next || !again.isEmpty()) {
+        while (nowNanos < endNanos || due < lengthNanos || oldest != next || !again.isEmpty()) {
             closedLoopRuns &= nowNanos < endNanos;
-            while (!asked.isClosed() && due <= nowNanos && due < endNanos) {
-                begin((long) due);
-                due += 1e9 / (due < turnNanos ? asked.perSecond() : asked.afterPerSecond());
+            while (due <= nowNanos - startNanos && due < lengthNanos) {
+                begin(startNanos + (long) due);
+                due += 1e9 / (due < firstPhaseNanos ? asked.perSecond() : asked.afterPerSecond());
             }
             sendDueRetries();
             expire();

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +35,7 @@ class RawLoadTest {
     private static final double RATE = 200;
 
     private final AtomicInteger told = new AtomicInteger();
+    private final AtomicInteger served = new AtomicInteger();
 
     private static EncodedResponse refusal(Signal signal, Optional<Duration> wait) {
         return new EncodedResponse(
@@ -42,8 +44,13 @@ class RawLoadTest {
     }
 
     private Offered run(AdmissionHook.PerLoop door, OfferedLoad load) throws Exception {
+        return run(door, load, System::nanoTime);
+    }
+
+    private Offered run(AdmissionHook.PerLoop door, OfferedLoad load, LongSupplier ticker) throws Exception {
         RpcService service = RpcService.builder()
                 .method("tagDiscover", Discovery.tagDiscover_args::new, (arguments, call) -> {
+                    served.incrementAndGet();
                     if (arguments.getQuery().isSetContext()) {
                         told.incrementAndGet();
                     }
@@ -64,7 +71,7 @@ class RawLoadTest {
                         2,
                         List.of("a", "longer"),
                         DEADLINE,
-                        System::nanoTime,
+                        ticker,
                         new SplittableRandom(3))) {
             return Offered.of(raw.run(load).line());
         }
@@ -78,7 +85,7 @@ class RawLoadTest {
     @Test
     void everyDueCallIsSentAndAnswered() throws Exception {
         Offered offered = run(AdmissionHook.PerLoop.OPEN, open(Manners.OBEDIENT));
-        assertThat(offered.calls).isBetween(195L, 202L);
+        assertThat(offered.calls).isEqualTo(200);
         assertThat(offered.good).isEqualTo(offered.calls);
         assertThat(offered.sent).isEqualTo(offered.calls);
         assertThat(offered.latencyNanos.getTotalCount()).isEqualTo(offered.calls);
@@ -92,9 +99,20 @@ class RawLoadTest {
     }
 
     @Test
+    void callsThatBecomeDueDuringAPauseAtTheEndAreSent() throws Exception {
+        // The clock stands still until the generator is idle after its first call, and then jumps past the end.
+        AtomicInteger reads = new AtomicInteger();
+        LongSupplier ticker = () -> served.get() > 0 && reads.incrementAndGet() > 200 ? 3 * LENGTH.toNanos() : 0;
+        Offered offered = run(AdmissionHook.PerLoop.OPEN, open(Manners.QUIET), ticker);
+        assertThat(offered.good).isEqualTo(offered.calls).isEqualTo(200);
+    }
+
+    @Test
     void aClosedLoopKeepsCallsInFlight() throws Exception {
-        Offered offered = run(AdmissionHook.PerLoop.OPEN, OfferedLoad.closed(LENGTH, 4));
-        assertThat(offered.good).isEqualTo(offered.calls).isGreaterThan(20);
+        // The run lasts until 50 calls have been served, on a machine of any speed.
+        LongSupplier ticker = () -> served.get() * LENGTH.toNanos() / 50;
+        Offered offered = run(AdmissionHook.PerLoop.OPEN, OfferedLoad.closed(LENGTH, 4), ticker);
+        assertThat(offered.good).isEqualTo(offered.calls).isGreaterThanOrEqualTo(50);
     }
 
     @Tag("slow")
