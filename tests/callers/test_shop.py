@@ -7,6 +7,7 @@ restart, so a row that the cluster loses does not come back.
 
 import json
 import signal
+import socket
 import sys
 import time
 from pathlib import Path
@@ -84,11 +85,15 @@ class Shop:
         registry = {"TAGBAHN_REGISTRY": ",".join(node.address for node in self.nodes)}
         java = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", f"{DISTRIBUTION}/lib/*"]
         self.workspace.start("java", [*java, Path(__file__).resolve().with_name("Services.java")], registry)
-        self.workspace.start("router", [LAUNCHER, "route", "--listen=127.0.0.1:0", "--to=storefront"], registry)
+        router = self.workspace.free_address()
+        self.workspace.start("router", [LAUNCHER, "route", f"--listen={router}", "--to=storefront"], registry)
         self.workspace.start("python", [python, "-c", CATALOG], registry)
         self.workspace.start("node", ["node", "--input-type=module", "-e", STOREFRONT], registry)
         for node in self.nodes:
             eventually(lambda node=node: self.expect_services(node, 10))
+        # The router registers no service, so the count above does not show that it has started.
+        host, port = router.split(":")
+        eventually(lambda: socket.create_connection((host, int(port))).close())
 
     def expect_services(self, node: Node, count: int) -> None:
         assert node.request("GET", "/v1/summary")["total"] == count
