@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
@@ -172,7 +173,8 @@ public record CatalogPages(
                     && page.removed().isEmpty()
                     && !page.more()
                     && left.compareTo(Duration.ZERO) > 0) {
-                return guarded.apply(hub.awaitEntries(log, scope.orElse(Namespace.DEFAULT), version, left))
+                Set<String> nodes = position.nodes().keySet();
+                return guarded.apply(hub.awaitEntries(log, scope.orElse(Namespace.DEFAULT), nodes, version, left))
                         .thenCompose(woken ->
                                 changes(part.get().next(), limit, woken ? remaining(untilNanos) : Duration.ZERO));
             }

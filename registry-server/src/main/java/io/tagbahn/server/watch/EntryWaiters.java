@@ -9,6 +9,7 @@ import io.tagbahn.server.cluster.read.ChangeFeed;
 import io.tagbahn.server.cluster.read.LogFollower;
 import io.tagbahn.server.protocol.LoggedChange;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -28,6 +29,9 @@ final class EntryWaiters {
     private final WatchThread thread;
     private final ChangeFeed feed;
     private final Set<Waiter> waiting = new LinkedHashSet<>();
+    /** The nodes whose logs the waiting requests read. */
+    private final Set<String> readNodes = new HashSet<>();
+
     private final AtomicLong version = new AtomicLong();
 
     /** A waiting request, compared by identity. */
@@ -60,7 +64,7 @@ final class EntryWaiters {
     /** Keeps the feed running while a request waits. */
     void tick() {
         if (!waiting.isEmpty()) {
-            feed.request();
+            feed.request(readNodes);
         }
     }
 
@@ -69,15 +73,16 @@ final class EntryWaiters {
         return version.get();
     }
 
-    /** @param seen the version that the caller last saw */
-    void add(long seen, Duration wait, CompletableFuture<Boolean> woken) {
-        feed.request();
+    /** See {@link WatchHub#awaitEntries}. */
+    void add(Set<String> nodes, long seen, Duration wait, CompletableFuture<Boolean> woken) {
+        feed.request(nodes);
         if (seen != version.get()) {
             woken.complete(true);
             return;
         }
         Waiter waiter = new Waiter(woken);
         waiting.add(waiter);
+        readNodes.addAll(nodes);
         thread.onFailure(woken, () -> waiting.remove(waiter));
         Scheduler.Scheduled end = thread.later(wait, () -> {
             if (waiting.remove(waiter)) {
@@ -103,6 +108,7 @@ final class EntryWaiters {
     private List<Waiter> all() {
         List<Waiter> all = List.copyOf(waiting);
         waiting.clear();
+        readNodes.clear();
         return all;
     }
 }

@@ -26,6 +26,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -227,10 +228,12 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
      * Completes with true once entries may have been added or removed since a version, or with false on timeout.
      *
      * @param namespace the one to which the wait is charged
+     * @param nodes those whose logs the caller reads; another node may have chosen them
      * @param seen the version that the caller last saw
      * @return the caller may fail it to end the poll
      */
-    public CompletableFuture<Boolean> awaitEntries(ChangeLogs.Log log, Namespace namespace, long seen, Duration wait) {
+    public CompletableFuture<Boolean> awaitEntries(
+            ChangeLogs.Log log, Namespace namespace, Set<String> nodes, long seen, Duration wait) {
         CompletableFuture<Boolean> woken = new CompletableFuture<>();
         thread.submit(woken, () -> {
             if (stopping) {
@@ -239,7 +242,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
                 woken.completeExceptionally(tooMany());
             } else {
                 polls.add(namespace, 1);
-                waiters(log).add(seen, wait, woken);
+                waiters(log).add(nodes, seen, wait, woken);
                 CompletionStage<Boolean> ended = woken;
                 ended.whenComplete((changed, error) -> polls.add(namespace, -1));
             }

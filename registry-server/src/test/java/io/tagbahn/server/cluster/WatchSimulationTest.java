@@ -160,10 +160,10 @@ class WatchSimulationTest {
 
     /** Starts a catalog poll, once the feed has reported that it began. */
     private static CompletableFuture<Boolean> awaitEntries(SimulatedCluster cluster, WatchHub hub) {
-        var unused = hub.awaitEntries(Log.ENTRIES, Namespace.DEFAULT, hub.entriesVersion(Log.ENTRIES), LONG);
+        var unused = hub.awaitEntries(Log.ENTRIES, Namespace.DEFAULT, Set.of(), hub.entriesVersion(Log.ENTRIES), LONG);
         cluster.run(Duration.ofSeconds(1));
         CompletableFuture<Boolean> woken = hub.awaitEntries(
-                        Log.ENTRIES, Namespace.DEFAULT, hub.entriesVersion(Log.ENTRIES), LONG)
+                        Log.ENTRIES, Namespace.DEFAULT, Set.of(), hub.entriesVersion(Log.ENTRIES), LONG)
                 .toCompletableFuture();
         cluster.run(Duration.ofSeconds(1));
         assertThat(woken).isNotDone();
@@ -532,7 +532,7 @@ class WatchSimulationTest {
         WatchTarget target = new WatchTarget.Entries(List.of(tag(1)));
         CompletableFuture<WatchHub.Update> before = watch(hub, target, Optional.empty(), LONG);
         CompletableFuture<Boolean> entries = hub.awaitEntries(
-                        Log.ENTRIES, Namespace.DEFAULT, hub.entriesVersion(Log.ENTRIES), LONG)
+                        Log.ENTRIES, Namespace.DEFAULT, Set.of(), hub.entriesVersion(Log.ENTRIES), LONG)
                 .toCompletableFuture();
         Thread.currentThread().interrupt(); // only this thread advances virtual time, so it must not block
         hub.close();

@@ -8,11 +8,14 @@ import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.OntologyVersion;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
- * Streams one change log of the whole cluster. It follows a smallest set of nodes that covers the ring, for as long as
- * the feed is requested. Thread-safe.
+ * Streams one change log of the whole cluster. It follows a smallest set of nodes that covers the ring, and any
+ * other requested nodes, for as long as they are requested. Thread-safe.
  */
 public final class ChangeFeed implements AutoCloseable {
 
@@ -34,6 +37,10 @@ public final class ChangeFeed implements AutoCloseable {
 
     @GuardedBy("this")
     private long activeUntilNanos;
+
+    /** Until when each requested node is followed. */
+    @GuardedBy("this")
+    private final Map<String, Long> requestedUntilNanos = new HashMap<>();
 
     @GuardedBy("this")
     private long layout;
@@ -57,12 +64,19 @@ public final class ChangeFeed implements AutoCloseable {
         }
     }
 
+    /** Like {@link #request()}, and also follows these nodes, which may apply a change later than its other owners. */
+    public synchronized void request(Set<String> nodes) {
+        long untilNanos = context.deadlineAfter(ACTIVE_FOR);
+        nodes.forEach(node -> requestedUntilNanos.put(node, untilNanos));
+        request();
+    }
+
     /**
      * Returns true if the followed nodes cover the ring, so that every change is reported, at least through
      * {@link LogFollower.Listener#missed}.
      */
     public synchronized boolean isComplete() {
-        return state == State.RUNNING && follower.followed().equals(cover()) && follower.unresponsive() == 0;
+        return state == State.RUNNING && follower.followed().equals(nodesToFollow()) && follower.unresponsive() == 0;
     }
 
     /**
@@ -87,8 +101,15 @@ public final class ChangeFeed implements AutoCloseable {
         return follower.followed();
     }
 
-    private Set<String> cover() {
-        return context.view().listableRings().get(0).cover(Set.of()).nodes();
+    private synchronized Set<String> nodesToFollow() {
+        Set<String> cover =
+                context.view().listableRings().get(0).cover(Set.of()).nodes();
+        if (cover.containsAll(requestedUntilNanos.keySet())) {
+            return cover;
+        }
+        Set<String> nodes = new TreeSet<>(cover);
+        nodes.addAll(requestedUntilNanos.keySet());
+        return nodes;
     }
 
     /** Adjusts the followed nodes to the current view. */
@@ -101,7 +122,8 @@ public final class ChangeFeed implements AutoCloseable {
             return;
         }
         ClusterView view = context.view();
-        follower.follow(cover());
+        requestedUntilNanos.values().removeIf(untilNanos -> untilNanos - context.nowNanos() <= 0);
+        follower.follow(nodesToFollow());
         long epochNow = context.freshness().epoch();
         if (layout != view.layout() || epoch != epochNow) {
             layout = view.layout();
