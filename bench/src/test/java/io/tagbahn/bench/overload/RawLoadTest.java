@@ -48,6 +48,14 @@ class RawLoadTest {
     }
 
     private Offered run(AdmissionHook.PerLoop door, OfferedLoad load, LongSupplier ticker) throws Exception {
+        // A ticker that served calls advance would never end the run of a generator that has stopped sending.
+        long deadlineNanos = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        LongSupplier bounded = () -> {
+            if (System.nanoTime() - deadlineNanos > 0) {
+                throw new AssertionError("the run has not ended; calls served: " + served);
+            }
+            return ticker.getAsLong();
+        };
         RpcService service = RpcService.builder()
                 .method("tagDiscover", Discovery.tagDiscover_args::new, (arguments, call) -> {
                     served.incrementAndGet();
@@ -71,7 +79,7 @@ class RawLoadTest {
                         2,
                         List.of("a", "longer"),
                         DEADLINE,
-                        ticker,
+                        bounded,
                         new SplittableRandom(3))) {
             return Offered.of(raw.run(load).line());
         }
