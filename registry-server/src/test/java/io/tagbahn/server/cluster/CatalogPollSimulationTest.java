@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -32,10 +33,7 @@ class CatalogPollSimulationTest {
     @ParameterizedTest(name = "{0} nodes, only names: {1}, after {2} idle seconds")
     @CsvSource({"3, false, 0", "3, false, 1", "3, false, 40", "3, true, 1", "5, false, 1", "5, true, 1"})
     void pollEndsWhenTheNodeThatItReadsAppliesAWriteLate(int nodes, boolean onlyNames, int idleSeconds) {
-        SimulatedCluster cluster = new SimulatedCluster(1, 3);
-        cluster.withServices = true;
-        cluster.startAll(nodes);
-        cluster.run(Duration.ofSeconds(20));
+        SimulatedCluster cluster = started(nodes);
         Optional<Namespace> scope = onlyNames ? Optional.empty() : Optional.of(Namespace.DEFAULT);
 
         for (SimulatedNode issuer : cluster.running()) {
@@ -56,6 +54,34 @@ class CatalogPollSimulationTest {
             }
             cluster.run(SECOND);
         }
+    }
+
+    @Test
+    void longIdlePollEndsBeforeItsOwnNodeHasAppliedTheWrite() {
+        SimulatedCluster cluster = started(3);
+        Optional<Namespace> scope = Optional.of(Namespace.DEFAULT);
+        CompletableFuture<CatalogPage> page = poll(cluster, cluster.node("n0"), scope, Optional.empty());
+        assertThat(cluster.runUntil(page::isDone, SECOND)).isTrue();
+        cluster.lateAt.put("n1", Duration.ofMillis(150));
+
+        for (int i = 0; i < 8; i++) {
+            String token = page.join().token();
+            page = poll(cluster, cluster.node("n1"), scope, Optional.of(token));
+            cluster.run(Duration.ofSeconds(40));
+            register(cluster, cluster.node("n0"), "service-" + i);
+            cluster.run(Duration.ofMillis(100));
+
+            assertThat(page).isDone();
+            assertThat(page.join().added()).containsExactly("service-" + i);
+        }
+    }
+
+    private static SimulatedCluster started(int nodes) {
+        SimulatedCluster cluster = new SimulatedCluster(1, 3);
+        cluster.withServices = true;
+        cluster.startAll(nodes);
+        cluster.run(Duration.ofSeconds(20));
+        return cluster;
     }
 
     private static CompletableFuture<CatalogPage> poll(
