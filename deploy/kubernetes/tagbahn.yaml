@@ -57,7 +57,7 @@ metadata:
     app.kubernetes.io/name: tagbahn
     app.kubernetes.io/part-of: tagbahn
   annotations:
-    tagbahn.io/template-checksum: "509627fd209f0df5"
+    tagbahn.io/template-checksum: "cf017f591fc7b387"
 spec:
   serviceName: tagbahn-nodes
   replicas: 3
@@ -98,7 +98,7 @@ spec:
                   matchLabels: {app.kubernetes.io/name: tagbahn}
       containers:
         - name: node
-          image: "tagbahn:0.4.0"
+          image: "tagbahn:0.5.0"
           imagePullPolicy: IfNotPresent
           resources:
             limits:
