@@ -64,7 +64,6 @@ class ColdStartTest {
         }
     }
 
-    @Tag("slow")
     @Test
     void recordsAreFoundWhileAllTheirHomesAreJoining() {
         SimulatedCluster cluster = oneReadyAndThreeJoiningNodes();
@@ -78,7 +77,6 @@ class ColdStartTest {
         assertThat(batch.present()).hasSameSizeAs(ids);
     }
 
-    @Tag("slow")
     @Test
     void formerHomeCannotTellThatARecordIsAbsent() {
         SimulatedCluster cluster = oneReadyAndThreeJoiningNodes();
@@ -92,7 +90,6 @@ class ColdStartTest {
         assertThat(batch.unknown()).isNotEmpty();
     }
 
-    @Tag("slow")
     @Test
     void listingIsMarkedWhileAllHomesOfARecordAreJoining() {
         SimulatedCluster cluster = oneReadyAndThreeJoiningNodes();

@@ -38,7 +38,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -183,7 +182,6 @@ final class NamedChecksSimulationTest {
         assertEveryMirrorHas(0, INSTANCES);
     }
 
-    @Tag("slow")
     @Test
     void aNodeThatHasForgottenTheOthersDeregistersNothing() {
         start(6, 3);

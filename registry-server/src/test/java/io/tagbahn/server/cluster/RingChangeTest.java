@@ -32,7 +32,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -175,7 +174,6 @@ class RingChangeTest {
         assertMovesTheMinimum(Event.LEAVE);
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"JOIN,3,3", "JOIN,6,2", "LEAVE,4,3", "LEAVE,7,1", "CRASH,6,3"})
     void eachMissingCopyIsSentOnceInOtherClusters(Event event, int nodes, int replicas) {
@@ -234,7 +232,6 @@ class RingChangeTest {
         return record;
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @EnumSource(names = {"JOIN", "LEAVE"})
     void writeThatOnlyOneHomeHasReachesTheNewOwners(Event event) {
@@ -268,7 +265,6 @@ class RingChangeTest {
         assertAllHaveTheirShares();
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void writeThatOnlyAFormerHomeHasReachesTheHomes(boolean isEarlierRelease) {
@@ -292,7 +288,6 @@ class RingChangeTest {
         assertAllHaveTheirShares();
     }
 
-    @Tag("slow")
     @Test
     void postingsReachTheirNewOwnersAfterACrashEvenIfNoHomeHasTheRecord() {
         cluster.repairInterval = Duration.ofDays(1);
@@ -308,7 +303,6 @@ class RingChangeTest {
         }
     }
 
-    @Tag("slow")
     @Test
     void heartbeatsDoNotRepairWhatATransferIsAboutToCopy() {
         start(3);
@@ -336,7 +330,6 @@ class RingChangeTest {
         return node;
     }
 
-    @Tag("slow")
     @Test
     void outdatedLeasesOfAReturningHomeMarkNoResult() {
         SimulatedNode node = formerHomeAmongBusyNodes(500);
@@ -347,7 +340,6 @@ class RingChangeTest {
                 .isFalse();
     }
 
-    @Tag("slow")
     @Test
     void returningHomeKeepsTheRecordsThatItWasHandingOver() {
         cluster.repairInterval = Duration.ofSeconds(1);
@@ -363,7 +355,6 @@ class RingChangeTest {
                 .isFalse();
     }
 
-    @Tag("slow")
     @Test
     void changeOfTheRingEndsAComparisonOfDigests() {
         start(4);
@@ -381,7 +372,6 @@ class RingChangeTest {
     }
 
     /** The joining node and the other paused node cannot confirm anything, but two homes on the current ring can. */
-    @Tag("slow")
     @Test
     void pausedOwnerDropsExpiredInstancesWhileAnotherNodeJoins() {
         cluster.repairInterval = Duration.ofDays(1);
@@ -420,7 +410,6 @@ class RingChangeTest {
         cluster.newMethodFaults.put(node, RegistryFault.unknownMethod("unknown method", new IllegalStateException()));
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @EnumSource(names = {"JOIN", "LEAVE"})
     void sourceOfAnEarlierReleaseLosesNothing(Event event) {
@@ -433,7 +422,6 @@ class RingChangeTest {
         assertAllHaveTheirShares();
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"JOIN,n2", "LEAVE,n2", "LEAVE,n1"})
     void sourceThatFailsInTheMiddleLosesNothing(Event event, String source) {

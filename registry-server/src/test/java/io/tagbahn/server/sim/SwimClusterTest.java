@@ -24,7 +24,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Properties of membership in simulated clusters; {@code -Dswim.seeds=N} runs more seeds than the few by default. */
-@Tag("slow")
 class SwimClusterTest {
 
     static LongStream seeds() {
@@ -72,6 +71,7 @@ class SwimClusterTest {
     }
 
     /** The host of a killed process refuses connections; a vanished host is silent. */
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"3, false, 4", "5, false, 4", "20, false, 4", "100, false, 6", "5, true, 7", "20, true, 7"})
     void crashIsSeenByAllWithinItsBound(int size, boolean withHost, int seconds) {
@@ -178,6 +178,7 @@ class SwimClusterTest {
         assertThat(cluster.deaths()).as(cluster.seedText()).isEmpty();
     }
 
+    @Tag("slow")
     @Test
     void manyThatJoinAtOnceConverge() {
         int size = Integer.getInteger("swim.large", 150);
