@@ -105,7 +105,7 @@ public final class FactGraph {
         BindingBuilder builder = Binding.builder();
         selector.boundTerms().forEach((variable, term) -> builder.add(Var.alloc(variable), FactInput.nodeOf(term)));
         Binding values = builder.build();
-        Set<Node> found = budget.enforce(() -> {
+        Map<Node, Integer> found = budget.enforce(() -> {
             budget.checkDeadline();
             return selector.query().run(graph, values, budget);
         });
@@ -132,11 +132,15 @@ public final class FactGraph {
                 .forEach(type -> diagnostics.add(TermWarnings.about(
                         type.getURI(),
                         "has subclasses whose instances the query misses; add @include <RDFS>. to the rules")));
-        if (found.stream().anyMatch(Node::isLiteral)) {
+        if (found.keySet().stream().anyMatch(Node::isLiteral)) {
             diagnostics.add("some values of ?provider are literals, which select no host");
         }
+        found.keySet().removeIf(provider -> !provider.isURI());
         return new Providers(
-                found.stream().filter(Node::isURI).map(Node::getURI).toList(), unknownTerms, diagnostics);
+                found.keySet().stream().map(Node::getURI).toList(),
+                List.copyOf(found.values()),
+                unknownTerms,
+                diagnostics);
     }
 
     private boolean knows(String iri) {

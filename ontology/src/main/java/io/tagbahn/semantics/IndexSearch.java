@@ -78,9 +78,10 @@ final class IndexSearch {
         Map<String, Match> matches = new LinkedHashMap<>();
         Set<String> serviceNames = new HashSet<>();
         for (int i = 0; i < providers.iris().size() && matches.size() < tagsMax; i++) {
+            List<String> standing = Standing.of(providers, i).toExplanation();
             for (Scored each : selectedBy(providers.iris().get(i))) {
                 String tag = each.match().tag();
-                if (matches.putIfAbsent(tag, new Match(tag, Degree.EXACT, i + 1, List.of())) == null
+                if (matches.putIfAbsent(tag, new Match(tag, Degree.EXACT, i + 1, standing)) == null
                         && each.isService()) {
                     serviceNames.add(tag);
                 }

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Jena's ARQ runs the query in the client, over the ontologies, the facts and the conclusions of a reasoner that {@linkplain
  * Reasoning#withTags reads the tags}. Each value of {@code ?provider} selects the hosts that a lookup of that term finds.
  * {@code ORDER BY} orders the answer, and the outer {@code LIMIT} counts only providers that have a host that can take calls.
+ * Versions of a provider that tie count as one. A caller uses the next ten providers as backups.
  *
  * <p>The query is a {@code SELECT} of SPARQL 1.1 without {@code SERVICE}, {@code FROM}, {@code GRAPH}, {@code NOW()}, an outer
  * {@code OFFSET} or extension functions.
@@ -58,13 +59,16 @@ public final class SparqlSelector implements HostQuery {
     private final String text;
     private final ProviderQuery query;
     private final SortedMap<String, Term> values;
+    private final boolean hasTies;
     private final int hash;
 
-    private SparqlSelector(String source, String text, ProviderQuery query, SortedMap<String, Term> values) {
+    private SparqlSelector(
+            String source, String text, ProviderQuery query, SortedMap<String, Term> values, boolean hasTies) {
         this.source = source;
         this.text = text;
         this.query = query;
         this.values = values;
+        this.hasTies = hasTies;
         this.hash = Objects.hash(text, List.copyOf(values.values()));
     }
 
@@ -98,7 +102,7 @@ public final class SparqlSelector implements HostQuery {
         try {
             String text = TextFile.read(name, new ByteArrayInputStream(document), BYTES_MAX)
                     .textWithLineFeeds();
-            return new SparqlSelector(name, text, new ProviderQuery(text), new TreeMap<>());
+            return new SparqlSelector(name, text, new ProviderQuery(text), new TreeMap<>(), /* hasTies= */ false);
         } catch (BadTextFile e) {
             throw new InvalidArgument(name, e.reason());
         } catch (InvalidArgument e) {
@@ -141,6 +145,34 @@ public final class SparqlSelector implements HostQuery {
         return bound.requireComplete();
     }
 
+    /**
+     * Returns a selector that also selects every provider that ties with the last one within the {@code LIMIT}, like SQL's
+     * {@code WITH TIES}. Otherwise, providers that tie are chosen by IRI. Without {@code ORDER BY}, all providers tie.
+     */
+    public SparqlSelector withTies() {
+        return new SparqlSelector(source, text, query, values, /* hasTies= */ true);
+    }
+
+    /**
+     * Returns whether {@link #withTies} applies.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean hasTies() {
+        return hasTies;
+    }
+
+    /**
+     * Returns whether {@link #requireComplete} would succeed.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean isComplete() {
+        return query.unboundVariable(values.keySet()).isEmpty();
+    }
+
     private SparqlSelector bind(String variable, Supplier<Term> value) {
         String name = variable.startsWith("?") || variable.startsWith("$") ? variable.substring(1) : variable;
         try {
@@ -152,7 +184,7 @@ public final class SparqlSelector implements HostQuery {
             }
             SortedMap<String, Term> more = new TreeMap<>(values);
             more.put(name, term);
-            return new SparqlSelector(source, text, query, more);
+            return new SparqlSelector(source, text, query, more, hasTies);
         } catch (InvalidArgument e) {
             throw new InvalidArgument(source, "cannot bind ?" + name + ": " + e.reason());
         }
@@ -243,7 +275,7 @@ public final class SparqlSelector implements HostQuery {
      */
     @Internal
     public String fingerprint() {
-        StringBuilder all = new StringBuilder(text);
+        StringBuilder all = new StringBuilder(text).append(hasTies ? "\0 ties" : "");
         values.forEach((variable, term) -> all.append('\0').append(variable).append(term.ntriples()));
         return OntologyParser.sha256(all.toString().getBytes(StandardCharsets.UTF_8));
     }
@@ -266,10 +298,13 @@ public final class SparqlSelector implements HostQuery {
         return values;
     }
 
-    /** Two selectors are equal if their texts and their values are. */
+    /** Two selectors are equal if their texts, their values and their treatment of ties are. */
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof SparqlSelector selector && values.equals(selector.values) && text.equals(selector.text);
+        return other instanceof SparqlSelector selector
+                && hasTies == selector.hasTies
+                && values.equals(selector.values)
+                && text.equals(selector.text);
     }
 
     @Override

@@ -171,7 +171,8 @@ public final class TagIndex {
     }
 
     /**
-     * Returns the tags that providers select. The distance of a match is the position of its provider, starting at 1.
+     * Returns the tags that providers select. The distance of a match is the position of its provider, starting at 1,
+     * and its explanation is a {@link Standing}.
      *
      * @param tagsMax no further provider is examined once there are this many tags
      */

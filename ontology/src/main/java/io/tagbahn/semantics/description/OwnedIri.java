@@ -52,6 +52,11 @@ public record OwnedIri(String description, int statements, String node) {
         return reference.isEmpty() ? UNNAMED : UNNAMED + relativeNode(reference);
     }
 
+    /** Returns whether an {@link #originalProvider} only stands in for a relative IRI or a blank node. */
+    public static boolean isUnnamed(String provider) {
+        return provider.equals(UNNAMED) || provider.startsWith(UNNAMED + RELATIVE);
+    }
+
     static String blankNode(int number) {
         return BLANK + number;
     }

@@ -9,9 +9,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -47,6 +48,7 @@ import org.apache.jena.sparql.expr.ExprTransform;
 import org.apache.jena.sparql.expr.ExprTransformCopy;
 import org.apache.jena.sparql.expr.ExprVar;
 import org.apache.jena.sparql.expr.NodeValue;
+import org.apache.jena.sparql.expr.nodevalue.XSDFuncOp;
 import org.apache.jena.sparql.util.FmtUtils;
 import org.apache.jena.util.iterator.ExtendedIterator;
 import org.jspecify.annotations.Nullable;
@@ -157,9 +159,12 @@ public final class ProviderQuery {
 
     /** Returns a variable that only expressions use, and that is not among the bound ones. */
     public Optional<String> unboundVariable(Set<String> bound) {
-        return terms.read.stream()
-                .filter(variable -> !isSetByQuery(variable) && !bound.contains(variable))
-                .findFirst();
+        for (String variable : terms.read) {
+            if (!bound.contains(variable) && !isSetByQuery(variable)) {
+                return Optional.of(variable);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Parses one term in Turtle's syntax, with the query's prefixes. */
@@ -172,8 +177,11 @@ public final class ProviderQuery {
         return FmtUtils.stringForNode(term, prefixes);
     }
 
-    /** Returns the distinct values of {@code ?provider}, in the query's order. Ties are sorted by IRI, so that all callers agree. */
-    public Set<Node> run(Graph graph, Binding values, Budget budget) {
+    /**
+     * Returns the distinct values of {@code ?provider} in the query's order, each with its rank. Providers that tie have the same
+     * rank, and are sorted by IRI, so that all callers agree.
+     */
+    public Map<Node, Integer> run(Graph graph, Binding values, Budget budget) {
         Map<List<@Nullable Node>, List<Node>> byKey = new HashMap<>();
         QueryIterator rows = QueryEngineMain.getFactory()
                 .create(
@@ -199,7 +207,7 @@ public final class ProviderQuery {
         return sorted(byKey);
     }
 
-    private Set<Node> sorted(Map<List<@Nullable Node>, List<Node>> byKey) {
+    private Map<Node, Integer> sorted(Map<List<@Nullable Node>, List<Node>> byKey) {
         // Unlike List.sort, a tree does not throw if values have no total order, such as times with and without a zone.
         Map<List<@Nullable NodeValue>, List<Node>> byValue = new TreeMap<>(this::compare);
         byKey.forEach((key, providers) -> {
@@ -207,12 +215,33 @@ public final class ProviderQuery {
             key.forEach(term -> values.add(term == null ? null : NodeValue.makeNode(term)));
             byValue.computeIfAbsent(values, first -> new ArrayList<>()).addAll(providers);
         });
-        Set<Node> providers = new LinkedHashSet<>();
-        for (List<Node> tied : byValue.values()) {
-            tied.sort(Comparator.comparing(Node::toString));
-            providers.addAll(tied);
+        Map<Node, Integer> ranks = new LinkedHashMap<>();
+        List<@Nullable NodeValue> previous = null;
+        int rank = 0;
+        for (Map.Entry<List<@Nullable NodeValue>, List<Node>> tied : byValue.entrySet()) {
+            rank += previous == null || isTie(previous, tied.getKey()) ? 0 : 1;
+            previous = tied.getKey();
+            tied.getValue().sort(Comparator.comparing(Node::toString));
+            for (Node provider : tied.getValue()) {
+                ranks.putIfAbsent(provider, rank);
+            }
         }
-        return providers;
+        return ranks;
+    }
+
+    /** ARQ orders equal numbers of different types, such as 1 and 1.0, by their spelling. They still tie. */
+    private static boolean isTie(List<@Nullable NodeValue> one, List<@Nullable NodeValue> other) {
+        for (int i = 0; i < one.size(); i++) {
+            NodeValue left = one.get(i);
+            NodeValue right = other.get(i);
+            boolean isEqual = (left != null && right != null && left.isNumber() && right.isNumber())
+                    ? XSDFuncOp.compareNumeric(left, right) == Expr.CMP_EQUAL
+                    : Objects.equals(left, right);
+            if (!isEqual) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private int compare(List<@Nullable NodeValue> one, List<@Nullable NodeValue> other) {

@@ -74,7 +74,8 @@ final class ReportWriter {
             String values = selector.values().entrySet().stream()
                     .map(value -> "--bind " + value.getKey() + "=" + value.getValue())
                     .collect(Collectors.joining(" "));
-            return question(selector.text(), "--sparql " + selector.name(), values, Optional.empty());
+            String ties = selector.hasTies() ? " --with-ties" : "";
+            return question(selector.text() + ties, "--sparql " + selector.name() + ties, values, Optional.empty());
         }
         MatchQuery match = (MatchQuery) query;
         String pattern = match.pattern().spelling();

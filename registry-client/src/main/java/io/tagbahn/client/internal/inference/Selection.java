@@ -133,7 +133,7 @@ final class Selection implements HostWatches.Subscriber {
         Row row = rows.get(former.tag());
         if (row == null && ProviderLimit.appliesTo(query)) {
             // Another provider may have its former position, so it keeps its calls by preceding them all.
-            return new Match(former.tag(), former.degree(), 0, List.of());
+            return new Match(former.tag(), former.degree(), 0, former.explanation());
         }
         return row == null ? former : row.match();
     }
