@@ -25,6 +25,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +52,7 @@ public final class EventLoops implements AutoCloseable {
     private final List<Progress> progress = new CopyOnWriteArrayList<>();
     private final ThreadPoolExecutor lookupThreads;
     private final HostLookup hostLookup;
+    private volatile LongConsumer handshakeWaits = nanos -> {};
 
     private EventLoops(String name, int threads, LongSupplier nanoTicker) {
         this.nanoTicker = nanoTicker;
@@ -98,8 +100,16 @@ public final class EventLoops implements AutoCloseable {
     }
 
     /** Returns a handler that makes an accepted connection's TLS handshake wait for its turn. Add it before the TLS handler. */
-    public ChannelHandler newHandshakeGate(EventLoop loop) {
-        return handshakes.computeIfAbsent(loop, HandshakeQueue::new).newGate();
+    public ChannelHandler newHandshakeGate(EventLoop loop, HandshakeQueue.Peer peer) {
+        return handshakes
+                .computeIfAbsent(
+                        loop, same -> new HandshakeQueue(loop, nanoTicker, nanos -> handshakeWaits.accept(nanos)))
+                .newGate(peer);
+    }
+
+    /** Sets the listener that learns, on an event loop, for how long that loop's oldest TLS handshake has waited for its turn. */
+    public void onHandshakeWait(LongConsumer waitedNanos) {
+        handshakeWaits = waitedNanos;
     }
 
     /** Starts measuring how busy these loops are. */

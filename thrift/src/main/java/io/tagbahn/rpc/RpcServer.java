@@ -13,6 +13,7 @@ import io.netty.util.concurrent.ScheduledFuture;
 import io.tagbahn.net.Addresses;
 import io.tagbahn.net.Backlog;
 import io.tagbahn.net.EventLoops;
+import io.tagbahn.net.HandshakeQueue.Peer;
 import io.tagbahn.net.OpenConnections;
 import io.tagbahn.net.TlsProvider;
 import java.io.UncheckedIOException;
@@ -35,23 +36,16 @@ public final class RpcServer implements AutoCloseable {
     private static final long SWEEP_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long SWEEP_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
-    /** The start of the time limit for a TLS handshake. */
-    private enum HandshakeStart {
-        ON_CONNECT,
-        /** Stock clients may connect long before their first call, and shake hands only then. */
-        ON_FIRST_BYTE
-    }
-
     private final ServerShared shared;
-    private final HandshakeStart handshakeStart;
+    private final Peer peer;
     private final OpenConnections<ServerConnection> connections;
     private final Channel acceptor;
     private final ScheduledFuture<?> sweep;
     private volatile String httpAdvice = "";
 
-    private RpcServer(EventLoops loops, InetSocketAddress bind, ServerShared shared, HandshakeStart handshakeStart) {
+    private RpcServer(EventLoops loops, InetSocketAddress bind, ServerShared shared, Peer peer) {
         this.shared = shared;
-        this.handshakeStart = handshakeStart;
+        this.peer = peer;
         this.connections = new OpenConnections<>(
                 shared.counters.connections, shared.limits.connectionsMax(), shared.nanoTicker, new Connections());
         ServerBootstrap bootstrap = connections
@@ -121,14 +115,12 @@ public final class RpcServer implements AutoCloseable {
             RpcWarmUp.loadTls();
         }
         return new RpcServer(
-                loops,
-                bind,
-                new ServerShared(service, limits, tls.map(each -> each), hook, loops),
-                HandshakeStart.ON_FIRST_BYTE);
+                loops, bind, new ServerShared(service, limits, tls.map(each -> each), hook, loops), Peer.CLIENT);
     }
 
     /**
-     * Starts a TLS-only server whose peers must complete the handshake within the first-frame timeout of connecting.
+     * Starts a TLS-only server for other nodes. Their handshakes go before those of clients, and must end within the first-frame
+     * timeout of connecting.
      *
      * @throws UncheckedIOException if the address cannot be bound
      */
@@ -139,7 +131,7 @@ public final class RpcServer implements AutoCloseable {
                 loops,
                 bind,
                 new ServerShared(service, limits, Optional.of(tls), AdmissionHook.open(), loops),
-                HandshakeStart.ON_CONNECT);
+                Peer.MEMBER);
     }
 
     /** Returns the bound address. */
@@ -173,16 +165,17 @@ public final class RpcServer implements AutoCloseable {
     private void addTls(ChannelPipeline pipeline, ServerConnection connection, TlsProvider tls) {
         Duration timeout = shared.limits.firstFrameTimeout();
         EventLoop loop = pipeline.channel().eventLoop();
-        if (handshakeStart == HandshakeStart.ON_CONNECT) {
-            pipeline.addLast("gate", shared.loops.newHandshakeGate(loop));
+        if (peer == Peer.MEMBER) {
+            pipeline.addLast("gate", shared.loops.newHandshakeGate(loop, peer));
             pipeline.addLast("tls", Handshakes.handler(tls, timeout));
             return;
         }
+        // Stock clients may connect long before their first call, and shake hands only then.
         pipeline.addLast(BEFORE_TLS, new FirstRead(bytes -> {
             if (HttpReferral.isRequest(bytes)) {
                 connection.rejectHttp(bytes, CloseReason.NOT_TLS); // It ignores all input from now on.
             } else {
-                pipeline.addAfter(BEFORE_TLS, "gate", shared.loops.newHandshakeGate(loop));
+                pipeline.addAfter(BEFORE_TLS, "gate", shared.loops.newHandshakeGate(loop, peer));
                 pipeline.addAfter("gate", "tls", Handshakes.handler(tls, timeout));
             }
         }));

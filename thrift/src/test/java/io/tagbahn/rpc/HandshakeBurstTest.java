@@ -103,6 +103,24 @@ final class HandshakeBurstTest {
         }
     }
 
+    @Test
+    void otherNodeGoesBeforeNewerClients() throws Exception {
+        try (RpcServer clientPort = startServer(false);
+                RpcServer memberPort = startServer(true);
+                Socket member = new Socket(
+                        memberPort.address().getAddress(), memberPort.address().getPort())) {
+            await().until(() -> memberPort.stats().connectionsOpen() == 1);
+
+            sendBurst(clientPort, () -> {
+                member.getOutputStream().write(createClientHello(CLIENTS));
+                return null;
+            });
+
+            await().until(() -> started.size() == CLIENTS + 1);
+            assertThat(List.copyOf(started).indexOf(CLIENTS)).isLessThan(CLIENTS / 4);
+        }
+    }
+
     private RpcServer startServer(boolean isMemberPort) {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         RpcService service = new TestService().service();

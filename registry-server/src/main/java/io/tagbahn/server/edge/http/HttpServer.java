@@ -13,6 +13,7 @@ import io.netty.util.concurrent.ScheduledFuture;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.net.Addresses;
 import io.tagbahn.net.EventLoops;
+import io.tagbahn.net.HandshakeQueue.Peer;
 import io.tagbahn.net.OpenConnections;
 import io.tagbahn.net.TlsProvider;
 import io.tagbahn.server.edge.AdmissionController;
@@ -133,7 +134,7 @@ public final class HttpServer implements AutoCloseable {
             SslHandler handler = new SslHandler(engines.newEngine());
             handler.setHandshakeTimeoutMillis(shared.limits.headTimeout().toMillis());
             channel.pipeline()
-                    .addLast("gate", shared.loops.newHandshakeGate(channel.eventLoop()))
+                    .addLast("gate", shared.loops.newHandshakeGate(channel.eventLoop(), Peer.CLIENT))
                     .addLast("tls", handler);
         });
         channel.pipeline()
