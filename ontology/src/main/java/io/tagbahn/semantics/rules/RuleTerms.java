@@ -70,7 +70,14 @@ public final class RuleTerms {
         Stream<Node> terms = clause instanceof TriplePattern pattern
                 ? Stream.of(pattern.getSubject(), pattern.getPredicate(), pattern.getObject())
                 : Stream.of(((Functor) clause).getArgs());
-        return terms.filter(Node::isURI).map(Node::getURI).filter(iri -> !Facts.isStandard(iri));
+        return terms.flatMap(RuleTerms::irisOfTerm);
+    }
+
+    private static Stream<String> irisOfTerm(Node term) {
+        if (Functor.isFunctor(term)) {
+            return irisOf((Functor) term.getLiteralValue());
+        }
+        return term.isURI() && !Facts.isStandard(term.getURI()) ? Stream.of(term.getURI()) : Stream.empty();
     }
 
     private void scan(Rule rule) {
