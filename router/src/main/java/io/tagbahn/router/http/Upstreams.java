@@ -38,8 +38,10 @@ final class Upstreams {
     static final int CONNECTION_WINDOW_BYTES = 1 << 30;
 
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
-    /** Below the 5 s after which Node.js and Apache close an idle connection, so that no request races their close. */
-    private static final int KEEP_ALIVE_SECONDS = 4;
+    /** Below the 2 s after which gunicorn closes an idle connection without notice, so that no request races its close. */
+    private static final int KEEP_ALIVE_SECONDS = 1;
+    /** Applies if the instance announces a longer time. */
+    private static final int KEEP_ALIVE_SECONDS_MAX = 4;
     /** How late the pool may be in closing an idle connection. */
     private static final int POOL_SWEEP_MILLIS = 250;
 
@@ -113,7 +115,13 @@ final class Upstreams {
         if (announced != null) {
             Matcher timeout = KEEP_ALIVE_TIMEOUT.matcher(announced);
             int seconds = timeout.find() ? Integer.parseInt(timeout.group(1)) - 1 : KEEP_ALIVE_SECONDS;
-            headers.set(HttpHeaders.KEEP_ALIVE, "timeout=" + Math.max(1, Math.min(seconds, KEEP_ALIVE_SECONDS)));
+            headers.set(HttpHeaders.KEEP_ALIVE, "timeout=" + Math.max(1, Math.min(seconds, KEEP_ALIVE_SECONDS_MAX)));
+            // The pool has no time below a second. Other connection options must stay, because they name hop-by-hop
+            // headers.
+            if (seconds < 1
+                    && headers.getAll(HttpHeaders.CONNECTION).stream().allMatch("keep-alive"::equalsIgnoreCase)) {
+                headers.set(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+            }
         }
     }
 
