@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class FactGraph {
 
+    /** The stack that {@link #select} needs. ARQ follows a path by recursion, and a description may be one long chain. */
+    public static final long STACK_BYTES = 32 << 20;
+
     private final Graph graph;
     private final Closure closure;
     private final List<Ontology> ontologies;
@@ -105,7 +108,7 @@ public final class FactGraph {
         BindingBuilder builder = Binding.builder();
         selector.boundTerms().forEach((variable, term) -> builder.add(Var.alloc(variable), FactInput.nodeOf(term)));
         Binding values = builder.build();
-        Map<Node, Integer> found = budget.enforce(() -> {
+        Map<Node, Integer> found = budget.enforceIsolatingRows(() -> {
             budget.checkDeadline();
             return selector.query().run(graph, values, budget);
         });

@@ -9,6 +9,7 @@ import io.tagbahn.model.Term;
 import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.semantics.description.WholeDescriptions;
+import io.tagbahn.semantics.sparql.ComparableValues;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -31,7 +32,7 @@ final class FactInput {
     /** Memory of a tag's triple with its own terms and its index entries, in the facts of a {@link ReasoningBudget}. */
     private static final int TAG_FACTS = 2;
 
-    /** The datatype of a literal that Jena cannot create, such as a duration that overflows its fields. */
+    /** The datatype of a literal that Jena cannot create or compare, such as a duration that overflows its fields. */
     private static final String UNREADABLE = "urn:tagbahn:reasoning:unreadable";
 
     private final Collection<String> spellings;
@@ -96,8 +97,8 @@ final class FactInput {
         try {
             return literal.language()
                     .map(language -> NodeFactory.createLiteralLang(literal.lexical(), language))
-                    .orElseGet(() -> NodeFactory.createLiteralDT(
-                            literal.lexical(), datatype(literal.datatype().value())));
+                    .orElseGet(() -> ComparableValues.check(NodeFactory.createLiteralDT(
+                            literal.lexical(), datatype(literal.datatype().value()))));
         } catch (RuntimeException e) {
             return NodeFactory.createLiteralDT(literal.lexical(), new BaseDatatype(UNREADABLE));
         }

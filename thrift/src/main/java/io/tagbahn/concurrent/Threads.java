@@ -10,7 +10,12 @@ public final class Threads {
 
     /** Returns a daemon thread that has not been started. */
     public static Thread daemon(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
+        return daemon(name, 0, task);
+    }
+
+    /** Like {@link #daemon(String, Runnable)}, with a stack of this size, or of the default size for 0. */
+    public static Thread daemon(String name, long stackBytes, Runnable task) {
+        Thread thread = new Thread(null, task, name, stackBytes);
         thread.setDaemon(true);
         return thread;
     }

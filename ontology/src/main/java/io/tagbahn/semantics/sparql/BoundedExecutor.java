@@ -4,7 +4,9 @@ package io.tagbahn.semantics.sparql;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.jena.graph.Node;
 import org.apache.jena.sparql.algebra.Op;
 import org.apache.jena.sparql.algebra.op.OpAntiJoin;
@@ -19,6 +21,8 @@ import org.apache.jena.sparql.core.Var;
 import org.apache.jena.sparql.engine.ExecutionContext;
 import org.apache.jena.sparql.engine.QueryIterator;
 import org.apache.jena.sparql.engine.binding.Binding;
+import org.apache.jena.sparql.engine.binding.BindingComparator;
+import org.apache.jena.sparql.engine.iterator.QueryIterPlainWrapper;
 import org.apache.jena.sparql.engine.iterator.QueryIteratorWrapper;
 import org.apache.jena.sparql.engine.main.OpExecutor;
 import org.apache.jena.sparql.expr.ExprAggregator;
@@ -73,6 +77,21 @@ final class BoundedExecutor extends OpExecutor {
         // DISTINCT keeps exactly the rows that it emits.
         Use own = operation instanceof OpDistinct ? Use.KEPT : byParent;
         return new Rows(rows, budget, own, groupedByParent);
+    }
+
+    /** Sorts with a tree, because ARQ's merge sort throws if the values have no total order, such as dates of several types. */
+    @Override
+    protected QueryIterator execute(OpOrder order, QueryIterator input) {
+        Map<Binding, List<Binding>> sorted = new TreeMap<>(new BindingComparator(order.getConditions(), execCxt));
+        QueryIterator rows = exec(order.getSubOp(), input);
+        try {
+            rows.forEachRemaining(row ->
+                    sorted.computeIfAbsent(row, first -> new ArrayList<>(1)).add(row));
+        } finally {
+            rows.close();
+        }
+        return QueryIterPlainWrapper.create(
+                sorted.values().stream().flatMap(List::stream).iterator(), execCxt);
     }
 
     private static Use useBy(Op operation) {

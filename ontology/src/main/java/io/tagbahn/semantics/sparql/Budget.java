@@ -13,6 +13,7 @@ import org.apache.jena.sparql.ARQConstants;
 import org.apache.jena.sparql.algebra.optimize.Optimize;
 import org.apache.jena.sparql.algebra.optimize.RewriteFactory;
 import org.apache.jena.sparql.engine.main.QC;
+import org.apache.jena.sparql.expr.ExprEvalException;
 import org.apache.jena.sparql.function.FunctionRegistry;
 import org.apache.jena.sparql.pfunction.PropertyFunctionRegistry;
 import org.apache.jena.sparql.util.Context;
@@ -36,6 +37,9 @@ public final class Budget {
     /** Maximum total characters of all values that a query computes. */
     private static final long CHARS_MAX = 32_000_000;
 
+    /** Maximum steps of one match of a regular expression, if rows are isolated. */
+    private static final int MATCH_STEPS_MAX = 10_000_000;
+
     private static final int STEPS_PER_CHECK = 64;
 
     private final int rowsMax;
@@ -43,6 +47,7 @@ public final class Budget {
     private final Supplier<RegistryException> timeout;
     private final long endNanos;
 
+    private boolean isolatesRows;
     private int steps;
     private long retainedRows;
     private long chars;
@@ -74,6 +79,15 @@ public final class Budget {
         return result;
     }
 
+    /**
+     * Like {@link #enforce}, but a value that is too costly is only an error of its row. Selectors need that, because the value
+     * may come from any provider.
+     */
+    public <T> T enforceIsolatingRows(Supplier<T> query) {
+        isolatesRows = true;
+        return enforce(query);
+    }
+
     /** Creates an execution context that disables all external access and enforces the budget. */
     public Context newContext() {
         Context context = ARQ.getContext().copy();
@@ -98,6 +112,14 @@ public final class Budget {
     public void step() {
         if (isCheckDue()) {
             checkDeadline();
+        }
+    }
+
+    /** Call for every step of a regular expression, with the steps of that match so far. */
+    void matchStep(long matchSteps) {
+        step();
+        if (isolatesRows && matchSteps > MATCH_STEPS_MAX) {
+            throw new ExprEvalException("a regular expression takes more than " + MATCH_STEPS_MAX + " steps");
         }
     }
 
@@ -138,7 +160,8 @@ public final class Budget {
     void checkLength(long length) {
         step();
         if (length > VALUE_CHARS_MAX) {
-            throw fail(new InvalidArgument("query", "computes a value longer than " + VALUE_CHARS_MAX + " characters"));
+            throw valueTooCostly(
+                    new InvalidArgument("query", "computes a value longer than " + VALUE_CHARS_MAX + " characters"));
         }
     }
 
@@ -154,6 +177,11 @@ public final class Budget {
             throw fail(
                     new InvalidArgument("query", "computes values of more than " + CHARS_MAX + " characters in total"));
         }
+    }
+
+    /** Returns the exception that ends the row if rows are isolated, and otherwise the query. */
+    RuntimeException valueTooCostly(InvalidArgument reason) {
+        return isolatesRows ? new ExprEvalException(reason.reason()) : fail(reason);
     }
 
     public QueryCancelledException fail(RegistryException reason) {

@@ -6,6 +6,7 @@ final class MeteredText implements CharSequence {
 
     private final String text;
     private final Budget budget;
+    private long steps;
 
     MeteredText(String text, Budget budget) {
         this.text = text;
@@ -14,13 +15,13 @@ final class MeteredText implements CharSequence {
 
     @Override
     public int length() {
-        budget.step(); // see Checkpoints
+        budget.matchStep(++steps); // see Checkpoints
         return text.length();
     }
 
     @Override
     public char charAt(int index) {
-        budget.step();
+        budget.matchStep(++steps);
         return text.charAt(index);
     }
 

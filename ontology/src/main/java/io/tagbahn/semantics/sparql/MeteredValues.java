@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.sparql;
 
+import io.tagbahn.model.RegistryException;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.jena.graph.Node;
+import org.apache.jena.query.QueryCancelledException;
 import org.apache.jena.query.SortCondition;
 import org.apache.jena.sparql.algebra.Op;
 import org.apache.jena.sparql.algebra.TransformCopy;
@@ -19,6 +21,7 @@ import org.apache.jena.sparql.expr.E_StrBefore;
 import org.apache.jena.sparql.expr.E_StrContains;
 import org.apache.jena.sparql.expr.Expr;
 import org.apache.jena.sparql.expr.ExprAggregator;
+import org.apache.jena.sparql.expr.ExprEvalException;
 import org.apache.jena.sparql.expr.ExprFunction0;
 import org.apache.jena.sparql.expr.ExprFunction1;
 import org.apache.jena.sparql.expr.ExprFunction2;
@@ -34,6 +37,8 @@ import org.apache.jena.sparql.function.FunctionEnv;
  * Charges the results of all functions in a query to the budget. A value that is bound, grouped by or aggregated counts
  * until the query ends. Any other value counts only until the enclosing function returns, so a filter can examine any
  * number of rows.
+ *
+ * <p>It also turns whatever a function throws into SPARQL's expression error, which affects only the current row.
  */
 final class MeteredValues extends ExprTransformCopy {
 
@@ -171,21 +176,32 @@ final class MeteredValues extends ExprTransformCopy {
                     || getArg() instanceof E_StrAfter) {
                 budget.checkDeadline(); // a substring search is O(n * m) in the worst case
             }
+            try {
+                return eval(evalFunction(row, environment));
+            } catch (ExprEvalException | QueryCancelledException | RegistryException e) {
+                throw e;
+            } catch (RuntimeException e) {
+                throw new ExprEvalException(String.valueOf(e.getMessage()), e);
+            } catch (StackOverflowError e) { // Java matches a repeated group of a regular expression by recursion
+                throw budget.valueTooCostly(CheckedQuery.tooDeep());
+            }
+        }
+
+        private NodeValue evalFunction(Binding row, FunctionEnv environment) {
             long before = argumentChars;
-            NodeValue value;
             depth++;
             try {
-                value = getArg().eval(row, environment);
+                return getArg().eval(row, environment);
             } finally {
                 depth--;
                 argumentChars = before;
             }
-            return eval(value);
         }
 
         @Override
         public NodeValue eval(NodeValue value) {
             budget.step();
+            ComparableValues.check(value);
             long length = length(value);
             if (value.isNumber()) {
                 budget.checkLength(length); // quotients can grow like products

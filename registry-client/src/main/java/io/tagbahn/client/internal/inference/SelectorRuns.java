@@ -6,6 +6,7 @@ import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.semantics.FactGraph;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.Providers;
 import io.tagbahn.semantics.ReasoningLimits;
@@ -90,7 +91,7 @@ final class SelectorRuns {
                 1,
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
-                Threads.daemon("tagbahn-client-sparql"));
+                task -> Threads.daemon("tagbahn-client-sparql", FactGraph.STACK_BYTES, task));
     }
 
     /** Returns the result of a query if it is a selector, and makes the reasoner keep its graph from then on. */

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.sparql.Budget;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Runs selectors on descriptions, without a registry. */
+final class TestFacts {
+
+    private static final String PREFIXES =
+            "PREFIX : <https://shop.example/ns#> PREFIX prov: <http://www.w3.org/ns/prov#> PREFIX rdf: <%s> PREFIX xsd: <%s>\n"
+                    .formatted(Vocabulary.RDF, Vocabulary.XSD);
+
+    private TestFacts() {}
+
+    static FactGraph graphOf(List<String> descriptions) {
+        List<String> tags = descriptions.stream()
+                .map(turtle -> Description.read("provider.ttl", (PREFIXES + turtle).getBytes(StandardCharsets.UTF_8)))
+                .flatMap(description -> description.tags().stream())
+                .map(Tag::spelling)
+                .toList();
+        return new TagReasoner(Reasoning.rdfs(), List.of(), OntologyScope.EVERYTHING)
+                .concludeWithGraph(tags, MemoryBudget.UNLIMITED)
+                .graph()
+                .orElseThrow();
+    }
+
+    /** The time limit is a million reads of the clock. */
+    static Providers select(FactGraph graph, String where) {
+        Budget budget = new Budget(
+                100_000,
+                new AtomicLong()::incrementAndGet,
+                Duration.ofMillis(1),
+                () -> new InvalidArgument("query", "too slow"));
+        return graph.select(SparqlSelector.parse(PREFIXES + "SELECT ?provider " + where), budget);
+    }
+
+    static List<String> names(Providers providers) {
+        return providers.iris().stream()
+                .map(iri -> iri.replaceAll("^[^#]*#|~.*", ""))
+                .toList();
+    }
+}
