@@ -7,7 +7,8 @@ import java.time.Duration;
  * Settings of the connections to registry nodes. Calls to a node share one connection, and long polls share as many
  * others as they need. A value outside its range causes an {@link IllegalArgumentException}.
  *
- * @param connectTimeout time allowed to connect. A connection is also closed once a call has timed out and no byte has
+ * @param connectTimeout how long a call waits for a new connection. A TLS handshake that takes longer goes on for up to 10 s, and
+ *     serves later calls. A connection is also closed once a call has timed out and no byte has
  *     arrived for this long, because TCP could take a quarter of an hour to give up. A node that watches have found busy
  *     gets up to 7.5 s instead; 1 ms to 1 min, default 1 s
  * @param reconnectDelayMin initial delay before reconnecting; doubles with each failure; 1 ms to 1 min, default 50 ms

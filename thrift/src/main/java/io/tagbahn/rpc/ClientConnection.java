@@ -1,19 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.rpc;
 
-import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.netty.util.concurrent.Future;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
@@ -23,20 +15,17 @@ import io.tagbahn.rpc.PendingCall.Turn;
 import io.tagbahn.rpc.codec.BufferProtocol;
 import io.tagbahn.rpc.codec.MessageLimits;
 import io.tagbahn.text.Causes;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLSession;
 import org.apache.thrift.TApplicationException;
 import org.apache.thrift.TBase;
 import org.apache.thrift.TException;
@@ -66,8 +55,7 @@ final class ClientConnection {
     private final MessageLimits limits;
     private final BufferProtocol protocol;
     private final Deadlines deadlines;
-    private final HostLookup hostLookup;
-    private final ServerAddresses addresses = new ServerAddresses();
+    private final Connector connector;
     private final int inFlightMax;
     final Consumer<PendingCall<?>> expiry = this::expire;
     private final Queue<PendingCall<?>> submitted = new ConcurrentLinkedQueue<>();
@@ -79,7 +67,6 @@ final class ClientConnection {
     private final Map<Integer, PendingCall<?>> inFlight = new HashMap<>();
 
     private @Nullable Channel channel;
-    private boolean connecting;
     private boolean backingOff;
     private int failedAttempts;
     private int lastSequenceId;
@@ -96,9 +83,9 @@ final class ClientConnection {
 
     ClientConnection(RpcClient client, Deadlines deadlines, HostLookup hostLookup) {
         this.client = client;
-        this.hostLookup = hostLookup;
         this.deadlines = deadlines;
         loop = deadlines.loop();
+        connector = new Connector(client, loop, hostLookup, this::opened, this::connectFailed);
         inFlightMax = client.config().callsInFlightMax();
         form = client.config().form();
         limits = client.config().message();
@@ -328,7 +315,7 @@ final class ClientConnection {
                     "closing connection to {}: nothing received for {} ms",
                     client.target(),
                     TimeUnit.NANOSECONDS.toMillis(silentNanos));
-            addresses.currentFailed();
+            connector.fellSilent(open);
             open.close();
         }
     }
@@ -336,7 +323,7 @@ final class ClientConnection {
     // ------------------------------------------------------------ connection
 
     private void connect() {
-        if (connecting || closed) {
+        if (connector.isConnecting() || closed) {
             return;
         }
         if (loop.isShuttingDown()) {
@@ -349,64 +336,23 @@ final class ClientConnection {
             }
             return;
         }
-        connecting = true;
-        Future<List<InetSocketAddress>> resolved = hostLookup.getResolver(loop).resolveAll(client.address());
-        resolved.addListener(done -> {
-            if (resolved.isSuccess()) {
-                addresses.startRound(resolved.getNow());
-                connectTo(addresses.next());
-            } else {
-                connectFailed(resolved.cause());
-            }
-        });
+        connector.startRound();
     }
 
-    private void connectTo(InetSocketAddress address) {
-        // Both the socket and the TLS handshake may report the same failure.
-        CompletableFuture<Throwable> failure = new CompletableFuture<>();
-        failure.thenAccept(cause -> {
-            addresses.currentFailed();
-            if (addresses.hasNext() && !closed) {
-                connectTo(addresses.next());
-            } else {
-                connectFailed(cause);
-            }
-        });
-        RpcClientConfig config = client.config();
-        new Bootstrap()
-                .group(loop)
-                .channel(NioSocketChannel.class)
-                .disableResolver()
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
-                        config.connectTimeout().toMillis())
-                .option(ChannelOption.TCP_NODELAY, true)
-                .option(
-                        ChannelOption.WRITE_BUFFER_WATER_MARK,
-                        new WriteBufferWaterMark(config.outboundBytesMax() / 2, config.outboundBytesMax()))
-                .handler(new ChannelInitializer<Channel>() {
-                    @Override
-                    protected void initChannel(Channel opening) {
-                        client.tls()
-                                .ifPresent(tls -> opening.pipeline()
-                                        .addLast("tls", Handshakes.handler(tls, config.connectTimeout())));
-                        opening.pipeline().addLast("rpc", new Inbound(opening, failure::complete));
-                    }
-                })
-                .connect(address)
-                .addListener(attempt -> {
-                    if (!attempt.isSuccess()) {
-                        failure.complete(attempt.cause());
-                    }
-                });
+    private void opened(Channel opened) {
+        opened.pipeline().addLast("rpc", new Inbound(opened));
+        client.connectionsOpen.incrementAndGet();
+        failedAttempts = 0;
+        lastFailure = null;
+        reads++; // calls written to an earlier connection must not count against this one
+        silent = false;
+        channel = opened;
+        pump();
     }
 
     private void connectFailed(Throwable cause) {
-        connecting = false;
         failedAttempts++;
         lastFailure = cause;
-        if (closed) {
-            return;
-        }
         if (client.config().whileDisconnected() == RpcClientConfig.WhileDisconnected.FAIL) {
             failWaiting(unreachable("cannot connect to " + client.target()));
         }
@@ -465,6 +411,7 @@ final class ClientConnection {
     /** Fails all calls and closes the connection. Runs on the loop. */
     private void shut() {
         closed = true;
+        connector.cancel();
         drain();
         failWaiting(new Unreachable("client of " + client.target() + " is closed"));
         Channel open = channel;
@@ -502,70 +449,17 @@ final class ClientConnection {
         }
     }
 
-    /** Handles the events of one channel. */
+    /** Handles the events of one open channel. */
     private final class Inbound extends ChannelInboundHandlerAdapter {
 
         private final Channel opened;
-        private final Consumer<Throwable> handshakeFailed;
         private final MessageFramer framer;
-        private boolean counted;
         private boolean received;
         private String broken = "";
 
-        Inbound(Channel opened, Consumer<Throwable> handshakeFailed) {
-            this.handshakeFailed = handshakeFailed;
+        Inbound(Channel opened) {
             this.opened = opened;
             framer = new MessageFramer(opened.alloc(), limits, form);
-        }
-
-        @Override
-        public void channelActive(ChannelHandlerContext context) {
-            if (client.tls().isEmpty()) {
-                opened();
-            }
-        }
-
-        /** A TLS connection is open only after authentication. No call counts as sent before that. */
-        @Override
-        public void userEventTriggered(ChannelHandlerContext context, Object event) {
-            if (event instanceof SslHandshakeCompletionEvent handshake) {
-                Throwable failure = handshake.cause();
-                if (failure == null) {
-                    try {
-                        SSLSession session = context.pipeline()
-                                .get(SslHandler.class)
-                                .engine()
-                                .getSession();
-                        client.tls().orElseThrow().admit(session);
-                        opened();
-                        return;
-                    } catch (SSLException refused) {
-                        failure = refused;
-                    }
-                }
-                handshakeFailed.accept(
-                        failure instanceof SSLException tls
-                                ? new SSLException(Handshakes.describe(tls), tls)
-                                : new SSLException(
-                                        "connection closed during the TLS handshake; is the port plaintext?", failure));
-                opened.close();
-            }
-        }
-
-        private void opened() {
-            connecting = false;
-            if (closed) {
-                opened.close();
-                return;
-            }
-            client.connectionsOpen.incrementAndGet();
-            counted = true;
-            failedAttempts = 0;
-            lastFailure = null;
-            reads++; // calls written to an earlier connection must not count against this one
-            silent = false;
-            channel = opened;
-            pump();
         }
 
         @Override
@@ -614,9 +508,7 @@ final class ClientConnection {
         @Override
         public void channelInactive(ChannelHandlerContext context) {
             framer.release();
-            if (counted) {
-                client.connectionsOpen.decrementAndGet();
-            }
+            client.connectionsOpen.decrementAndGet();
             if (channel == opened) {
                 lost(broken);
             }

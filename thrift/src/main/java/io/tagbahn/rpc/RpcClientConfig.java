@@ -9,7 +9,8 @@ import java.util.Set;
  * Connection settings and limits of an {@link RpcClient}.
  *
  * @param connections number of connections, used round-robin
- * @param connectTimeout timeout of one connection attempt
+ * @param connectTimeout how long a connection attempt waits for the socket, and again for the TLS handshake. The handshake
+ *     itself gets at least 10 s, and serves later calls
  * @param reconnectDelayMin upper bound of the random delay after the first failed attempt; doubles with each failure
  * @param reconnectDelayMax cap on that bound
  * @param whileDisconnected how calls behave while there is no connection

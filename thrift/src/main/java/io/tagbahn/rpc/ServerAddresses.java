@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
-import org.jspecify.annotations.Nullable;
 
 /** The addresses of one host name, in the order in which to try them: those that failed most recently come last. */
 final class ServerAddresses {
@@ -16,7 +15,6 @@ final class ServerAddresses {
     private final List<InetSocketAddress> failed = new ArrayList<>();
 
     private final Queue<InetSocketAddress> untried = new ArrayDeque<>(1);
-    private @Nullable InetSocketAddress current;
 
     /** Starts a round in which each of these addresses is tried once. */
     void startRound(List<InetSocketAddress> resolved) {
@@ -30,16 +28,12 @@ final class ServerAddresses {
     }
 
     InetSocketAddress next() {
-        InetSocketAddress next = untried.remove();
-        current = next;
-        return next;
+        return untried.remove();
     }
 
-    /** Records that the address returned last accepted no connection, or fell silent. */
-    void currentFailed() {
-        if (current != null) {
-            failed.remove(current);
-            failed.add(current);
-        }
+    /** Records that an address accepted no connection, or fell silent. */
+    void failed(InetSocketAddress address) {
+        failed.remove(address);
+        failed.add(address);
     }
 }

@@ -50,6 +50,9 @@ public final class NodeListRefresher {
 
     // Accessed by one refresh at a time.
     private final Map<HostPort, String> configuredIds = new ConcurrentHashMap<>();
+    /** The connections to addresses that have not responded yet. They stay open, because their handshakes may just be slow. */
+    private final Map<HostPort, RegistryNode> unverified = new ConcurrentHashMap<>();
+
     private Map<String, Member> discovered = Map.of();
     private int failures;
     /** The context in which the members were listed. */
@@ -156,6 +159,9 @@ public final class NodeListRefresher {
                         .thenComparingLong(member -> member.id().hashCode() * 0x9E3779B97F4A7C15L ^ order))
                 .limit(Math.max(0, config.nodesMax() - configured.size()))
                 .toList();
+        unverified.keySet().stream()
+                .filter(address -> wanted.stream().map(Member::address).noneMatch(address::equals))
+                .forEach(this::disconnect);
         Map<String, Member> verified = new ConcurrentHashMap<>();
         List<CompletableFuture<?>> checks = new ArrayList<>();
         for (Member member : wanted) {
@@ -164,15 +170,19 @@ public final class NodeListRefresher {
                 verified.put(member.id(), member);
                 continue;
             }
-            RegistryNode node = connect.apply(member.address());
+            RegistryNode node = unverified.computeIfAbsent(member.address(), connect);
             checks.add(idAt(node).thenAccept(id -> {
-                node.close();
+                id.ifPresent(found -> disconnect(member.address()));
                 if (id.equals(Optional.of(member.id()))) {
                     verified.put(member.id(), member);
                 }
             }));
         }
         return CompletableFuture.allOf(checks.toArray(CompletableFuture[]::new)).thenApply(done -> verified);
+    }
+
+    private void disconnect(HostPort address) {
+        Optional.ofNullable(unverified.remove(address)).ifPresent(RegistryNode::close);
     }
 
     private void publish(Map<String, Member> there, Map<String, Member> verified) {
