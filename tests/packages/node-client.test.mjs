@@ -352,8 +352,8 @@ test('an error gives the reason of each node', async (t) => {
 });
 
 test('garbled responses are an outage', async () => {
-  const client = open({ registry: process.env.GARBLING_NODE, tls: false, timeoutMillis: 100 });
   for (let round = 0; round < 30; round++) {
+    const client = open({ registry: process.env.GARBLING_NODE, tls: false, timeoutMillis: 100 });
     await assert.rejects(client.discover('cards'), Unavailable);
   }
 });

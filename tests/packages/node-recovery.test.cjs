@@ -20,19 +20,29 @@ const clients = [];
 class ScriptedNode {
   isReady = true;
   isBusy = false;
+  isDropping = false;
+  connections = 0;
   queryResult;
+  #running;
   #sockets = [];
   #calls = [];
   #startedAt = performance.now();
 
   static async start(zone) {
     const node = new ScriptedNode();
-    const handlers = Object.entries(node.#results).map(([method, result]) => [method, (argument) => {
+    const handlers = Object.entries(node.#results).map(([method, result]) => [method, async (argument) => {
       node.#calls.push(method);
+      if (node.isDropping) {
+        node.restart();
+      }
+      await node.#running;
       return result(argument);
     }]);
     node.server = thrift.createServer(Discovery, Object.fromEntries(handlers), { transport: thrift.TFramedTransport });
-    node.server.on('connection', (socket) => node.#sockets.push(socket)).on('error', () => {});
+    node.server.on('connection', (socket) => {
+      node.connections++;
+      node.#sockets.push(socket);
+    }).on('error', () => {});
     await once(node.server.listen(0, '127.0.0.1'), 'listening');
     node.address = `127.0.0.1:${node.server.address().port}`;
     node.member = { id: node.address, address: node.address, state: MemberState.ALIVE, incarnation: 1, locality: { zone } };
@@ -59,6 +69,15 @@ class ScriptedNode {
 
   count(method) {
     return this.#calls.filter((call) => call === method).length;
+  }
+
+  /** Holds all responses back until the returned function is called. */
+  freeze() {
+    let resume;
+    this.#running = new Promise((resolve) => {
+      resume = resolve;
+    });
+    return resume;
   }
 
   restart() {
@@ -89,6 +108,8 @@ async function until(condition) {
     await delay(20);
   }
 }
+
+const getsFreshResult = (client) => client.discover('cards').then(({ stale }) => !stale, () => false);
 
 async function lookupsPerNode() {
   const before = cluster.map((node) => node.count('tagDiscover'));
@@ -142,4 +163,42 @@ test('clients prefer their own zone', async () => {
   await ScriptedNode.start('west');
   Array.from({ length: 10 }, () => open(far, { locality: { zone: 'west' } }));
   await until(async () => isDeepStrictEqual(await lookupsPerNode(), [0, 10]));
+});
+
+test('a handshake outlasts the calls that wait for it', async () => {
+  const node = await ScriptedNode.start();
+  const resume = node.freeze();
+  const client = open(node, { timeoutMillis: 400 });
+  const timesOut = () => assert.rejects(client.discover('cards'), { name: 'Unavailable', message: /timed out/ });
+  await until(() => timesOut().then(() => node.count('status') > 0));
+  await timesOut();
+  assert.equal(node.count('status'), 1);
+  resume();
+  await until(() => getsFreshResult(client));
+});
+
+test('a timeout keeps the connection to a busy node', async () => {
+  const node = await ScriptedNode.start();
+  node.isBusy = true;
+  const client = open(node, { timeoutMillis: 500 });
+  await until(() => getsFreshResult(client));
+  const { connections } = node;
+  const resume = node.freeze();
+  assert.ok((await client.discover('cards')).stale);
+  resume();
+  await until(() => getsFreshResult(client));
+  assert.equal(node.connections, connections);
+});
+
+test('new connections back off after failed handshakes', async () => {
+  const node = await ScriptedNode.start();
+  node.isDropping = true;
+  const client = open(node);
+  const began = performance.now();
+  while (node.connections < 6) {
+    await assert.rejects(client.discover('cards'), { name: 'Unavailable' });
+  }
+  assert.ok(performance.now() - began > 25 + 50 + 100 + 200 + 400);
+  node.isDropping = false;
+  assert.ok(await getsFreshResult(client));
 });

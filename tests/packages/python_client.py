@@ -306,8 +306,8 @@ class ClientTest(unittest.TestCase):
         self.assertRaisesRegex(Unavailable, "(?=.*cannot run)(?=.*refused)", client.discover, "cards")
 
     def test_garbled_responses_are_an_outage(self):
-        client = self.client(os.environ["GARBLING_NODE"], tls=False, timeout_seconds=0.1)
         for _ in range(30):
+            client = self.client(os.environ["GARBLING_NODE"], tls=False, timeout_seconds=0.1)
             self.assertRaises(Unavailable, client.discover, "cards")
 
     def test_import_starts_no_thread_and_an_open_client_lets_the_program_end(self):

@@ -10,7 +10,7 @@ import time
 import unittest
 
 from python_client import ADDRESS, until
-from tagbahn import Client, Discovery, Locality, ttypes
+from tagbahn import Client, Discovery, Locality, Unavailable, ttypes
 from thrift.protocol.TBinaryProtocol import TBinaryProtocol
 from thrift.Thrift import TMessageType
 from thrift.transport.TTransport import TMemoryBuffer
@@ -29,6 +29,9 @@ class Calls(socketserver.StreamRequestHandler):
                 arguments = getattr(Discovery, f"{method}_args")()
                 arguments.read(request)
                 self.server.calls.append(method)
+                if self.server.is_dropping:
+                    return
+                self.server.running.wait()
                 is_polling |= method == "watch" and arguments.query.waitMillis > 0
                 if not (is_polling and (method == "watch" or self.server.is_busy)):
                     self.respond(method, sequence, self.server.result(method, arguments))
@@ -56,6 +59,9 @@ class ScriptedNode(socketserver.ThreadingTCPServer):
         self.sockets = []
         self.is_ready = True
         self.is_busy = False
+        self.is_dropping = False
+        self.running = threading.Event()
+        self.running.set()
         self.query_result = None
         self.restart()
 
@@ -97,6 +103,11 @@ def incomplete_result(instance_id, weight):
     return ttypes.QueryResult([row], 1, "", degraded=True)
 
 
+def gets_fresh_result(client):
+    with contextlib.suppress(Unavailable):
+        return not client.discover("cards").stale
+
+
 class RecoveryTest(unittest.TestCase):
     def setUp(self):
         self.cluster = []
@@ -104,12 +115,12 @@ class RecoveryTest(unittest.TestCase):
     def node(self, zone=None):
         node = self.enterContext(ScriptedNode(self.cluster, zone))
         self.cluster.append(node)
-        threading.Thread(target=node.serve_forever, daemon=True).start()
+        threading.Thread(target=node.serve_forever, args=(0.02,), daemon=True).start()
         self.addCleanup(node.shutdown)
         return node
 
     def client(self, node, **options):
-        options |= {"tls": False, "namespace": "default", "token": "", "timeout_seconds": 30}
+        options = {"tls": False, "namespace": "default", "token": "", "timeout_seconds": 30} | options
         return self.enterContext(Client(node.address, **options))
 
     def lookups_per_node(self, clients):
@@ -157,3 +168,36 @@ class RecoveryTest(unittest.TestCase):
         far, _ = self.node("east"), self.node("west")
         clients = [self.client(far, locality=Locality(zone="west")) for _ in range(10)]
         until(lambda: self.lookups_per_node(clients) == [0, 10])
+
+    def test_a_handshake_outlasts_the_calls_that_wait_for_it(self):
+        node = self.node()
+        node.running.clear()
+        client = self.client(node, timeout_seconds=0.4)
+        for _ in range(2):
+            self.assertRaisesRegex(Unavailable, "timed out", client.discover, "cards")
+        until(lambda: node.sockets)
+        self.assertEqual(1, len(node.sockets))
+        node.running.set()
+        until(lambda: gets_fresh_result(client))
+
+    def test_a_timeout_keeps_the_connection_to_a_busy_node(self):
+        node = self.node()
+        node.is_busy = True
+        client = self.client(node, timeout_seconds=0.5)
+        until(lambda: gets_fresh_result(client))
+        node.running.clear()
+        self.assertTrue(client.discover("cards").stale)
+        node.running.set()
+        until(lambda: gets_fresh_result(client))
+        self.assertNotIn(-1, [each.fileno() for each in node.sockets])
+
+    def test_new_connections_back_off_after_failed_handshakes(self):
+        node = self.node()
+        node.is_dropping = True
+        client = self.client(node)
+        began = time.monotonic()
+        while len(node.sockets) < 6:
+            self.assertRaises(Unavailable, client.discover, "cards")
+        self.assertGreater(time.monotonic() - began, 0.025 + 0.05 + 0.1 + 0.2 + 0.4)
+        node.is_dropping = False
+        self.assertTrue(gets_fresh_result(client))

@@ -6,61 +6,106 @@ const tls = require('node:tls');
 const checks = require('./checks.js');
 const { Unavailable, fromWire, messageOf } = require('./errors.js');
 const { MessageWriter, frameDecoder } = require('./protocol.js');
+const { pause } = require('./retries.js');
 const { Discovery } = require('./wire.js');
 
 /** @import { Host } from './host.js' */
 
+/** The time that a node allows for a handshake by default. */
+const HANDSHAKE_MILLIS = 10_000;
+
+/** A call has got no response in time, but its connection stays open. */
+class Timeout extends Unavailable {
+  name = 'Unavailable';
+}
+
 /**
- * Framed binary Thrift over one socket, which does not keep the process alive. A timeout or a broken socket closes the
- * connection and fails all of its calls.
+ * Framed binary Thrift over one socket, which does not keep the process alive. A broken socket closes the connection and
+ * fails all of its calls. So does a call's timeout, unless the handshake is still running or the node is known to be busy.
  */
 class Connection {
+  /** Whether the handshake has succeeded. */
+  isEstablished = false;
+  nodeIsReady = false;
   #address;
   #host;
   /** @type {string | undefined} */
   #ipAddress;
+  /** @type {net.Socket | undefined} */
   #socket;
   #client;
   /** @type {Set<(error: Error) => void>} */
   #pending = new Set();
   /** @type {Error | undefined} */
   #failure;
-  /** @type {Promise<{id: string, isReady: boolean, startedAt: number}> | undefined} */
-  #node;
+  #statusAt = -Infinity;
+  #unansweredSince = Infinity;
   #knowsNamespaces = false;
 
   /**
    * @param {string} address
    * @param {Host} host the IP addresses of its name
    * @param {tls.SecureContext | undefined} secureContext
+   * @param {number} connectAt the end of the backoff
+   * @param {number} deadline that of the first call
    */
-  constructor(address, host, secureContext) {
-    const target = { ...checks.address('address', address), lookup: host.lookup };
+  constructor(address, host, secureContext, connectAt, deadline) {
     this.#address = address;
     this.#host = host;
-    this.#socket = secureContext
+    const output = { write: (/** @type {Buffer} */ frame) => this.#socket?.write(frame), flush() {} };
+    this.#client = new Discovery.Client(output, MessageWriter);
+    /** Gives the node's id, and its start as a time of `performance.now`. It sends no token. */
+    this.handshake = this.#establish(secureContext, connectAt, deadline);
+  }
+
+  /**
+   * @param {tls.SecureContext | undefined} secureContext
+   * @param {number} connectAt
+   * @param {number} deadline
+   * @returns {Promise<{id: string, startedAt: number}>}
+   */
+  async #establish(secureContext, connectAt, deadline) {
+    try {
+      if (connectAt > performance.now()) {
+        await pause(Math.max(1, connectAt - performance.now()));
+      }
+      if (this.isOpen) {
+        this.#openSocket(secureContext);
+      }
+      const status = await this.#ping(Math.max(deadline, performance.now() + HANDSHAKE_MILLIS));
+      this.isEstablished = true;
+      return { id: status.id, startedAt: performance.now() - status.uptimeMillis };
+    } catch (error) {
+      this.close();
+      throw error;
+    }
+  }
+
+  /** @param {tls.SecureContext | undefined} secureContext */
+  #openSocket(secureContext) {
+    const target = { ...checks.address('address', this.#address), lookup: this.#host.lookup };
+    const socket = secureContext
       ? tls.connect({ ...target, secureContext, servername: net.isIP(target.host) ? undefined : target.host })
       : net.connect(target);
-    this.#socket.setNoDelay().unref();
-    this.#socket.on('connect', () => {
-      this.#ipAddress = this.#socket.remoteAddress;
+    this.#socket = socket.setNoDelay().unref();
+    socket.on('connect', () => {
+      this.#ipAddress = socket.remoteAddress ?? '';
     });
-    const output = { write: (/** @type {Buffer} */ frame) => this.#socket.write(frame), flush() {} };
-    this.#client = new Discovery.Client(output, MessageWriter);
     const receive = frameDecoder((input) => {
       const { fname, mtype, rseqid } = input.readMessageBegin();
       this.#client[`recv_${fname}`](input, mtype, rseqid);
     });
-    this.#socket.on('data', (data) => {
+    socket.on('data', (data) => {
+      this.#unansweredSince = Infinity;
       try {
         receive(data);
       } catch {
         this.close('the response is not a Thrift message; check the port and the TLS settings');
       }
     });
-    this.#socket.on('error', (error) => this.close(messageOf(error)));
-    this.#socket.on('close', () => {
-      const hint = secureContext || this.#socket.bytesRead > 0 ? '' : ' (if it uses TLS, set tlsCa or TAGBAHN_TLS_CA)';
+    socket.on('error', (error) => this.close(messageOf(error)));
+    socket.on('close', () => {
+      const hint = secureContext || socket.bytesRead > 0 ? '' : ' (if it uses TLS, set tlsCa or TAGBAHN_TLS_CA)';
       this.close(`the node closed the connection${hint}`);
     });
   }
@@ -69,20 +114,30 @@ class Connection {
     return !this.#failure;
   }
 
+  get wasAccepted() {
+    return this.#ipAddress !== undefined;
+  }
+
   /**
-   * Returns the node's id, its readiness, and its start as a time of `performance.now`. This call sends no token.
+   * Waits for the handshake, which goes on after the deadline if the node has accepted the socket.
    *
    * @param {number} deadline
+   * @returns {Promise<{id: string, startedAt: number}>}
    */
   identify(deadline) {
-    this.#node ??= this.#ping(deadline).then(
-      (status) => ({ id: status.id, isReady: status.ready, startedAt: performance.now() - status.uptimeMillis }),
-      (error) => {
-        this.close();
-        throw error;
-      },
-    );
-    return this.#node;
+    return this.isEstablished ? this.handshake : this.#within(deadline, () => this.handshake, () => this.wasAccepted);
+  }
+
+  /**
+   * Asks for the node's status, unless it has sent one since that time.
+   *
+   * @param {number} deadline
+   * @param {number} since
+   */
+  async refreshStatus(deadline, since) {
+    if (this.#statusAt < since) {
+      await this.#ping(deadline);
+    }
   }
 
   /**
@@ -110,11 +165,27 @@ class Connection {
    * @returns {Promise<any>}
    */
   call(method, request, deadline) {
+    this.#unansweredSince = Math.min(this.#unansweredSince, performance.now());
+    const send = () => this.#client[method](request).catch((/** @type {unknown} */ error) => Promise.reject(fromWire(error)));
+    // If the node's load explains a timeout, a new connection would only add to that load.
+    return this.#within(deadline, send, () => Math.max(0, performance.now() - this.#unansweredSince) < this.#host.pace.busySilenceMillis);
+  }
+
+  /**
+   * Starts some work, and waits for it until the deadline or the end of the connection.
+   *
+   * @param {number} deadline
+   * @param {() => Promise<any>} start
+   * @param {() => boolean} survivesTimeout whether the connection stays open after the deadline
+   * @returns {Promise<any>}
+   */
+  #within(deadline, start, survivesTimeout) {
     return new Promise((resolve, reject) => {
       if (this.#failure) {
         throw this.#failure;
       }
-      const timer = setTimeout(() => this.close('timed out'), Math.max(1, deadline - performance.now())).unref();
+      const expire = () => (survivesTimeout() ? fail(new Timeout(`${this.#address}: timed out`)) : this.close('timed out'));
+      const timer = setTimeout(expire, Math.max(1, deadline - performance.now())).unref();
       /** @type {(finish: (value: any) => void) => (value: unknown) => void} */
       const settling = (finish) => (value) => {
         clearTimeout(timer);
@@ -123,7 +194,7 @@ class Connection {
       };
       const fail = settling(reject);
       this.#pending.add(fail);
-      this.#client[method](request).then(settling(resolve), (/** @type {unknown} */ error) => fail(fromWire(error)));
+      start().then(settling(resolve), fail);
     });
   }
 
@@ -138,7 +209,7 @@ class Connection {
     const { pace } = this.#host;
     const ping = () => {
       // A ping that times out closes the connection, which fails the poll.
-      this.#ping(performance.now() + pace.timeoutMillis).catch(() => {});
+      this.#ping(performance.now() + pace.timeoutMillis).catch((error) => error instanceof Timeout && this.close('timed out'));
       timer = setTimeout(ping, pace.intervalMillis).unref();
     };
     let timer = setTimeout(ping, pace.intervalMillis).unref();
@@ -155,6 +226,8 @@ class Connection {
     try {
       const status = await this.call('status', {}, deadline);
       this.#host.pace.responded(performance.now() - sentAt, Number(status.pingMillis ?? 0));
+      this.#statusAt = performance.now();
+      this.nodeIsReady = status.ready;
       return status;
     } catch (error) {
       this.#host.pace.failed(performance.now() - sentAt);
@@ -164,17 +237,20 @@ class Connection {
 
   /** Makes the next connection try the host's other IP addresses first, if it has any. */
   failed() {
-    if (this.#ipAddress && this.#host.hasSeveralAddresses) {
+    if (this.#ipAddress && this.#host.addressCount > 1) {
       this.#host.failed(this.#ipAddress);
-      this.close();
+      if (this.isEstablished) {
+        this.close();
+      }
     }
   }
 
   close(reason = 'the connection was closed') {
     const failure = (this.#failure ??= new Unavailable(`${this.#address}: ${reason}`));
-    this.#socket.destroy();
+    this.#socket?.destroy();
     this.#pending.forEach((fail) => fail(failure));
   }
 }
 
 exports.Connection = Connection;
+exports.Timeout = Timeout;

@@ -9,8 +9,8 @@ class Host {
   pace = new PingPace();
   /** This client's fixed order among equally near nodes. */
   rank = Math.random();
-  /** Whether the name had more than one address at the last lookup. */
-  hasSeveralAddresses = false;
+  /** How many addresses the name had at the last lookup. */
+  addressCount = 1;
   /**
    * The oldest failure comes first.
    *
@@ -34,7 +34,7 @@ class Host {
         callback(error, []);
         return;
       }
-      this.hasSeveralAddresses = found.length > 1;
+      this.addressCount = found.length;
       this.#failed = this.#failed.filter((failed) => found.some(({ address }) => address === failed));
       const ordered = [...found].sort((one, other) => this.#failed.indexOf(one.address) - this.#failed.indexOf(other.address));
       if (options.all) {

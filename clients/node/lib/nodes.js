@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 'use strict';
 
-const { Connection } = require('./connection.js');
+const { Timeout } = require('./connection.js');
 const { RegistryError, Unavailable } = require('./errors.js');
-const { Host } = require('./host.js');
+const { Pool } = require('./pool.js');
 const { distance } = require('./result.js');
 const { Wakeup, between, pause } = require('./retries.js');
 const { types } = require('./wire.js');
 
 /** @import { SecureContext } from 'node:tls' */
 /** @import { Locality } from '../api' */
+/** @import { Connection } from './connection.js' */
 
 /**
  * @typedef {object} Settings
@@ -54,8 +55,8 @@ class Nodes {
   #nodeIds = new Map();
   /** @type {Map<string, Connection>} */
   #connections = new Map();
-  /** @type {Map<string, Host>} */
-  #hosts = new Map();
+  /** @type {Map<string, Pool>} */
+  #pools = new Map();
   /** @type {string | undefined} */
   #service;
   #responses = 0;
@@ -66,7 +67,7 @@ class Nodes {
   /** @param {Settings} settings */
   constructor(settings) {
     this.#settings = settings;
-    this.#addresses = [...settings.seeds].sort((one, other) => this.#host(one).rank - this.#host(other).rank);
+    this.#addresses = [...settings.seeds].sort((one, other) => this.#pool(one).host.rank - this.#pool(other).host.rank);
   }
 
   get timeoutMillis() {
@@ -143,6 +144,7 @@ class Nodes {
   close() {
     this.#follower.stop();
     closeExcept(this.#connections, []);
+    this.#pools.forEach((pool) => pool.close());
   }
 
   /**
@@ -174,14 +176,13 @@ class Nodes {
     const deadline = performance.now() + context.deadlineMillis;
     const [address] = this.#addresses;
     // No ping reveals a frozen node before a long poll has begun, so the calls before it get the usual time.
-    const readyMillis = Math.max(this.timeoutMillis / 2, this.#host(address).pace.busySilenceMillis);
+    const readyMillis = Math.max(this.timeoutMillis / 2, this.#pool(address).host.pace.busySilenceMillis);
     const readyBy = kind === 'poll' ? performance.now() + readyMillis : deadline;
-    let connection = connections.get(address);
-    if (!connection?.isOpen) {
-      connection = this.#connect(address);
-      connections.set(address, connection);
-    }
+    let connection;
     try {
+      const current = connections.get(address);
+      connection = current?.isOpen ? current : this.#pool(address).acquire(readyBy);
+      connections.set(address, connection);
       const node = await connection.identify(readyBy);
       this.#nodeIds.set(address, node.id);
       if (node.startedAt > this.#respondedAt) {
@@ -198,14 +199,17 @@ class Nodes {
       this.#responded();
       return response;
     } catch (error) {
-      // Only a refusal leaves the connection open.
-      if (connection.isOpen) {
+      if (connection?.isOpen && !(error instanceof Timeout)) {
         this.#responded();
       }
       // A connection that this client has closed and removed is not the node's fault.
-      const isNodesFault = error instanceof Unavailable && error.signal === 'TRY_ELSEWHERE' && connections.has(address);
-      if (isNodesFault) {
-        connection.failed();
+      const isInUse = !connection || connections.get(address) === connection;
+      if (error instanceof Unavailable && error.signal === 'TRY_ELSEWHERE' && isInUse) {
+        connection?.failed();
+        if (connection?.isOpen && !connection.isEstablished) {
+          connections.delete(address);
+          this.#pool(address).release(connection);
+        }
         if (this.#addresses[0] === address) {
           this.#addresses = [...this.#addresses.slice(1), address];
         }
@@ -215,15 +219,10 @@ class Nodes {
   }
 
   /** @param {string} address */
-  #host(address) {
-    const host = this.#hosts.get(address) ?? new Host();
-    this.#hosts.set(address, host);
-    return host;
-  }
-
-  /** @param {string} address */
-  #connect(address) {
-    return new Connection(address, this.#host(address), this.#settings.tls());
+  #pool(address) {
+    const pool = this.#pools.get(address) ?? new Pool(address, this.#settings.tls);
+    this.#pools.set(address, pool);
+    return pool;
   }
 
   #responded() {
@@ -258,9 +257,16 @@ class Nodes {
     }
     this.#addresses = [...new Set([...this.#addresses, ...wanted])].filter((address) => wanted.has(address));
     this.#nodeIds = new Map([...this.#nodeIds].filter(([address]) => wanted.has(address)));
-    this.#hosts = new Map([...this.#hosts].filter(([address]) => wanted.has(address)));
     closeExcept(this.#connections, this.#addresses);
     await this.#returnToFavourite(members.filter(({ state }) => state === types.MemberState.ALIVE));
+    for (const [address, pool] of this.#pools) {
+      if (!wanted.has(address) && !members.some((member) => member.address === address)) {
+        this.#pools.delete(address);
+        pool.close();
+      } else if (address !== this.#addresses[0] || this.#connections.get(address)?.isOpen) {
+        pool.closeIdle();
+      }
+    }
   }
 
   /**
@@ -273,7 +279,7 @@ class Nodes {
     const member = (id) => alive.find((each) => each.id === id);
     // A rank is below 1, so it only orders equally near nodes.
     /** @type {(address: string) => number} */
-    const order = (address) => distance(this.#settings.here, member(this.#nodeIds.get(address))?.locality ?? {}) + this.#host(address).rank;
+    const order = (address) => distance(this.#settings.here, member(this.#nodeIds.get(address))?.locality ?? {}) + this.#pool(address).host.rank;
     const ordered = [...this.#addresses].sort((one, other) => order(one) - order(other));
     for (const address of ordered) {
       if (address === this.#addresses[0] || await this.#identify(address).then((node) => node?.isReady && member(node.id))) {
@@ -297,22 +303,28 @@ class Nodes {
   }
 
   /**
-   * Asks for the node's status on a connection of its own. Returns undefined if it does not respond.
+   * Asks for the node's status on a connection that no call uses. Returns undefined if it does not respond.
    *
    * @param {string} address
    */
   async #identify(address) {
+    const began = performance.now();
+    const deadline = began + this.#settings.timeoutMillis;
+    const pool = this.#pool(address);
     let connection;
     try {
       this.checkUsable();
-      connection = this.#connect(address);
-      const node = await connection.identify(performance.now() + this.#settings.timeoutMillis);
-      this.#nodeIds.set(address, node.id);
-      return node;
+      connection = pool.acquire(deadline);
+      const { id } = await connection.identify(deadline);
+      await connection.refreshStatus(deadline, began);
+      this.#nodeIds.set(address, id);
+      return { id, isReady: connection.nodeIsReady };
     } catch {
       return undefined;
     } finally {
-      connection?.close();
+      if (connection) {
+        pool.release(connection);
+      }
     }
   }
 }

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Framed binary Thrift over one socket. The Thrift library only encodes, because its transports have no deadlines."""
 
+import math
 import socket
 import ssl
 import struct
@@ -13,7 +14,7 @@ from thrift.transport.TTransport import TMemoryBuffer
 
 from . import Discovery, ttypes
 from ._errors import from_wire
-from ._host import Host, seconds_until
+from ._host import Endpoint, Host, seconds_until
 from ._wakeup import Wakeup
 
 FRAME_BYTES_MAX = 16_384_000
@@ -28,17 +29,28 @@ class CannotRun(ConnectionError):
 class Connection:
     """A connection to one node, for one thread at a time. Deadlines are times of `time.monotonic`.
 
-    A method raises RegistryError if the node refused the call. After an OSError, the connection must be closed.
+    A method raises RegistryError if the node refused the call. After an OSError, the connection must be closed,
+    unless the error is a timeout and `node_may_be_busy` holds.
     """
 
-    def __init__(self, host: Host, tls: ssl.SSLContext | None, deadline: float) -> None:
+    def __init__(self, host: Host, endpoint: Endpoint, tls: ssl.SSLContext | None, connect_seconds: float) -> None:
+        self.endpoint = endpoint
+        self.node_is_ready = False
+        self._status_at = -math.inf
         self._host = host
-        self._socket, self._endpoint = host.connect(deadline)
+        self._tls = tls
+        self._socket = host.open(endpoint, connect_seconds)
         self._received = bytearray()
         self._sequence = 0
         self._heard_at = 0.0
+        self._unanswered_since = math.inf
+        self._is_sending = False
         self._ping: int | None = None  # The sequence number of the ping whose response is awaited.
         self._pinged_at = time.monotonic()
+
+    def handshake(self, deadline: float) -> None:
+        """Sets up TLS, and asks for the node's status. It sends no token."""
+        host, tls = self._host, self._tls
         try:
             self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             if tls:
@@ -55,7 +67,6 @@ class Connection:
             raise
         self._ping_answered(status)
         self.node_id: str = status.id
-        self.node_is_ready: bool = status.ready
         self.node_started_at: float = time.monotonic() - status.uptimeMillis / 1000
         self.knows_namespaces = False
 
@@ -63,8 +74,20 @@ class Connection:
     def silent_seconds(self) -> float:
         return time.monotonic() - self._heard_at
 
+    @property
+    def node_may_be_busy(self) -> bool:
+        """Whether the node's load explains a timeout. A new connection would then only add to that load."""
+        is_in_time = max(0, time.monotonic() - self._unanswered_since) < self._host.pace.busy_silence_seconds
+        return is_in_time and not self._is_sending and not self._host.has_several_endpoints
+
     def call(self, method: str, request: Any, deadline: float) -> Any:
         return self._receive(method, self._send(method, request, deadline), deadline)
+
+    def refresh_status(self, deadline: float, since: float) -> None:
+        """Asks for the node's status, unless it has sent one since that time."""
+        if self._status_at < since:
+            self._pinged_at = time.monotonic()
+            self._ping_answered(self.call("status", ttypes.CallContext(), deadline))
 
     def poll(self, method: str, request: Any, deadline: float, stop: Wakeup) -> Any:
         """Makes a long poll. A frozen node looks like one with nothing to report, so the node is pinged meanwhile."""
@@ -89,13 +112,15 @@ class Connection:
 
     def failed(self) -> None:
         """Makes the next connection try the host's other IP addresses first."""
-        self._host.failed(self._endpoint)
+        self._host.failed(self.endpoint)
 
     def close(self) -> None:
         self._socket.close()
 
     def _ping_answered(self, status: Any) -> None:
         self._ping = None
+        if status:
+            self._status_at, self.node_is_ready = time.monotonic(), status.ready
         requested_millis = getattr(status, "pingMillis", None) or 0
         self._host.pace.responded(time.monotonic() - self._pinged_at, requested_millis / 1000)
 
@@ -107,7 +132,10 @@ class Connection:
         getattr(Discovery, f"{method}_args")(request).write(protocol)
         message = buffer.getvalue()
         self._socket.settimeout(seconds_until(deadline))
+        self._unanswered_since = min(self._unanswered_since, time.monotonic())
+        self._is_sending = True
         self._socket.sendall(struct.pack("!I", len(message)) + message)
+        self._is_sending = False
         return self._sequence
 
     def _receive(self, method: str, sequence: int, deadline: float) -> Any:
@@ -145,6 +173,7 @@ class Connection:
                 raise ConnectionError("the node closed the connection")
             self._received += data
             self._heard_at = time.monotonic()
+            self._unanswered_since = math.inf
 
 
 def decode(frame: bytes, method: str, sequence: int) -> Any:

@@ -9,13 +9,15 @@ import random
 import socket
 import threading
 import time
-from typing import Any
+from collections.abc import Callable
+from typing import Any, TypeVar
 
 from ._checks import Address
 from ._pace import PingPace
 
 NEXT_ADDRESS_SECONDS_MAX = 2.0
 
+Opened = TypeVar("Opened")
 Endpoint = tuple[Any, ...]
 """An entry of the list that `socket.getaddrinfo` returns."""
 
@@ -37,7 +39,7 @@ class Host:
     def failed(self, endpoint: Endpoint) -> None:
         self._failed_at[endpoint] = time.monotonic()
 
-    def connect(self, deadline: float) -> tuple[socket.socket, Endpoint]:
+    def connect(self, deadline: float, open_within: Callable[[Endpoint, float], Opened]) -> Opened:
         """The addresses share the time, because some may be silent."""
         known = {endpoint: self._failed_at.get(endpoint, -math.inf) for endpoint in self._resolve(deadline)}
         *others, last = sorted(known, key=known.__getitem__)
@@ -45,10 +47,10 @@ class Host:
         for tried, endpoint in enumerate(others):
             share = seconds_until(deadline) / (len(others) + 1 - tried)
             with contextlib.suppress(OSError):
-                return self._open(endpoint, min(share, NEXT_ADDRESS_SECONDS_MAX)), endpoint
-        return self._open(last, seconds_until(deadline)), last
+                return open_within(endpoint, min(share, NEXT_ADDRESS_SECONDS_MAX))
+        return open_within(last, seconds_until(deadline))
 
-    def _open(self, endpoint: Endpoint, seconds: float) -> socket.socket:
+    def open(self, endpoint: Endpoint, seconds: float) -> socket.socket:
         family, kind, protocol, _, address = endpoint
         with contextlib.ExitStack() as on_failure:
             on_failure.callback(self.failed, endpoint)

@@ -9,22 +9,18 @@ import random
 import ssl
 import threading
 import time
-from collections import deque
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 from . import _checks, ttypes
 from ._checks import Address
 from ._connection import CannotRun, Connection
 from ._errors import InvalidArgument, RegistryError, Unavailable, log
-from ._host import Host
+from ._pool import Pool
 from ._result import Locality
 from ._wakeup import Wakeup
 
 ATTEMPTS_MIN = 3
-IDLE_CONNECTIONS_KEPT = 4
-IDLE_SECONDS_MAX = 30.0
-"""How long further connections are kept. Calls overlap when a node is slow, and new handshakes would slow it more."""
 NODES_MAX = 16
 REFRESH_SECONDS_MIN = 2.0
 REFRESH_SECONDS_MAX = 30.0
@@ -58,8 +54,8 @@ class Nodes:
         """Whether a call has got no response from any node, and none has responded since."""
         self._responses = 0
         self._responded_at = math.inf
-        self._hosts = {seed: Host(seed) for seed in seeds}
-        self._seeds = sorted(seeds, key=lambda seed: self._hosts[seed].rank)
+        self._pools = {seed: Pool(seed, tls) for seed in seeds}
+        self._seeds = sorted(seeds, key=lambda seed: self._pools[seed].host.rank)
         self._here = here
         self._on_restart = on_restart
         self._token = token
@@ -71,8 +67,6 @@ class Nodes:
         self._follower = Wakeup()
         self._follower_started = threading.Lock()  # The first thread that acquires it keeps it; none waits for it.
         self._addresses = list(self._seeds)  # The first one is in use.
-        self._node_ids: dict[Address, str] = {}
-        self._idle: dict[Address, deque[Connection]] = {}
 
     def call(self, method: str, request: Any, timeout_seconds: float = math.inf, namespace: str | None = None) -> Any:
         """Calls a method, and retries within one deadline while another attempt can help."""
@@ -127,8 +121,8 @@ class Nodes:
 
     def close(self) -> None:
         self._follower.stop()
-        for address in list(self._idle):
-            self._close_idle(address)
+        for pool in self._pools.copy().values():
+            pool.close()
 
     def _context(self, method: str, seconds: float, attempt: int, namespace: str | None) -> Any:
         return ttypes.CallContext(
@@ -147,81 +141,67 @@ class Nodes:
         deadline = time.monotonic() + context.deadlineMillis / 1000
         address = self._addresses[0]
         # No ping reveals a frozen node before a long poll has begun, so the calls before it get the usual time.
-        ready_seconds = max(self.timeout_seconds / 2, self._host(address).pace.busy_silence_seconds)
+        ready_seconds = max(self.timeout_seconds / 2, self._pool(address).host.pace.busy_silence_seconds)
         ready_by = time.monotonic() + ready_seconds if stop else deadline
         argument = context
         if request is not None:
             argument = copy.copy(request)
             argument.context = context
-        connection = None
         try:
-            connection = self._take(address) or self._connect(address, ready_by)
-            check_namespaces(connection, context, ready_by)
-            self._connected(connection)
-            if stop:
-                response = connection.poll(method, argument, deadline, stop)
-            else:
-                response = connection.call(method, argument, deadline)
+            with self._connection(address, ready_by, stop) as connection:
+                check_namespaces(connection, context, ready_by)
+                self._connected(connection)
+                if stop:
+                    response = connection.poll(method, argument, deadline, stop)
+                else:
+                    response = connection.call(method, argument, deadline)
         except RegistryError as error:
-            if connection:
-                self._responded()
-                self._release(address, connection)
-            if isinstance(error, Unavailable) and error.signal == "TRY_ELSEWHERE":
-                if self._host(address).has_several_endpoints:
-                    self._disconnect(address, connection)
+            self._responded()
+            if is_refusal_of_one_node(error):
                 self._move_on_from(address)
             raise
-        except BaseException as error:
-            if connection:
-                connection.close()
-            if not isinstance(error, OSError):
-                raise
+        except OSError as error:
             if isinstance(error, CannotRun):
                 self._responded()
             if not (stop and stop.is_stopped):
-                self._disconnect(address, connection)
                 self._move_on_from(address)
             raise Unavailable(f"{address}: {error}") from None
         self._responded()
-        self._release(address, connection)
         return response
+
+    @contextlib.contextmanager
+    def _connection(self, address: Address, deadline: float, stop: Wakeup | None = None) -> Iterator[Connection]:
+        """Lends a connection, and keeps it afterwards if it is still of use. Only a long poll has a `stop`."""
+        pool = self._pool(address)
+        connection = pool.acquire(deadline)
+        try:
+            yield connection
+        except RegistryError as error:
+            if is_refusal_of_one_node(error) and pool.host.has_several_endpoints:
+                pool.discard(connection)
+            else:
+                pool.release(connection)
+            raise
+        except BaseException as error:
+            if not isinstance(error, OSError) or (stop and stop.is_stopped):
+                connection.close()
+            elif isinstance(error, TimeoutError) and not stop and connection.node_may_be_busy:
+                pool.release(connection)
+            else:
+                pool.discard(connection)
+            raise
+        pool.release(connection)
 
     def _responded(self) -> None:
         self._responses += 1
         self._responded_at = time.monotonic()
         self.is_silent = False
 
-    def _host(self, address: Address) -> Host:
-        return self._hosts.get(address) or self._hosts.setdefault(address, Host(address))
-
-    def _connect(self, address: Address, deadline: float) -> Connection:
-        connection = Connection(self._host(address), self._tls(), deadline)
-        self._node_ids[address] = connection.node_id
-        return connection
-
-    def _take(self, address: Address) -> Connection | None:
-        try:
-            return self._idle[address].pop()
-        except LookupError:
-            return None
-
-    def _release(self, address: Address, connection: Connection) -> None:
-        idle = self._idle.setdefault(address, deque())
-        idle.append(connection)
+    def _pool(self, address: Address) -> Pool:
+        pool = self._pools.get(address) or self._pools.setdefault(address, Pool(address, self._tls))
         if self._follower.is_stopped:
-            self._close_idle(address)
-        with contextlib.suppress(IndexError):  # Other threads may have taken them all.
-            while len(idle) > IDLE_CONNECTIONS_KEPT and idle[0].silent_seconds > IDLE_SECONDS_MAX:
-                idle.popleft().close()
-
-    def _close_idle(self, address: Address) -> None:
-        while connection := self._take(address):
-            connection.close()
-
-    def _disconnect(self, address: Address, failed: Connection | None) -> None:
-        if failed:
-            failed.failed()
-        self._close_idle(address)
+            pool.close()
+        return pool
 
     def _move_on_from(self, address: Address) -> None:
         first, *others = self._addresses
@@ -252,50 +232,61 @@ class Nodes:
 
     def _learn(self, members: list[Any]) -> None:
         wanted = list(self._seeds)
-        seed_ids = {self._node_ids.get(seed) for seed in self._seeds}
+        listed = set()
+        seed_ids = {self._pool(seed).node_id for seed in self._seeds}
         for member in random.sample(members, len(members)):
             if member.state in (ttypes.MemberState.ALIVE, ttypes.MemberState.SUSPECT) and member.id not in seed_ids:
-                with contextlib.suppress(InvalidArgument, OSError):
+                with contextlib.suppress(InvalidArgument):
                     address = _checks.address("address", member.address)
+                    listed.add(address)
                     if len(wanted) < NODES_MAX and address not in wanted and self._leads_to(address, member.id):
                         wanted.append(address)
         kept = [address for address in self._addresses if address in wanted]
         self._addresses = kept + [address for address in wanted if address not in kept]
-        for address in self._hosts.copy().keys() - wanted:
-            self._node_ids.pop(address, None)
-            self._hosts.pop(address, None)
-            self._close_idle(address)
+        for address in self._pools.copy().keys() - wanted:
+            if address in listed:
+                self._pool(address).close_idle()  # Its handshake may just be slow.
+            else:
+                self._pools.pop(address).close()
         self._return_to_favourite({member.id: member for member in members if member.state == ttypes.MemberState.ALIVE})
 
     def _return_to_favourite(self, alive: dict[str, Any]) -> None:
         """Moves to the nearest node that is ready, and among those to the first in this client's order."""
 
         def order(address: Address) -> tuple[int, float]:
-            place = getattr(alive.get(self._node_ids.get(address, "")), "locality", None)
+            place = getattr(alive.get(self._pool(address).node_id), "locality", None)
             there = Locality(place.node, place.zone, place.region) if place else Locality()
-            return self._here.distance_to(there), self._host(address).rank
+            return self._here.distance_to(there), self._pool(address).host.rank
 
         ordered = sorted(self._addresses, key=order)
         for address in ordered:
             if address == self._addresses[0] or self._is_ready(address, alive):
                 self._addresses = [address, *(other for other in ordered if other != address)]
                 for other in self._addresses[1:]:
-                    self._close_idle(other)
+                    self._pool(other).close_idle()
                 return
 
     def _is_ready(self, address: Address, alive: dict[str, Any]) -> bool:
-        try:
-            connection = self._connect(address, time.monotonic() + self.timeout_seconds / 2)
-        except (OSError, RegistryError):
-            return False
-        connection.close()
-        return connection.node_is_ready and connection.node_id in alive
+        probed = self._probe(address, self.timeout_seconds / 2)
+        return probed is not None and probed.node_is_ready and probed.node_id in alive
 
     def _leads_to(self, address: Address, node_id: str) -> bool:
         """An advertised address may be unreachable from here, or lead to another host. The check sends no token."""
-        if self._node_ids.get(address) != node_id:
-            self._connect(address, time.monotonic() + self.timeout_seconds).close()
-        return self._node_ids[address] == node_id
+        if self._pool(address).node_id != node_id:
+            self._probe(address, self.timeout_seconds)
+        return self._pool(address).node_id == node_id
+
+    def _probe(self, address: Address, seconds: float) -> Connection | None:
+        """Returns a connection from which to read the node's current status, or None if the node does not respond."""
+        began = time.monotonic()
+        with contextlib.suppress(OSError, RegistryError), self._connection(address, began + seconds) as connection:
+            connection.refresh_status(began + seconds, since=began)
+            return connection
+        return None
+
+
+def is_refusal_of_one_node(error: RegistryError) -> bool:
+    return isinstance(error, Unavailable) and error.signal == "TRY_ELSEWHERE"
 
 
 def check_namespaces(connection: Connection, context: Any, deadline: float) -> None:
