@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
@@ -30,6 +31,9 @@ final class Signatures {
     private static final String SERVER = "registry-server";
     private static final String RPC = "io.tagbahn.rpc.";
 
+    // Recorded bytes guard the messages between nodes, so the baseline of their types stays as it is.
+    private static final String PEER = "io/tagbahn/thrift/peer/";
+
     private static final int VISIBLE = Opcodes.ACC_PUBLIC | Opcodes.ACC_PROTECTED;
     private static final LocalDateTime ENTRY_TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
 
@@ -46,6 +50,9 @@ final class Signatures {
             Map<String, byte[]> stubs = modules.computeIfAbsent(words[0], module -> new TreeMap<>());
             for (Path file : classFiles(classes, words[1])) {
                 ClassNode type = read(file);
+                if (type.name.startsWith(PEER)) {
+                    continue;
+                }
                 listed.add(file);
                 if (!words[0].equals(SERVER) && !words[1].startsWith(RPC)) {
                     packages.add(file.getParent());
@@ -57,11 +64,24 @@ final class Signatures {
         }
         for (var module : modules.entrySet()) {
             Path jar = Path.of(args[2], "tagbahn-" + Path.of(module.getKey()).getFileName() + ".jar");
+            if (Files.exists(jar)) {
+                keepPeerTypes(jar, module.getValue());
+            }
             write(jar, module.getValue());
             System.out.println(jar.getFileName() + ": " + module.getValue().size() + " types");
         }
         for (Path directory : packages) {
             printUnlisted(directory, listed);
+        }
+    }
+
+    private static void keepPeerTypes(Path jar, Map<String, byte[]> stubs) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(jar))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                if (entry.getName().startsWith(PEER)) {
+                    stubs.put(entry.getName(), zip.readAllBytes());
+                }
+            }
         }
     }
 
