@@ -8,7 +8,7 @@ from pathlib import Path
 
 from machine import HERE, ROOT, SMALL_JVM, run, write
 
-PREVIOUS_RELEASE = "74aad88b"
+PREVIOUS_RELEASE = (ROOT / "tests/compatibility/releases.txt").read_text().splitlines()[-1].split()[0]
 
 
 def programs(launcher: Path) -> None:

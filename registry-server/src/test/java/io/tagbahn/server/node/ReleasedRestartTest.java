@@ -15,6 +15,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,7 +29,7 @@ final class ReleasedRestartTest {
     private static final Path FIXTURES = Path.of("../cli/src/test/resources/io/tagbahn/cli/released");
 
     @ParameterizedTest
-    @ValueSource(strings = {"d340ca40", "f9fd6a50", "74aad88b"})
+    @ValueSource(strings = {"d340ca40", "f9fd6a50", "74aad88b", "01d94ea4"})
     void singleNodeKeepsItsLeasesAndCallers(String release, @TempDir Path folder) throws IOException {
         Path fixture = FIXTURES.resolve(release);
         JsonNode recorded =
@@ -46,6 +47,27 @@ final class ReleasedRestartTest {
             assertThat(products.findValuesAsText("degraded")).containsExactly("false");
             assertThat(web.get("/v1/services/cards/instances?ns=prod").json().findValuesAsText("id"))
                     .containsExactly("cards-1");
+        }
+    }
+
+    @Test
+    void reportedSelectionsStillProtectTheirProvider(@TempDir Path folder) throws IOException {
+        Path fixture = FIXTURES.resolve("01d94ea4");
+        try (Node node = restart(fixture, folder.resolve("data"))) {
+            TestingWeb web = new TestingWeb(node.httpAddress().orElseThrow());
+            await().until(() -> web.get("/health/ready").status() == 200);
+
+            for (String id : List.of("acme", "acme-slow")) {
+                JsonNode tags = web.get("/v1/instances/" + id).json().required("tags");
+                assertThat(tags.valueStream().map(JsonNode::asText))
+                        .containsExactlyInAnyOrderElementsOf(
+                                Files.readAllLines(fixture.resolve("selections/" + id + ".tags")));
+            }
+            String dryRun = "?dryRun=true&allowIncomplete=true";
+            assertThat(web.delete("/v1/instances/acme" + dryRun).json().findValuesAsText("caller"))
+                    .contains("payments");
+            assertThat(web.delete("/v1/instances/acme-slow" + dryRun).json().findValuesAsText("caller"))
+                    .doesNotContain("payments");
         }
     }
 
