@@ -102,6 +102,9 @@
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
     <javadoc.doclint>all,-missing</javadoc.doclint>
+    <!-- The short form of .ci/analyse leaves out more than a release build does. -->
+    <javadoc.alsoExcluded/>
+    <errorprone.alsoExcluded/>
 
     <!-- The number of JVMs that run the test classes of one module at once. Each takes seconds of CPU to warm up. -->
     <test.forks>3</test.forks>
@@ -683,6 +686,16 @@
         <test.forks>1</test.forks>
       </properties>
     </profile>
+    <!-- For tests after a complete build, with -DskipArchive: keeps the classes, and the distribution that other tests are running. -->
+    <profile>
+      <id>prebuilt</id>
+      <properties>
+        <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
+        <maven.antrun.skip>true</maven.antrun.skip>
+        <assembly.skipAssembly>true</assembly.skipAssembly>
+        <enforcer.skip>true</enforcer.skip>
+      </properties>
+    </profile>
     <!-- Static analysis: Error Prone, NullAway, the format and the public API. It sees only what is compiled, so run it with clean. -->
     <profile>
       <id>analysis</id>
@@ -697,7 +710,7 @@
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.*${errorprone.alsoExcluded} -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path>
@@ -770,7 +783,7 @@
               <doclint>${javadoc.doclint}</doclint>
               <quiet>true</quiet>
               <!-- All types of these packages are internal. Elsewhere, the tag @hidden leaves internal types out. -->
-              <excludePackageNames>io.tagbahn.text,io.tagbahn.text.*,io.tagbahn.client.resilience,io.tagbahn.client.internal.*</excludePackageNames>
+              <excludePackageNames>io.tagbahn.text,io.tagbahn.text.*,io.tagbahn.client.resilience,io.tagbahn.client.internal.*${javadoc.alsoExcluded}</excludePackageNames>
               <!-- The jars have automatic module names but no module descriptors. -->
               <legacyMode>true</legacyMode>
               <!-- Keeps the build from fetching link targets. -->

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# Runs each stage of .ci/run as a job of its own. Add new checks to that script, not here.
+# Runs each stage of .ci/run in full, as a job of its own. Add new checks to that script, not here.
 name: CI
 
 on:
@@ -38,7 +38,7 @@ jobs:
     name: ${{ matrix.stage }}
     needs: list
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 90
     # The stages install Debian's packages as root, and some tests create network namespaces.
     container:
       image: node:20-bookworm

@@ -154,6 +154,9 @@ def stop(node: Node) -> None:
 
 
 def main() -> None:
+    short = sys.argv[1:] == ["--short"]
+    if sys.argv[1:] and not short:
+        sys.exit("usage: tests/callers/run [--short]")
     began = time.monotonic()
     # Without a handler, the signal would leave the nodes running.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
@@ -162,10 +165,11 @@ def main() -> None:
         shop.start()
         shop.look_up()
         shop.expect_dependencies("at first")
-        shop.restart_each()
-        shop.expect_dependencies("after a rolling restart")
-        shop.replace_first()
-        shop.expect_dependencies("after a node was replaced")
+        if not short:
+            shop.restart_each()
+            shop.expect_dependencies("after a rolling restart")
+            shop.replace_first()
+            shop.expect_dependencies("after a node was replaced")
     print(f"passed in {time.monotonic() - began:.0f} s")
 
 

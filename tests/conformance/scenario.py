@@ -202,23 +202,27 @@ def own_clients(workspace: Workspace) -> dict[str, Command]:
 
 
 def main() -> None:
+    short = sys.argv[1:2] == ["--short"]
+    command = sys.argv[2:] if short else sys.argv[1:]
     began = time.monotonic()
     # Without a handler, the signal would leave the nodes running.
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
     with Workspace() as workspace:
         scenario = Scenario(workspace)
         scenario.start_nodes()
-        commands: dict[str, Command] = {"yours": sys.argv[1:]} if sys.argv[1:] else own_clients(workspace)
+        commands: dict[str, Command] = {"yours": command} if command else own_clients(workspace)
         scenario.set_up(commands)
         scenario.load_concept_late()
         scenario.freeze_node()
         scenario.rotate_token()
         scenario.stop_successors()
-        scenario.lose_successors()
-        scenario.recreate_namespace()
+        if not short:
+            scenario.lose_successors()
+            scenario.recreate_namespace()
         scenario.kill_nodes()
         scenario.restart_all()
-        scenario.restore_snapshot()
+        if not short:
+            scenario.restore_snapshot()
         scenario.stop_services()
     print(f"passed in {time.monotonic() - began:.0f} s: {', '.join(commands)}")
 

@@ -3,6 +3,7 @@
 
 import contextlib
 import os
+import signal
 import socket
 import subprocess
 import time
@@ -26,8 +27,7 @@ def isolated(command: Command) -> Command:
 
 def configure(nameservers: Sequence[str]) -> None:
     """Sets up the namespaces of `isolated`, so that the C libraries ask only these name servers."""
-    if os.getpid() != 1:
-        raise RuntimeError("this process has no namespaces of its own; start it with tests/rehearsal/run")
+    _require_isolation()
     for name in list(os.environ):
         if name.startswith(("TAGBAHN_", "CONSUL_")) or name.lower().endswith("_proxy"):
             del os.environ[name]
@@ -37,6 +37,20 @@ def configure(nameservers: Sequence[str]) -> None:
     resolver = "".join(f"nameserver {host}\n" for host in nameservers)
     for name, text in {"resolv.conf": resolver, "nsswitch.conf": "hosts: files dns\n"}.items():
         run(["mount", "--no-mtab", "--bind", write(name, text), f"/etc/{name}"])
+
+
+def stop_all() -> None:
+    """Kills the programs in the namespaces of `isolated`. Their CPU time is counted only if they are awaited."""
+    _require_isolation()
+    with contextlib.suppress(ProcessLookupError, ChildProcessError):
+        while True:
+            os.kill(-1, signal.SIGKILL)
+            os.wait()
+
+
+def _require_isolation() -> None:
+    if os.getpid() != 1:
+        raise RuntimeError("this process has no namespaces of its own; start it with tests/rehearsal/run")
 
 
 def write(name: str, text: str) -> Path:

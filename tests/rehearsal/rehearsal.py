@@ -25,21 +25,7 @@ STAGES = {
     "cluster": list(EVENTS),
     "controls": [],
 }
-SHORT_STAGES = {
-    "single": ["crash", "pause", "whole-restart", "move-concept", "migration", "upload"],
-    "cluster": [
-        "crash",
-        "pause",
-        "rolling-restart",
-        "whole-restart",
-        "power-cut",
-        "selection",
-        "canary",
-        "retire",
-        "upload",
-    ],
-    "controls": [],
-}
+SHORT_EVENTS = ["crash", "rolling-restart", "selection"]
 
 
 def launcher(text: str) -> Path:
@@ -53,7 +39,8 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument(
         "--short",
         action="store_true",
-        help="strike one node instead of each in turn, shorten the procedures, and leave out some events",
+        help="strike one node instead of each in turn, and shorten the procedures; by default, run only the stage"
+        f" cluster with the events {', '.join(SHORT_EVENTS)}",
     )
     for option, names in ("--stages", STAGES), ("--events", EVENTS), ("--callers", CALLERS):
         parser.add_argument(option, nargs="+", choices=list(names), metavar="NAME", help="select from: %(choices)s")
@@ -72,11 +59,12 @@ def parse_options() -> argparse.Namespace:
 
 
 def make_plans(options: argparse.Namespace) -> list[Plan]:
-    usual = SHORT_STAGES if options.short else STAGES
+    stages = options.stages or (["cluster"] if options.short else STAGES)
+    selected = options.events or (SHORT_EVENTS if options.short else EVENTS)
     callers = [name for name in CALLERS if name in (options.callers or CALLERS)]
     plans = []
-    for stage in dict.fromkeys(options.stages or STAGES):
-        events = [event for event in STAGES[stage] if event in (options.events or usual[stage])]
+    for stage in dict.fromkeys(stages):
+        events = [event for event in STAGES[stage] if event in selected]
         previous = (options.previous or build.previous_release()) if "upgrade" in events else ""
         if events or not options.events:
             plans.append(Plan(stage, events, callers, options.short, str(options.launcher), str(previous)))

@@ -91,4 +91,5 @@ def _await_other_shop() -> None:
 if __name__ == "__main__":
     text, passed = perform(Plan(**json.loads(Path("plan.json").read_text())))
     machine.write("report.txt", text)
+    machine.stop_all()
     sys.exit(0 if passed else 1)

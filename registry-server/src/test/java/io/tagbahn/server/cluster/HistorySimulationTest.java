@@ -31,7 +31,7 @@ class HistorySimulationTest {
     /** The default build runs this seed, and the slow suite runs the others. */
     private static final long FIRST_SEED = 1;
 
-    private static final int SEEDS = 12;
+    private static final int SEEDS = Integer.getInteger("history.seeds", 12);
 
     static LongStream seeds() {
         long first = Long.getLong("cluster.seed", FIRST_SEED);
