@@ -7,6 +7,7 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.semantics.sparql.Budget;
+import io.tagbahn.semantics.sparql.FollowedLink;
 import io.tagbahn.text.TermWarnings;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -50,6 +51,7 @@ public final class FactGraph {
     // These checks scan all instances of a class, so their results are kept for the terms that the graph has.
     private final Map<String, Boolean> originalNames = new ConcurrentHashMap<>();
     private final Map<Node, Boolean> classesLackingInstances = new ConcurrentHashMap<>();
+    private final Map<FollowedLink, Boolean> linksMissingFacts = new ConcurrentHashMap<>();
 
     /** Built on first use. No lock is needed, because all threads build equal ones. */
     private volatile @Nullable TermSuggester suggester;
@@ -108,12 +110,12 @@ public final class FactGraph {
         BindingBuilder builder = Binding.builder();
         selector.boundTerms().forEach((variable, term) -> builder.add(Var.alloc(variable), FactInput.nodeOf(term)));
         Binding values = builder.build();
+        List<String> diagnostics = new ArrayList<>();
         Map<Node, Integer> found = budget.enforceIsolatingRows(() -> {
             budget.checkDeadline();
-            return selector.query().run(graph, values, budget);
+            return selector.query().run(graph, values, budget, diagnostics::add);
         });
         Map<String, String> unknownTerms = new TreeMap<>();
-        List<String> diagnostics = new ArrayList<>();
         Set<String> terms = selector.terms();
         for (String term : terms) {
             if (!knows(term)) {
@@ -135,6 +137,12 @@ public final class FactGraph {
                 .forEach(type -> diagnostics.add(TermWarnings.about(
                         type.getURI(),
                         "has subclasses whose instances the query misses; add @include <RDFS>. to the rules")));
+        selector.query().links().stream()
+                .filter(link -> graph.contains(Node.ANY, link.property(), link.value())
+                        && linksMissingFacts.computeIfAbsent(link, first -> link.missesFactsIn(graph)))
+                .map(FollowedLink::warning)
+                .distinct()
+                .forEach(diagnostics::add);
         if (found.keySet().stream().anyMatch(Node::isLiteral)) {
             diagnostics.add("some values of ?provider are literals, which select no host");
         }

@@ -5,6 +5,7 @@ import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Term;
 import io.tagbahn.text.Suggestions;
+import io.tagbahn.text.TermWarnings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
@@ -49,6 +51,7 @@ import org.apache.jena.sparql.expr.ExprTransformCopy;
 import org.apache.jena.sparql.expr.ExprVar;
 import org.apache.jena.sparql.expr.NodeValue;
 import org.apache.jena.sparql.expr.nodevalue.XSDFuncOp;
+import org.apache.jena.sparql.util.ExprUtils;
 import org.apache.jena.sparql.util.FmtUtils;
 import org.apache.jena.util.iterator.ExtendedIterator;
 import org.jspecify.annotations.Nullable;
@@ -69,11 +72,15 @@ public final class ProviderQuery {
 
     private final PrefixMapping prefixes;
     private final QueryTerms terms;
+    private final List<FollowedLink> links;
     private final int limit;
     private final Op algebra;
 
     /** The outer {@code ORDER BY}, with each expression replaced by a variable that the algebra binds. */
     private final List<SortCondition> order = new ArrayList<>();
+
+    /** The sort keys as the query has them. */
+    private final List<String> keyTexts = new ArrayList<>();
 
     /** @throws InvalidArgument if the text is not a query that a selector can run */
     public ProviderQuery(String text) {
@@ -87,12 +94,16 @@ public final class ProviderQuery {
                 "an outer OFFSET is not supported; LIMIT already skips the providers that cannot take calls");
         Op whole = Algebra.compile(query);
         this.terms = new QueryTerms(whole);
+        this.links = FollowedLink.among(terms.steps);
         require(
                 query.getProjectVars().contains(PROVIDER),
                 "must select the variable ?provider, which names the hosts to call");
         require(isSetByQuery(PROVIDER.getName()), "selects ?provider, but no pattern has that variable");
         this.prefixes = query.getPrefixMapping();
         this.limit = query.hasLimit() ? (int) Math.min(query.getLimit(), Integer.MAX_VALUE) : Integer.MAX_VALUE;
+        if (query.hasOrderBy()) {
+            query.getOrderBy().forEach(key -> keyTexts.add(ExprUtils.fmtSPARQL(key.getExpression())));
+        }
         this.algebra =
                 query.hasOrderBy() ? withSortKeys(whole) : query.hasLimit() ? ((OpSlice) whole).getSubOp() : whole;
     }
@@ -132,6 +143,10 @@ public final class ProviderQuery {
 
     public Set<String> iris() {
         return Collections.unmodifiableSet(terms.iris);
+    }
+
+    public List<FollowedLink> links() {
+        return links;
     }
 
     /** Returns the objects of the patterns with {@code rdf:type}. */
@@ -180,8 +195,15 @@ public final class ProviderQuery {
     /**
      * Returns the distinct values of {@code ?provider} in the query's order, each with its rank. Providers that tie have the same
      * rank, and are sorted by IRI, so that all callers agree.
+     *
+     * @param warnings receives the reasons why the order may not be what the query's author meant
      */
-    public Map<Node, Integer> run(Graph graph, Binding values, Budget budget) {
+    public Map<Node, Integer> run(Graph graph, Binding values, Budget budget, Consumer<String> warnings) {
+        terms.randomFunctions.forEach(
+                function -> warnings.accept(
+                        TermWarnings.about(
+                                function,
+                                "is not evaluated for each call, but only when the facts change; to spread calls, remove LIMIT or ask for ties")));
         Map<List<@Nullable Node>, List<Node>> byKey = new HashMap<>();
         QueryIterator rows = QueryEngineMain.getFactory()
                 .create(
@@ -204,10 +226,10 @@ public final class ProviderQuery {
         } finally {
             rows.close();
         }
-        return sorted(byKey);
+        return sorted(byKey, warnings);
     }
 
-    private Map<Node, Integer> sorted(Map<List<@Nullable Node>, List<Node>> byKey) {
+    private Map<Node, Integer> sorted(Map<List<@Nullable Node>, List<Node>> byKey, Consumer<String> warnings) {
         // Unlike List.sort, a tree does not throw if values have no total order, such as times with and without a zone.
         Map<List<@Nullable NodeValue>, List<Node>> byValue = new TreeMap<>(this::compare);
         byKey.forEach((key, providers) -> {
@@ -215,6 +237,9 @@ public final class ProviderQuery {
             key.forEach(term -> values.add(term == null ? null : NodeValue.makeNode(term)));
             byValue.computeIfAbsent(values, first -> new ArrayList<>()).addAll(providers);
         });
+        for (int i = 0; i < order.size(); i++) {
+            mixedKinds(i, byValue).forEach(warnings);
+        }
         Map<Node, Integer> ranks = new LinkedHashMap<>();
         List<@Nullable NodeValue> previous = null;
         int rank = 0;
@@ -227,6 +252,14 @@ public final class ProviderQuery {
             }
         }
         return ranks;
+    }
+
+    private List<String> mixedKinds(int key, Map<List<@Nullable NodeValue>, List<Node>> byValue) {
+        SortKeyKinds kinds = new SortKeyKinds(
+                keyTexts.get(key),
+                !terms.matched.contains(order.get(key).getExpression().getVarName()));
+        byValue.forEach((values, providers) -> kinds.add(values.get(key), providers));
+        return kinds.warnings();
     }
 
     /** ARQ orders equal numbers of different types, such as 1 and 1.0, by their spelling. They still tie. */

@@ -2,7 +2,10 @@
 package io.tagbahn.semantics.sparql;
 
 import io.tagbahn.model.InvalidArgument;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.jena.graph.Node;
@@ -19,6 +22,9 @@ import org.apache.jena.sparql.algebra.op.OpTable;
 import org.apache.jena.sparql.algebra.walker.Walker;
 import org.apache.jena.sparql.core.Var;
 import org.apache.jena.sparql.expr.E_Now;
+import org.apache.jena.sparql.expr.E_Random;
+import org.apache.jena.sparql.expr.E_StrUUID;
+import org.apache.jena.sparql.expr.E_UUID;
 import org.apache.jena.sparql.expr.ExprAggregator;
 import org.apache.jena.sparql.expr.ExprFunction0;
 import org.apache.jena.sparql.expr.ExprList;
@@ -26,10 +32,14 @@ import org.apache.jena.sparql.expr.ExprVar;
 import org.apache.jena.sparql.expr.ExprVisitor;
 import org.apache.jena.sparql.expr.ExprVisitorBase;
 import org.apache.jena.sparql.expr.NodeValue;
+import org.apache.jena.sparql.path.P_Inverse;
+import org.apache.jena.sparql.path.P_Link;
 import org.apache.jena.sparql.path.P_NegPropSet;
 import org.apache.jena.sparql.path.P_Path0;
 import org.apache.jena.sparql.path.P_Path1;
 import org.apache.jena.sparql.path.P_Path2;
+import org.apache.jena.sparql.path.P_Seq;
+import org.apache.jena.sparql.path.P_ZeroOrOne;
 import org.apache.jena.sparql.path.Path;
 import org.apache.jena.vocabulary.RDF;
 
@@ -50,6 +60,14 @@ final class QueryTerms extends OpVisitorBase {
     /** The objects of the patterns with {@code rdf:type}. */
     final Set<Node> classes = new LinkedHashSet<>();
 
+    /** The triple patterns, and the steps of the paths. */
+    final List<Triple> steps = new ArrayList<>();
+
+    /** The functions whose result differs from run to run. */
+    final Set<String> randomFunctions = new TreeSet<>();
+
+    private int pathVariables;
+
     private final ExprVisitor expressions = new ExprVisitorBase() {
         @Override
         public void visit(ExprVar variable) {
@@ -68,6 +86,8 @@ final class QueryTerms extends OpVisitorBase {
                         "query",
                         "NOW() is not supported, because a query runs again only when the facts change;"
                                 + " bind the time to a variable instead");
+            } else if (function instanceof E_Random || function instanceof E_UUID || function instanceof E_StrUUID) {
+                randomFunctions.add(function.getFunctionSymbol().getSymbol().toUpperCase(Locale.ROOT) + "()");
             }
         }
     };
@@ -87,6 +107,7 @@ final class QueryTerms extends OpVisitorBase {
     @Override
     public void visit(OpBGP patterns) {
         for (Triple pattern : patterns.getPattern()) {
+            steps.add(pattern);
             note(pattern.getSubject(), matched);
             note(pattern.getPredicate(), matched);
             note(pattern.getObject(), matched);
@@ -101,6 +122,30 @@ final class QueryTerms extends OpVisitorBase {
         note(path.getTriplePath().getSubject(), matched);
         notePath(path.getTriplePath().getPath());
         note(path.getTriplePath().getObject(), matched);
+        noteSteps(
+                path.getTriplePath().getSubject(),
+                path.getTriplePath().getPath(),
+                path.getTriplePath().getObject());
+    }
+
+    private void noteSteps(Node from, Path path, Node to) {
+        Node between = Var.alloc(".step" + pathVariables++);
+        if (path instanceof P_Link link) {
+            steps.add(Triple.create(from, link.getNode(), to));
+        } else if (path instanceof P_Inverse inverse) {
+            noteSteps(/* from= */ to, inverse.getSubPath(), /* to= */ from);
+        } else if (path instanceof P_Seq sequence) {
+            noteSteps(from, sequence.getLeft(), between);
+            noteSteps(between, sequence.getRight(), to);
+        } else if (path instanceof P_Path2 alternatives) {
+            noteSteps(from, alternatives.getLeft(), to);
+            noteSteps(from, alternatives.getRight(), to);
+        } else if (path instanceof P_Path1 repetition) {
+            noteSteps(from, repetition.getSubPath(), to);
+            if (!(path instanceof P_ZeroOrOne) && repetition.getSubPath() instanceof P_Link link) {
+                noteSteps(between, link, between); // the link follows itself
+            }
+        }
     }
 
     private void notePath(Path path) {

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics.sparql;
+
+import io.tagbahn.annotation.Internal;
+import io.tagbahn.semantics.description.Facts;
+import io.tagbahn.text.TermWarnings;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.jena.graph.Graph;
+import org.apache.jena.graph.Node;
+import org.apache.jena.graph.NodeFactory;
+import org.apache.jena.graph.Triple;
+
+/**
+ * Two patterns of a query in the form {@code [] link ?target . ?target property value}.
+ *
+ * @param value {@link Node#ANY} for a variable
+ * @hidden
+ */
+@Internal
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
+public record FollowedLink(Node link, Node property, Node value) {
+
+    /** The most links of one query that are checked. */
+    private static final int LINKS_MAX = 100;
+
+    private static final Node VERSION_OF = NodeFactory.createURI(Facts.SPECIALIZATION_OF.value());
+
+    static List<FollowedLink> among(List<Triple> patterns) {
+        Map<Node, List<Triple>> bySubject = patterns.stream()
+                .filter(pattern -> pattern.getSubject().isVariable()
+                        && pattern.getPredicate().isURI())
+                .collect(Collectors.groupingBy(Triple::getSubject));
+        return patterns.stream()
+                .filter(first ->
+                        first.getPredicate().isURI() && !first.getPredicate().equals(VERSION_OF))
+                .flatMap(first -> bySubject.getOrDefault(first.getObject(), List.of()).stream()
+                        .map(next -> new FollowedLink(
+                                first.getPredicate(),
+                                next.getPredicate(),
+                                next.getObject().isVariable() ? Node.ANY : next.getObject())))
+                .limit(LINKS_MAX)
+                .toList();
+    }
+
+    /** Returns whether the link leads to a provider's original IRI, while only the provider's versions have the wanted fact. */
+    public boolean missesFactsIn(Graph graph) {
+        return graph.stream(Node.ANY, link, Node.ANY)
+                .map(Triple::getObject)
+                .distinct()
+                .filter(target -> !graph.contains(target, property, value))
+                .flatMap(target -> graph.stream(Node.ANY, VERSION_OF, target))
+                .anyMatch(version -> graph.contains(version.getSubject(), property, value));
+    }
+
+    public String warning() {
+        return TermWarnings.about(
+                link.getURI(),
+                "leads to a provider whose facts are under a generated IRI; to reach them, write <" + link.getURI()
+                        + ">/^prov:specializationOf, with PREFIX prov: <" + VERSION_OF.getNameSpace() + ">");
+    }
+}

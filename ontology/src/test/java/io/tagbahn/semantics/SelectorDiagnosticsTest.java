@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import static io.tagbahn.semantics.TestFacts.names;
+import static io.tagbahn.semantics.TestFacts.select;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tagbahn.text.TermWarnings;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Queries that run, but probably do not select what their author meant. */
+class SelectorDiagnosticsTest {
+
+    private static final FactGraph SHOP = TestFacts.graphOf(List.of(
+            ":acme a :payment ; :fee 0.25 ; :days 1 ; :partner :giro ; :offers [ :fee 1 ] ; :since '2030-01-01'^^xsd:date .",
+            ":giro a :payment ; :fee 1 ; :days 0.0 ; :partner :typo ; :since '2029-01-01'^^xsd:date .",
+            ":typo a :payment ; :fee '9.00' ; :since 'May' ."));
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            { ?provider a :payment ; :fee ?fee } ORDER BY ?fee     | #typo' has a string for the sort key ?fee, where others have a number
+            { ?provider a :payment ; :since ?s } ORDER BY (1) ?s   | #typo' has a string for the sort key ?s, where others have a date
+            { ?provider :days ?d } ORDER BY (1 / ?d)               | #giro' has an error for the sort key ( 1 / ?d )
+            { ?provider :days ?d BIND (1 / ?d AS ?e) } ORDER BY ?e | #giro' has an error for the sort key ?e
+            { ?provider :days ?d } ORDER BY RAND()                 | 'RAND()' is not evaluated for each call
+            { ?provider :days ?d FILTER (STRUUID() < '8') }        | 'STRUUID()' is not evaluated for each call
+            { ?provider :partner [ :fee ?fee ; :days ?d ] }        | #partner>/^prov:specializationOf
+            { ?other a :payment . ?provider :partner ?other }      | #partner>/^prov:specializationOf
+            { ?provider :partner/:fee ?fee }                       | #partner>/^prov:specializationOf
+            { ?provider :partner+ ?other }                         | #partner>/^prov:specializationOf
+            { ?provider ^:partner [] ; :fee ?fee }                 | #partner>/^prov:specializationOf
+            """)
+    void callersAreWarned(String query, String warning) {
+        assertThat(TermWarnings.among(select(SHOP, query).diagnostics()))
+                .singleElement()
+                .asString()
+                .contains(warning);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            { ?provider a :payment ; :fee ?fee FILTER isNumeric(?fee) } ORDER BY ?fee  | acme giro
+            { ?provider a :payment OPTIONAL { ?provider :days ?d } } ORDER BY DESC(?d) | acme giro typo
+            { ?provider :partner/^prov:specializationOf/:fee 1 }                       | acme
+            { ?provider :partner ?other ; :offers/:fee ?fee }                          | acme
+            """)
+    void correctQueryHasNoDiagnostic(String query, String expected) {
+        Providers providers = select(SHOP, query);
+
+        assertThat(providers.diagnostics()).isEmpty();
+        assertThat(String.join(" ", names(providers))).isEqualTo(expected);
+    }
+}
