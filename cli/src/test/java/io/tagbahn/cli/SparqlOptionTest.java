@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -81,7 +82,35 @@ final class SparqlOptionTest {
                         "10.0.0.9:8080 does not match",
                         "stated: :acme-pay :settlementDays \"5\"")
                 .doesNotContain("~d");
-        assertThat(discover(CHEAPEST + "--bind days=5 --why acme").out()).contains("other providers fill the limit");
+        assertThat(discover(CHEAPEST + "--bind days=5 --why acme").out()).contains("2 versions of its provider tie");
+    }
+
+    @Test
+    void whyNamesTiesAndBackups(@TempDir Path folder) throws IOException {
+        List<String> carriers =
+                List.of(":air :postage 1", ":air :postage 1 ; :release 2", ":rail :postage 1", ":sea :postage 2");
+        for (int i = 0; i < carriers.size(); i++) {
+            String turtle = "PREFIX : <" + NS + "> " + carriers.get(i) + " ; a :carrier .";
+            client.register(
+                    instance("carriers", i + 1),
+                    Description.read("carrier.ttl", turtle.getBytes(StandardCharsets.UTF_8))
+                            .tags());
+        }
+        String options = "--why carriers --sparql "
+                + Files.writeString(
+                        folder.resolve("postage.rq"),
+                        "SELECT ?provider { ?provider <" + NS + "postage> ?postage } ORDER BY ?postage LIMIT 1");
+
+        assertThat(discover(options).out())
+                .contains(
+                        "10.0.0.2:8080 is selected; 2 versions of its provider tie",
+                        "it is backup 1, and ties with " + NS + "air, so --with-ties would select it",
+                        "10.0.0.4:8080 matches, but other providers fill the limit; it is backup 2\n");
+        assertThat(discover(options + " --with-ties").out())
+                .contains(
+                        "10.0.0.3:8080 is selected, and ties with " + NS + "air",
+                        "10.0.0.4:8080 matches, but other providers fill the limit; it is backup 1\n");
+        assertThat(discover("--concept payment --with-ties").err()).contains("--with-ties needs --sparql");
     }
 
     @Test

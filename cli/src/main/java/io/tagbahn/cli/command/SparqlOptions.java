@@ -31,14 +31,19 @@ final class SparqlOptions {
             description = "Give a variable of the query a value in Turtle's syntax, such as 2 or :EUR. Repeatable.")
     private List<String> bindings = new ArrayList<>();
 
+    @Option(
+            names = "--with-ties",
+            description = "Also select every provider that ties with the last one within the query's LIMIT.")
+    private boolean withTies;
+
     boolean isGiven() {
-        return file != null || !bindings.isEmpty();
+        return file != null || !bindings.isEmpty() || withTies;
     }
 
     /** Reads the query, and binds its values. */
     SparqlSelector selector() {
         if (file == null) {
-            throw new UsageError("--bind needs --sparql");
+            throw new UsageError((withTies ? "--with-ties" : "--bind") + " needs --sparql");
         }
         Map<String, String> values = new LinkedHashMap<>();
         for (String binding : bindings) {
@@ -51,6 +56,7 @@ final class SparqlOptions {
                 throw new InvalidArgument("--bind", "?" + variable + " is given twice");
             }
         }
-        return SparqlSelector.read(file).withTurtle(values);
+        SparqlSelector selector = SparqlSelector.read(file).withTurtle(values);
+        return withTies ? selector.withTies() : selector;
     }
 }

@@ -16,6 +16,7 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.SparqlSelector;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,10 +60,14 @@ public final class RegistryIndex {
         runtime.cached(key)
                 .ifPresent(saved ->
                         cache.restore(List.of(new DiscoveryCache.CachedResult<>(key, saved.result(), saved.age()))));
-        return cache.lookup(key, RegistryNode::status, () -> infer(query, lag)).thenApply(answer -> {
-            runtime.save(key, answer, answer.freshness().age());
-            return lag.mark(answer, Optional.empty(), runtime);
-        });
+        return cache.lookup(
+                        key,
+                        RegistryNode::status,
+                        () -> infer(query, lag).thenApply(found -> ProviderLimit.apply(query, found)))
+                .thenApply(answer -> {
+                    runtime.save(key, answer, answer.freshness().age());
+                    return lag.mark(answer, Optional.empty(), runtime);
+                });
     }
 
     /** Explains an answer for some hosts of the client's namespace. That needs the graph, even if the query does not. */
@@ -71,16 +76,24 @@ public final class RegistryIndex {
         NamespaceTags tags = own.tags();
         return CompletableFuture.runAsync(tags.runs()::keepGraph, tags.thread())
                 .thenComposeAsync(done -> tags.runs().awaitAll(), tags.thread())
+                .thenCompose(done -> limitOf(query))
                 .thenApplyAsync(
-                        done -> {
+                        limit -> {
                             tags.runs().failure().ifPresent(failure -> {
                                 throw failure;
                             });
-                            return new SelectionExplanation(tags, query, selected).of(hosts);
+                            return new SelectionExplanation(tags, query, selected, limit).of(hosts);
                         },
                         tags.thread());
     }
 
+    private CompletableFuture<ProviderLimit> limitOf(HostQuery query) {
+        return ProviderLimit.appliesTo(query)
+                ? infer(query, new Lag()).thenApply(found -> ProviderLimit.of((SparqlSelector) query, found))
+                : CompletableFuture.completedFuture(new ProviderLimit(List.of(), List.of()));
+    }
+
+    /** Returns the answer before a selector's limit. */
     private CompletableFuture<SemanticAnswer> infer(HostQuery query, Lag lag) {
         QueryDeadline deadline =
                 new QueryDeadline(runtime.nanos(), runtime.config().inference());
@@ -99,8 +112,7 @@ public final class RegistryIndex {
             known.failure().ifPresent(lag::reasoningFailed);
             return own.answer(query, tagsRead.orElseGet(entries::refresh), deadline, lag)
                     .thenCompose(found -> orFallback(found, query, closure, deadline, lag))
-                    .thenApply(found -> Fallbacks.checkUnambiguous(found, query, closure))
-                    .thenApply(found -> ProviderLimit.apply(query, found));
+                    .thenApply(found -> Fallbacks.checkUnambiguous(found, query, closure));
         });
         return deadline.limit(
                 answer.thenCompose(found -> runtime.calls().restarts().checked().thenApply(done -> found)),

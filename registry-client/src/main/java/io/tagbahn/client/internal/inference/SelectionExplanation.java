@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import io.tagbahn.client.SemanticMatch;
+import io.tagbahn.client.internal.inference.ProviderLimit.Place;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
@@ -13,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -22,11 +25,13 @@ final class SelectionExplanation {
     private final NamespaceTags tags;
     private final HostQuery query;
     private final Set<InstanceId> selected;
+    private final ProviderLimit limit;
 
-    SelectionExplanation(NamespaceTags tags, HostQuery query, Set<InstanceId> selected) {
+    SelectionExplanation(NamespaceTags tags, HostQuery query, Set<InstanceId> selected, ProviderLimit limit) {
         this.tags = tags;
         this.query = query;
         this.selected = selected;
+        this.limit = limit;
     }
 
     /** Returns a sentence about each host. The facts follow once for all hosts that have the same tags. */
@@ -58,11 +63,44 @@ final class SelectionExplanation {
 
     private String verdict(Instance host, Set<InstanceId> matching) {
         if (selected.contains(host.id())) {
-            return "is selected";
+            return "is selected"
+                    + placeOf(host, limit.selected()).map(this::tiesOf).orElse("");
         } else if (!host.canTakeCalls()) {
             return "is not selected, and cannot take calls: its "
                     + (host.status() == InstanceStatus.UP ? "weight is 0" : "status is " + host.status());
         }
-        return matching.contains(host.id()) ? "matches, but other providers fill the limit" : "does not match";
+        return matching.contains(host.id())
+                ? "matches, but other providers fill the limit"
+                        + placeOf(host, limit.backups()).map(this::asBackup).orElse("")
+                : "does not match";
+    }
+
+    private static Optional<Place> placeOf(Instance host, List<Place> places) {
+        return places.stream()
+                .filter(place -> place.matches().stream()
+                        .flatMap(match -> match.instances().stream())
+                        .anyMatch(each -> each.id().equals(host.id())))
+                .findFirst();
+    }
+
+    private String tiesOf(Place place) {
+        long versions =
+                place.matches().stream().map(SemanticMatch::distance).distinct().count();
+        return selectedTie(place).map(other -> ", and ties with " + other).orElse("")
+                + (versions > 1 ? "; " + versions + " versions of its provider tie and share the calls" : "");
+    }
+
+    private String asBackup(Place place) {
+        return "; it is backup " + (limit.backups().indexOf(place) + 1)
+                + selectedTie(place)
+                        .map(other -> ", and ties with " + other + ", so --with-ties would select it")
+                        .orElse("");
+    }
+
+    private Optional<String> selectedTie(Place place) {
+        return limit.selected().stream()
+                .filter(other -> other.rank() == place.rank() && !other.equals(place))
+                .map(Place::provider)
+                .findFirst();
     }
 }
