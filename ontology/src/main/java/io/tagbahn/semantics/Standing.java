@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * Why a selector matches a tag. Inside the client, it is the explanation of the match, and so stays with the match when answers
- * are merged or cached. That makes its encoding a part of the cache file.
+ * are merged.
  *
  * @param rank equal for providers that tie
  * @param provider the original IRI, which all versions of a provider share

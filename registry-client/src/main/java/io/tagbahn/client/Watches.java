@@ -95,6 +95,7 @@ public final class Watches {
      * Watches a query that a copy answers.
      *
      * @param gracePeriod how long the listener retains hosts after an empty result or an outage
+     * @param onRanking called before each result
      * @param onRejected called after a result, with the hosts that must not be retained because they no longer match
      */
     public Watch watch(
@@ -102,10 +103,12 @@ public final class Watches {
             HostQuery query,
             Duration gracePeriod,
             WatchListener<SemanticAnswer> listener,
+            Consumer<Ranking> onRanking,
             Consumer<Set<InstanceId>> onRejected) {
         WatchListener<LiveQuery.Update> updates = new WatchListener<>() {
             @Override
             public void changed(LiveQuery.Update update) {
+                onRanking.accept(update.ranking());
                 listener.changed(update.answer());
                 if (!update.rejected().isEmpty()) {
                     onRejected.accept(update.rejected());

@@ -24,6 +24,7 @@ import java.util.List;
  * @param breakersOpened times a circuit breaker opened
  * @param ejections times a host was ejected as an outlier
  * @param attemptsByDistance attempts on hosts on the same machine, in the same zone, in the same region, and elsewhere
+ * @param backupAttempts attempts on the backups of a selector with a limit
  */
 public record CallCounters(
         long calls,
@@ -42,10 +43,51 @@ public record CallCounters(
         long budgetSpent,
         long breakersOpened,
         long ejections,
-        List<Long> attemptsByDistance) {
+        List<Long> attemptsByDistance,
+        long backupAttempts) {
 
     public CallCounters {
         attemptsByDistance = List.copyOf(attemptsByDistance);
+    }
+
+    /** Creates the counters of a caller that has used no backup. */
+    public CallCounters(
+            long calls,
+            long answered,
+            long failed,
+            long outcomeUnknown,
+            long notSent,
+            long hostRejected,
+            long noHosts,
+            long deadlineExceeded,
+            long bulkheadFull,
+            long breakersOpen,
+            long throttled,
+            long attempts,
+            long retries,
+            long budgetSpent,
+            long breakersOpened,
+            long ejections,
+            List<Long> attemptsByDistance) {
+        this(
+                calls,
+                answered,
+                failed,
+                outcomeUnknown,
+                notSent,
+                hostRejected,
+                noHosts,
+                deadlineExceeded,
+                bulkheadFull,
+                breakersOpen,
+                throttled,
+                attempts,
+                retries,
+                budgetSpent,
+                breakersOpened,
+                ejections,
+                attemptsByDistance,
+                0);
     }
 
     /** Returns the mean number of attempts per call, or 0 before the first call. */

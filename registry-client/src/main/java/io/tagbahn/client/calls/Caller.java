@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.client.Ranking;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.concurrent.ElasticExecutor;
@@ -129,7 +130,8 @@ public final class Caller implements AutoCloseable {
 
     /**
      * Like {@link #of(SemanticCopy, MatchQuery)}, but also takes a {@link SparqlSelector}. Calls are spread over all selected hosts,
-     * so {@code ORDER BY} steers them only together with {@code LIMIT}.
+     * so {@code ORDER BY} steers them only together with {@code LIMIT}. The next ten providers are then backups, which get a call
+     * only if no better host can take it. Under {@code LIMIT n}, at most {@code n} providers may have executed one call.
      *
      * @throws InvalidArgument if a selector lacks a value, or the copy's reasoner does not read the tags
      */
@@ -261,6 +263,11 @@ public final class Caller implements AutoCloseable {
         }
 
         @Override
+        public void ranking(Ranking ranking) {
+            context.roster().ranking(ranking);
+        }
+
+        @Override
         public void withdrawn(Set<InstanceId> ids) {
             if (!closed) {
                 context.roster().withdraw(ids);
@@ -287,6 +294,9 @@ public final class Caller implements AutoCloseable {
         nextSweep = context.timer().after(pause, () -> {
             if (!closed) { // also ends the loop: a closed timer runs tasks immediately
                 context.roster().sweep();
+                if (context.pool().ejectOutliers(context.roster().peerGroups())) {
+                    context.roster().ejectionsChanged();
+                }
                 sweepLater();
             }
         });
@@ -379,7 +389,7 @@ public final class Caller implements AutoCloseable {
         return context.counters().snapshot();
     }
 
-    /** Returns a snapshot of the known hosts and their state. */
+    /** Returns a snapshot of the known hosts and their state, without the backups. */
     public List<HostView> hosts() {
         return context.roster().views();
     }

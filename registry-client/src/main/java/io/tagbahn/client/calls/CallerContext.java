@@ -24,6 +24,7 @@ import java.util.random.RandomGenerator;
 record CallerContext(
         CallTarget target,
         CallerConfig config,
+        HostPool pool,
         HostRoster roster,
         HostPicker picker,
         Optional<Bulkhead> bulkhead,
@@ -50,12 +51,14 @@ record CallerContext(
             RandomGenerator random,
             BooleanSupplier isClosed) {
         CallerCounters counters = new CallerCounters(listener, callbacks);
+        HostPool pool = new HostPool(config, nanos, counters);
         RetryConfig retry = config.retry();
         int perHostMax = config.bulkhead().map(BulkheadConfig::perHostMax).orElse(Integer.MAX_VALUE);
         return new CallerContext(
                 target,
                 config,
-                new HostRoster(config, nanos, counters),
+                pool,
+                new HostRoster(config, nanos, counters, pool),
                 new HostPicker(config, perHostMax, nanos, random),
                 config.bulkhead().map(each -> new Bulkhead(each.callsMax(), each.waitingMax())),
                 config.bulkhead().map(BulkheadConfig::waitMax).orElse(Duration.ZERO),

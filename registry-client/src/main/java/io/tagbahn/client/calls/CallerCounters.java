@@ -30,6 +30,7 @@ final class CallerCounters {
         BREAKERS_OPEN,
         THROTTLED,
         ATTEMPTS,
+        BACKUP_ATTEMPTS,
         RETRIES,
         BUDGET_SPENT,
         BREAKERS_OPENED,
@@ -107,7 +108,8 @@ final class CallerCounters {
                 sum(Count.BUDGET_SPENT),
                 sum(Count.BREAKERS_OPENED),
                 sum(Count.EJECTIONS),
-                byDistance.stream().map(LongAdder::sum).toList());
+                byDistance.stream().map(LongAdder::sum).toList(),
+                sum(Count.BACKUP_ATTEMPTS));
     }
 
     private long sum(Count what) {

@@ -61,6 +61,7 @@ public final class CallerMetrics implements MeterBinder, AutoCloseable {
                     tags.and("distance", distance),
                     counters -> counters.attemptsByDistance().get(index));
         }
+        count(registry, "backup.attempts", "Attempts on the backups of a selector", tags, CallCounters::backupAttempts);
         count(registry, "retries", "Attempts other than the first of a call", tags, CallCounters::retries);
         count(registry, "retries.refused", "Retries denied by the retry budget", tags, CallCounters::budgetSpent);
         count(registry, "breakers.opened", "Times a circuit breaker opened", tags, CallCounters::breakersOpened);

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +62,10 @@ final class GuardedCall<T> {
     private volatile @Nullable FailedAttempts failures;
     private int made;
     private int declined;
+
+    private Failover failover = Failover.NONE;
+    /** The refused attempts after which the call has moved on toward the backups. They do not count toward its limit. */
+    private int failovers;
 
     /**
      * @param executor runs the steps that follow a wait, and all retries
@@ -198,14 +203,14 @@ final class GuardedCall<T> {
             return;
         }
         HostSet hosts = context.roster().hosts();
-        if (hosts.all().size() == 0) {
+        if (hosts.size() == 0) {
             fail(new NoHosts("no host of " + context.target() + " is available"));
             return;
         }
-        Optional<HostPicker.Chosen> chosen = context.picker().choose(hosts, tried);
+        Optional<HostPicker.Chosen> chosen = context.picker().choose(hosts, tried, failover);
         if (chosen.isEmpty() && relayed != null) {
             // The proxy's client would have tried to connect, so a host that is back must not be refused.
-            chosen = context.picker().chooseAny(hosts, tried);
+            chosen = context.picker().chooseAny(hosts, tried, failover);
         }
         if (chosen.isEmpty()) {
             refuse(
@@ -213,12 +218,12 @@ final class GuardedCall<T> {
                     "all hosts of " + context.target() + " are failing or at their concurrency limit");
             return;
         }
-        attempt(chosen.get());
+        attempt(chosen.get(), hosts);
     }
 
     // ------------------------------------------------------------ attempts
 
-    private void attempt(HostPicker.Chosen chosen) {
+    private void attempt(HostPicker.Chosen chosen, HostSet hosts) {
         TrackedHost host = chosen.host();
         tried.add(host);
         Duration share = attemptTimeout();
@@ -227,7 +232,10 @@ final class GuardedCall<T> {
         if (number > 0) {
             context.counters().count(Count.RETRIES);
         }
-        Attempt now = new Attempt(chosen, share);
+        if (chosen.priority() > 0) {
+            context.counters().count(Count.BACKUP_ATTEMPTS);
+        }
+        Attempt now = new Attempt(chosen, hosts, share);
         attempt = now;
         now.make(new CalledHost(host.instance(), share, number, host.distance()));
     }
@@ -236,7 +244,8 @@ final class GuardedCall<T> {
      * Returns the next attempt's timeout: the remaining time, capped by {@code attemptTimeout} unless it is the last.
      */
     private Duration attemptTimeout() {
-        boolean last = made - declined + 1 >= context.config().retry().attemptsMax();
+        boolean last =
+                made - declined - failovers + 1 >= context.config().retry().attemptsMax();
         return context.config()
                 .attemptTimeout()
                 .filter(each -> !last)
@@ -247,13 +256,15 @@ final class GuardedCall<T> {
     /** One attempt on one host. Its permit is returned exactly once, whatever the outcome. */
     private final class Attempt {
         private final HostPicker.Chosen chosen;
+        private final HostSet hosts;
         private final Duration share;
         private final long sentNanos = context.nanos().getAsLong();
         private final AtomicBoolean settled = new AtomicBoolean();
         private volatile @Nullable CompletionStage<T> stage;
 
-        Attempt(HostPicker.Chosen chosen, Duration share) {
+        Attempt(HostPicker.Chosen chosen, HostSet hosts, Duration share) {
             this.chosen = chosen;
+            this.hosts = hosts;
             this.share = share;
         }
 
@@ -359,7 +370,9 @@ final class GuardedCall<T> {
             if (wasDeclined) {
                 repeatDeclined(chosen.host(), failed);
             } else {
-                retryOrFail(chosen.host(), failed);
+                int refusers = failover.refusers().size();
+                failover = failover.after(kind, chosen, hosts);
+                retryOrFail(chosen.host(), failed, failover.refusers().size() > refusers);
             }
         }
 
@@ -404,16 +417,21 @@ final class GuardedCall<T> {
         executor.execute(this::next);
     }
 
-    private void retryOrFail(TrackedHost host, FailedAttempts failed) {
+    /** @param isNewRefusal whether the host has backups, and has refused this call for the first time */
+    private void retryOrFail(TrackedHost host, FailedAttempts failed, boolean isNewRefusal) {
         FailureKind kind = failed.kind();
         boolean elsewhere = hasUntriedHost();
+        // While the best provider is down or overloaded, every call has to get past it, which no budget would allow.
+        boolean failsOver =
+                isNewRefusal && elsewhere && context.config().retry().attemptsMax() > 1;
+        failovers += failsOver ? 1 : 0;
         if (!mayRetry(kind, elsewhere) || isLastAttempt() || context.isClosed().getAsBoolean()) {
             result.completeExceptionally(failed.toError(context.target()));
             return;
         }
         Duration pause = elsewhere && kind != FailureKind.HOST_FAILED
                 ? Duration.ZERO
-                : context.backoff().pause(made - 1, context.random());
+                : context.backoff().pause(made - failovers - 1, context.random());
         if (left().compareTo(pause) <= 0) {
             result.completeExceptionally(failed.toError(context.target()));
             return;
@@ -425,6 +443,7 @@ final class GuardedCall<T> {
         // stopped.
         boolean free = relayed != null && kind == FailureKind.NOT_SENT && elsewhere;
         boolean granted = free
+                || failsOver
                 || (crowded
                         ? context.budget().tryRetryWithinShare()
                         : context.budget().tryRetry());
@@ -443,12 +462,15 @@ final class GuardedCall<T> {
     }
 
     private boolean hasUntriedHost() {
-        return tried.size() < context.roster().hosts().all().size();
+        HostSet hosts = context.roster().hosts();
+        return IntStream.range(0, hosts.size())
+                .mapToObj(hosts::host)
+                .anyMatch(host -> !tried.contains(host) && failover.permits(host, hosts.ranking()));
     }
 
     /** Returns whether the attempt that was started last is the last one allowed. */
     private boolean isLastAttempt() {
-        return made - declined >= context.config().retry().attemptsMax();
+        return made - declined - failovers >= context.config().retry().attemptsMax();
     }
 
     /** A proxy passes a rejection on instead of repeating the call on the same host; its client may retry. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.client.Ranking;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.RankedInstance;
@@ -22,6 +23,9 @@ interface HostFeed extends AutoCloseable {
         default void ranked(List<RankedInstance> instances, boolean complete) {
             listed(instances.stream().map(RankedInstance::instance).toList(), complete);
         }
+
+        /** Called before each list from a copy. The ranking takes effect together with that list. */
+        default void ranking(Ranking ranking) {}
 
         /** Called with hosts that are missing from the list because they were deregistered, drained or rejected by inference, not lost. */
         default void withdrawn(Set<InstanceId> ids) {}

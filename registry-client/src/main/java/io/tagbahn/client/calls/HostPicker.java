@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Open breakers are ignored while too few hosts are available ({@link BreakerConfig#panicThreshold}), as in Envoy's
  * panic mode. Unlike there, available hosts with spare capacity still come first, and unreachable hosts stay excluded.
+ *
+ * <p>All that happens among the hosts of one priority. A backup is considered only if no better host is eligible, so latency and
+ * saturation never move a call to it.
  */
 final class HostPicker {
 
@@ -35,6 +38,9 @@ final class HostPicker {
 
     /** The most hosts that are inspected to estimate the available share. */
     private static final int SAMPLED_MAX = 64;
+
+    private static final Pass[] ALL_PASSES = Pass.values();
+    private static final Pass[] LAST_PASS = {Pass.ANY};
 
     private final double panicThreshold;
     private final boolean pickRandomly;
@@ -57,37 +63,82 @@ final class HostPicker {
         this.firstTurn = random.nextLong();
     }
 
-    /** A host and a permit from its circuit breaker. */
-    record Chosen(TrackedHost host, long permit) {}
+    /**
+     * A host and a permit from its circuit breaker.
+     *
+     * @param priority 0 unless the host is a backup
+     */
+    record Chosen(TrackedHost host, long permit, int priority) {}
 
-    /** Returns a host, or empty if none may be called. Hosts already tried come last. */
-    Optional<Chosen> choose(HostSet hosts, List<TrackedHost> tried) {
+    /** The hosts that a search accepts. Each pass covers all priorities before the next one begins. */
+    private enum Pass {
+        /** Those that have not refused the call, and whose breakers admit it. */
+        AVAILABLE,
+        /** Also those that panic mode admits. */
+        PANIC,
+        /** Also those that have refused the call. */
+        ANY
+    }
+
+    /** Returns a host, or empty if none may be called. Among those of one priority, hosts already tried come last. */
+    Optional<Chosen> choose(HostSet hosts, List<TrackedHost> tried, Failover failover) {
         long now = nanos.getAsLong();
-        // Another thread may take a probe slot between the check and the acquire, so try a few times.
-        for (int i = 0; i < ACQUIRES; i++) {
-            Query query = new Query(hosts, tried, now, random.nextDouble());
-            TrackedHost best = query.best();
-            if (best == null) {
-                return query.early();
+        for (Pass pass : hosts.backups().isEmpty() ? LAST_PASS : ALL_PASSES) {
+            for (int priority = 0; priority <= hosts.backups().size(); priority++) {
+                // Another thread may take a probe slot between the check and the acquire, so try a few times.
+                for (int i = 0; i < ACQUIRES; i++) {
+                    Query query = new Query(hosts, priority, pass, tried, failover, now, random.nextDouble());
+                    TrackedHost best = query.best();
+                    if (best == null) {
+                        break;
+                    }
+                    long permit = query.bypasses(best) ? best.acquireAnyway(now) : best.acquire(now);
+                    if (permit != CircuitBreaker.REFUSED) {
+                        return Optional.of(new Chosen(best, permit, priority));
+                    }
+                }
             }
-            long permit = query.bypasses(best) ? best.acquireAnyway(now) : best.acquire(now);
-            if (permit != CircuitBreaker.REFUSED) {
-                return Optional.of(new Chosen(best, permit));
+        }
+        // All breakers are open, so probe early. Simultaneous failures usually have one short-lived cause,
+        // such as a pause of the caller. With a single host, its breaker decides as usual.
+        return hosts.size() < 2 ? Optional.empty() : scan(hosts, tried, failover, host -> host.acquireEarly(now));
+    }
+
+    /** Returns an untried host even if it was unreachable a moment ago, for a call that would otherwise be refused. */
+    Optional<Chosen> chooseAny(HostSet hosts, List<TrackedHost> tried, Failover failover) {
+        return scan(hosts, tried, failover, host -> host.acquireAnyway(nanos.getAsLong()));
+    }
+
+    /** Returns the first untried host that gives a permit, starting at a random one of each priority. */
+    private Optional<Chosen> scan(
+            HostSet hosts, List<TrackedHost> tried, Failover failover, ToLongFunction<TrackedHost> acquire) {
+        long now = nanos.getAsLong();
+        for (int priority = 0; priority <= hosts.backups().size(); priority++) {
+            HostSet.Tier all = hosts.at(priority).all();
+            int first = random.nextInt(Math.max(1, all.size()));
+            for (int i = 0; i < all.size(); i++) {
+                TrackedHost host = all.host((first + i) % all.size());
+                if (!tried.contains(host)
+                        && failover.permits(host, hosts.ranking())
+                        && host.pending() < perHostMax
+                        && host.isPauseOver(now)) {
+                    long permit = acquire.applyAsLong(host);
+                    if (permit != CircuitBreaker.REFUSED) {
+                        return Optional.of(new Chosen(host, permit, priority));
+                    }
+                }
             }
         }
         return Optional.empty();
     }
 
-    /** Returns an untried host even if it was unreachable a moment ago, for a call that would otherwise be refused. */
-    Optional<Chosen> chooseAny(HostSet hosts, List<TrackedHost> tried) {
-        long now = nanos.getAsLong();
-        return new Query(hosts, tried, now, 0).scan(host -> host.acquireAnyway(now));
-    }
-
-    /** One search for a host. */
+    /** One search among the hosts of one priority. */
     private final class Query {
+        private final HostSet allPriorities;
         private final HostSet hosts;
+        private final Pass pass;
         private final List<TrackedHost> tried;
+        private final Failover failover;
         private final long now;
         private final double sample;
         private boolean allowBypass;
@@ -96,8 +147,18 @@ final class HostPicker {
         /** The share of the hosts that are available, or -1 until it is needed. */
         private double availableShare = -1;
 
-        Query(HostSet hosts, List<TrackedHost> tried, long now, double sample) {
-            this.hosts = hosts;
+        Query(
+                HostSet allPriorities,
+                int priority,
+                Pass pass,
+                List<TrackedHost> tried,
+                Failover failover,
+                long now,
+                double sample) {
+            this.allPriorities = allPriorities;
+            this.hosts = allPriorities.at(priority);
+            this.pass = pass;
+            this.failover = failover;
             this.tried = tried;
             this.now = now;
             this.sample = sample;
@@ -120,30 +181,6 @@ final class HostPicker {
                 best = untried();
             }
             return best;
-        }
-
-        /**
-         * Probes a host early if all breakers are open. Simultaneous failures usually have one short-lived cause, such
-         * as a pause of the caller. With a single host, its breaker decides as usual.
-         */
-        Optional<Chosen> early() {
-            return hosts.all().size() < 2 ? Optional.empty() : scan(host -> host.acquireEarly(now));
-        }
-
-        /** Returns the first untried host that gives a permit, starting at a random one. */
-        Optional<Chosen> scan(ToLongFunction<TrackedHost> acquire) {
-            int size = hosts.all().size();
-            int first = random.nextInt(size);
-            for (int i = 0; i < size; i++) {
-                TrackedHost host = hosts.all().host((first + i) % size);
-                if (!isTried(host) && host.pending() < perHostMax && host.isPauseOver(now)) {
-                    long permit = acquire.applyAsLong(host);
-                    if (permit != CircuitBreaker.REFUSED) {
-                        return Optional.of(new Chosen(host, permit));
-                    }
-                }
-            }
-            return Optional.empty();
         }
 
         private @Nullable TrackedHost untried() {
@@ -253,6 +290,8 @@ final class HostPicker {
 
         private boolean isEligible(TrackedHost host) {
             return (allowTried || !isTried(host))
+                    && failover.permits(host, allPriorities.ranking())
+                    && (pass == Pass.ANY || !failover.refusers().contains(host))
                     && host.pending() < perHostMax
                     && (host.isAvailable(now) || (allowBypass && bypasses(host)))
                     && !(avoidSuspects && host.isSuspect(now));
@@ -260,7 +299,8 @@ final class HostPicker {
 
         /** Returns whether the host takes calls although its breaker would refuse them. */
         boolean bypasses(TrackedHost host) {
-            return !host.isAvailable(now)
+            return pass != Pass.AVAILABLE
+                    && !host.isAvailable(now)
                     && host.isReachable()
                     && host.isPauseOver(now)
                     && availableShare() < panicThreshold;
@@ -268,11 +308,11 @@ final class HostPicker {
 
         private double availableShare() {
             if (availableShare < 0) {
-                HostSet.Tier all = hosts.all();
-                int sampled = Math.min(all.size(), SAMPLED_MAX);
+                int size = allPriorities.size();
+                int sampled = Math.min(size, SAMPLED_MAX);
                 int available = 0;
                 for (int i = 0; i < sampled; i++) {
-                    available += all.host(i * all.size() / sampled).isAvailable(now) ? 1 : 0;
+                    available += allPriorities.host(i * size / sampled).isAvailable(now) ? 1 : 0;
                 }
                 availableShare = (double) available / sampled;
             }

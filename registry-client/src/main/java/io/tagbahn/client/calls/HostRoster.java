@@ -2,6 +2,7 @@
 package io.tagbahn.client.calls;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.tagbahn.client.Ranking;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Locality;
@@ -18,10 +19,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,20 +34,13 @@ final class HostRoster {
     /** Hosts beyond this number are ignored. */
     static final int HOSTS_MAX = 100_000;
 
-    /** A host that returns to the list within this time keeps its statistics and does not count as new. */
-    private static final Duration REMEMBERED_FOR = Duration.ofSeconds(3);
-
-    private static final int EJECTIONS_MAX = 10;
     private static final Logger log = LoggerFactory.getLogger(HostRoster.class);
 
     private final Locality here;
     private final CallerConfig config;
     private final LongSupplier nanos;
     private final CallerCounters counters;
-    private final Optional<OutlierDetector> outliers;
-    private final TierLatencies latencies;
-    private final Map<Integer, AtomicLong> turns = new ConcurrentHashMap<>();
-    private final AtomicLong turnOfAll = new AtomicLong();
+    private final HostPool pool;
     private final CompletableFuture<HostSet> first = new CompletableFuture<>();
     private volatile HostSet hosts = HostSet.UNKNOWN;
     private volatile Optional<RegistryException> lastFailure = Optional.empty();
@@ -62,7 +55,13 @@ final class HostRoster {
     private List<Instance> applied = List.of();
 
     @GuardedBy("this")
-    private final Map<InstanceId, Gone> gone = new LinkedHashMap<>(); // at most HOSTS_MAX, oldest first
+    private Ranking ranking = Ranking.NONE;
+
+    @GuardedBy("this")
+    private Ranking nextRanking = Ranking.NONE;
+
+    @GuardedBy("this")
+    private List<List<TrackedHost>> backups = List.of();
 
     @GuardedBy("this")
     private Optional<Long> emptyAtNanos = Optional.empty();
@@ -77,17 +76,17 @@ final class HostRoster {
     @GuardedBy("this")
     private Optional<List<Instance>> deferred = Optional.empty();
 
-    /** A recently removed host. */
-    private record Gone(TrackedHost host, long atNanos) {}
-
     HostRoster(CallerConfig config, LongSupplier nanos, CallerCounters counters) {
+        this(config, nanos, counters, new HostPool(config, nanos, counters));
+    }
+
+    HostRoster(CallerConfig config, LongSupplier nanos, CallerCounters counters, HostPool pool) {
         this.here = config.spread().here();
         this.config = config;
         this.nanos = nanos;
         this.counters = counters;
         this.recovery = new RecoveryWindow(config.spread().keepWhenEmpty());
-        this.latencies = new TierLatencies(nanos.getAsLong());
-        this.outliers = config.ejection().map(OutlierDetector::new);
+        this.pool = pool;
     }
 
     HostSet hosts() {
@@ -108,6 +107,11 @@ final class HostRoster {
         return lastFailure;
     }
 
+    /** Sets the ranking that takes effect with the next list. */
+    synchronized void ranking(Ranking next) {
+        nextRanking = next;
+    }
+
     /**
      * Applies a list from the registry. An incomplete list only adds hosts. An empty list takes effect only after
      * {@code keepWhenEmpty}, because a restarted registry is more likely than all instances ending at once.
@@ -115,11 +119,15 @@ final class HostRoster {
     synchronized void listed(Collection<Instance> instances, boolean complete) {
         long now = nanos.getAsLong();
         recovery.recordResponse(now);
+        boolean hasNewRanking = applyRanking(now);
         boolean keeps = !tracked.isEmpty() && !config.spread().keepWhenEmpty().isZero();
         if (instances.isEmpty() && (!complete || keeps)) {
             if (complete && emptyAtNanos.isEmpty()) {
                 emptyAtNanos = Optional.of(now);
                 counters.publishLater(new CallEvent.HostsKept(tracked.size()));
+            }
+            if (hasNewRanking && hosts.known()) {
+                publish();
             }
             return;
         }
@@ -127,6 +135,24 @@ final class HostRoster {
         boolean recovering = recovery.isActive(now);
         deferred = complete && recovering ? Optional.of(List.copyOf(instances)) : Optional.empty();
         replace(instances, complete && !recovering, now);
+    }
+
+    /** Returns whether the ranking has changed. Backups need no grace period here, because the copy gives them one. */
+    @GuardedBy("this")
+    private boolean applyRanking(long now) {
+        if (nextRanking.equals(ranking)) {
+            return false;
+        }
+        ranking = nextRanking;
+        List<List<TrackedHost>> former = backups;
+        backups = ranking.filter(Instance::canTakeCalls).backups().stream()
+                .map(tier -> tier.stream()
+                        .limit(HOSTS_MAX)
+                        .map(instance -> pool.acquire(instance, /* isLate= */ false, now))
+                        .toList())
+                .toList();
+        former.forEach(tier -> tier.forEach(host -> pool.release(host, now)));
+        return true;
     }
 
     /** Like {@link #listed}. Hosts that meet more prefer terms, or have a higher score, come before nearer ones. */
@@ -159,10 +185,6 @@ final class HostRoster {
         return here.distanceTo(instance.locality()) - HostSet.TIERS * preferred.getOrDefault(instance.id(), 0);
     }
 
-    private AtomicLong turnOf(int tier) {
-        return turns.computeIfAbsent(tier, first -> new AtomicLong());
-    }
-
     /**
      * Records that the registry is unreachable. It may come back knowing only the instances that have registered again.
      * So that the first of them does not get all calls, lists remove no hosts for a while.
@@ -192,7 +214,6 @@ final class HostRoster {
 
     @GuardedBy("this")
     private void replace(Collection<Instance> instances, boolean complete, long now) {
-        gone.values().removeIf(each -> now - each.atNanos() >= REMEMBERED_FOR.toNanos());
         List<Instance> list = List.copyOf(instances);
         Optional<InstanceChanges> changes =
                 complete && list.size() <= HOSTS_MAX ? InstanceChanges.between(applied, list) : Optional.empty();
@@ -214,16 +235,22 @@ final class HostRoster {
         unlisted.values().forEach(groups::remove);
         int added = 0;
         for (Instance instance : changes.added()) {
-            TrackedHost host = unlisted.remove(instance.id());
+            TrackedHost host = unlisted.get(instance.id());
             if (host == null || !isAt(host, instance)) {
                 host = admit(instance, now);
                 added++;
+            } else {
+                unlisted.remove(instance.id());
             }
             host.update(instance, here.distanceTo(instance.locality()));
-            Optional.ofNullable(tracked.put(instance.id(), host)).ifPresent(groups::remove); // an id listed twice
+            TrackedHost duplicate = tracked.put(instance.id(), host);
+            if (duplicate != null) {
+                groups.remove(duplicate);
+                pool.release(duplicate, now);
+            }
             groups.add(host);
         }
-        unlisted.values().forEach(host -> remember(host, now));
+        unlisted.values().forEach(host -> pool.release(host, now));
         publish();
         return added;
     }
@@ -237,6 +264,9 @@ final class HostRoster {
             if (next.size() == HOSTS_MAX) {
                 log.warn("the registry lists {} hosts; using only the first {}", instances.size(), HOSTS_MAX);
                 break;
+            }
+            if (next.containsKey(instance.id())) {
+                continue;
             }
             TrackedHost host = tracked.get(instance.id());
             if (host == null || !isAt(host, instance)) {
@@ -256,8 +286,8 @@ final class HostRoster {
             tracked.forEach(next::putIfAbsent);
         }
         tracked.forEach((id, host) -> {
-            if (!next.containsKey(id)) {
-                remember(host, now);
+            if (!host.equals(next.get(id))) {
+                pool.release(host, now);
             }
         });
         tracked = next;
@@ -265,13 +295,10 @@ final class HostRoster {
         return added;
     }
 
-    /** Returns the host of an instance that is not tracked: one that was removed a moment ago, or else a new one. */
+    /** The hosts of the first list need no slow start. */
     @GuardedBy("this")
     private TrackedHost admit(Instance instance, long now) {
-        Gone before = gone.remove(instance.id());
-        return before != null && isAt(before.host(), instance)
-                ? before.host()
-                : track(instance, hosts.known() && !tracked.isEmpty(), now);
+        return pool.acquire(instance, hosts.known() && !tracked.isEmpty(), now);
     }
 
     private static boolean isAt(TrackedHost host, Instance instance) {
@@ -279,35 +306,7 @@ final class HostRoster {
                 && host.instance().namespace().equals(instance.namespace());
     }
 
-    @GuardedBy("this")
-    private void remember(TrackedHost host, long now) {
-        if (gone.size() < HOSTS_MAX) {
-            gone.put(host.instance().id(), new Gone(host, now));
-        }
-    }
-
-    @GuardedBy("this")
-    private TrackedHost track(Instance instance, boolean late, long now) {
-        int limitMax = config.bulkhead().map(BulkheadConfig::perHostMax).orElse(HOSTS_MAX);
-        Optional<CircuitBreaker> breaker = config.breaker()
-                .map(each -> new CircuitBreaker(each, nanos, (from, to) -> breakerChanged(instance, from, to)));
-        TrackedHost host = new TrackedHost(
-                instance, breaker, latencies, limitMax, config.spread().slowStart(), now);
-        if (late) {
-            host.beginSlowStart(now); // hosts of the first list need no slow start
-        }
-        return host;
-    }
-
-    private void breakerChanged(Instance instance, CircuitBreaker.State from, CircuitBreaker.State to) {
-        if (to == CircuitBreaker.State.OPEN) {
-            counters.count(CallerCounters.Count.BREAKERS_OPENED);
-        }
-        log.info("circuit breaker of {}: {} -> {}", instance.address(), from, to);
-        counters.publishLater(new CallEvent.BreakerChanged(instance, from.name(), to.name()));
-    }
-
-    /** Periodic maintenance: removes hosts whose grace period is over, restores ejected hosts and ejects outliers. */
+    /** Periodic maintenance: removes hosts whose grace period is over. */
     synchronized void sweep() {
         long now = nanos.getAsLong();
         Duration keep = config.spread().keepWhenEmpty();
@@ -319,45 +318,17 @@ final class HostRoster {
             emptyAtNanos = Optional.empty();
             replace(List.of(), true, now);
         }
-        if (outliers.isPresent() && config.ejection().isPresent()) {
-            ejectOutliers(outliers.get(), config.ejection().get(), now);
-        }
     }
 
-    @GuardedBy("this")
-    private void ejectOutliers(OutlierDetector detector, EjectionConfig ejection, long now) {
-        boolean changed = false;
-        List<TrackedHost> in = new ArrayList<>();
-        List<OutlierDetector.Stats> records = new ArrayList<>();
-        int out = 0;
-        for (TrackedHost host : tracked.values()) {
-            if (host.restoreIfDue(now)) {
-                host.beginSlowStart(now);
-                counters.publishLater(new CallEvent.Returned(host.instance()));
-                changed = true;
-            }
-            OutlierDetector.Stats stats = host.takeStats();
-            if (host.isEjected()) {
-                out++;
-            } else {
-                in.add(host);
-                records.add(stats);
-            }
-        }
-        List<Integer> found = detector.of(records, out);
-        for (int index = 0; index < in.size(); index++) {
-            TrackedHost host = in.get(index);
-            if (found.contains(index)) {
-                Duration outFor = host.eject(ejection.ejectFor(), EJECTIONS_MAX, now);
-                counters.count(CallerCounters.Count.EJECTIONS);
-                log.info("ejected {} for {} ms: {}", host.instance().address(), outFor.toMillis(), records.get(index));
-                counters.publishLater(new CallEvent.Ejected(host.instance(), outFor));
-                changed = true;
-            } else if (records.get(index).calls() >= ejection.callsMin()) {
-                host.decayEjections();
-            }
-        }
-        if (changed) {
+    /** Returns the groups of hosts that share calls, and so can be compared. */
+    synchronized List<List<TrackedHost>> peerGroups() {
+        return Stream.concat(Stream.of(List.copyOf(tracked.values())), backups.stream())
+                .toList();
+    }
+
+    /** Applies the pool's ejections. */
+    synchronized void ejectionsChanged() {
+        if (hosts.known()) {
             regroup();
         }
     }
@@ -371,7 +342,13 @@ final class HostRoster {
 
     @GuardedBy("this")
     private void publish() {
-        HostSet now = groups.snapshot(this::turnOf, turnOfAll);
+        List<HostSet> backupSets = new ArrayList<>();
+        for (List<TrackedHost> tier : backups) {
+            HostGroups byDistance = new HostGroups(TrackedHost::distance);
+            tier.forEach(byDistance::add);
+            backupSets.add(byDistance.snapshot(pool::turnOf, pool.turnOfAll()));
+        }
+        HostSet now = groups.snapshot(pool::turnOf, pool.turnOfAll()).withBackups(backupSets, ranking);
         hosts = now;
         first.complete(now);
     }

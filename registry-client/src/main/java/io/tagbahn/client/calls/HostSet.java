@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.client.Ranking;
 import io.tagbahn.client.resilience.WeightedChoice;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A snapshot of the hosts that take calls. Immutable except for the turn counters, so calls read it without a lock.
@@ -13,8 +15,9 @@ import java.util.function.Predicate;
  * @param tiers hosts by score or prefer terms met, and then by distance, best first; no tier is empty
  * @param all the hosts of all tiers
  * @param ejected the outliers, which take only calls that no other host can take
+ * @param backups the hosts of each tier of the ranking's backups, best first; they are in none of the other groups
  */
-record HostSet(boolean known, List<Tier> tiers, Tier all, Tier ejected) {
+record HostSet(boolean known, List<Tier> tiers, Tier all, Tier ejected, List<HostSet> backups, Ranking ranking) {
 
     /** The number of distances: node, zone, region, elsewhere. */
     static final int TIERS = 4;
@@ -23,6 +26,44 @@ record HostSet(boolean known, List<Tier> tiers, Tier all, Tier ejected) {
 
     HostSet {
         tiers = List.copyOf(tiers);
+    }
+
+    HostSet(boolean known, List<Tier> tiers, Tier all, Tier ejected) {
+        this(known, tiers, all, ejected, List.of(), Ranking.NONE);
+    }
+
+    HostSet withBackups(List<HostSet> newBackups, Ranking newRanking) {
+        return new HostSet(known, tiers, all, ejected, newBackups, newRanking);
+    }
+
+    /** Returns the number of hosts, with the backups but without the outliers. */
+    int size() {
+        int size = all.size();
+        for (int i = 0; i < backups.size(); i++) {
+            size += backups.get(i).size();
+        }
+        return size;
+    }
+
+    /** Returns one of the {@link #size} hosts. */
+    TrackedHost host(int index) {
+        int priority = 0;
+        int rest = index;
+        while (rest >= at(priority).all.size()) {
+            rest -= at(priority++).all.size();
+        }
+        return at(priority).all.host(rest);
+    }
+
+    /** Returns this set for priority 0, and its backups from 1 on. */
+    HostSet at(int priority) {
+        return priority == 0 ? this : backups.get(priority - 1);
+    }
+
+    /** Returns the hosts with the outliers, but without the backups. */
+    List<TrackedHost> members() {
+        return Stream.concat(all.choice.items().stream(), ejected.choice.items().stream())
+                .toList();
     }
 
     /** Hosts that are equally preferred and equally near. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.annotation.Internal;
+import io.tagbahn.client.Ranking;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.Watches;
@@ -56,8 +58,20 @@ public final class InstanceWatch implements AutoCloseable {
         default void failed(RegistryException why) {}
     }
 
+    /**
+     * A listener that also follows the backups. {@link #changed} is called even if only they have changed.
+     *
+     * @hidden
+     */
+    @Internal
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
+    public interface RankingListener extends Listener {
+        /** Called just before {@link #changed}, with the ranking that belongs to its list. */
+        void ranking(Ranking ranking);
+    }
+
     /** A listener with the additional event that a {@link Relay} needs. */
-    interface RelayListener extends Listener {
+    interface RelayListener extends RankingListener {
         /** Called before the list of a query, with each instance's rank. Returns whether the ranks have changed. */
         boolean ranked(List<RankedInstance> instances);
     }
@@ -77,6 +91,7 @@ public final class InstanceWatch implements AutoCloseable {
 
     private Optional<List<Instance>> delivered = Optional.empty();
     private Optional<RegistryException> undeliveredError = Optional.empty();
+    private Ranking ranking = Ranking.NONE;
     private boolean deliveryQueued;
     private boolean waking;
     private boolean listIsComplete;
@@ -105,12 +120,23 @@ public final class InstanceWatch implements AutoCloseable {
         this.callbacks = callbacks;
         this.deliveries = new SerialExecutor(callbacks);
         feed.start(new HostFeed.Sink() {
+            private Ranking nextRanking = Ranking.NONE;
+
+            @Override
+            public void ranking(Ranking next) {
+                nextRanking = next;
+            }
+
             @Override
             public void listed(Collection<Instance> instances, boolean complete) {
                 synchronized (guard) {
                     error = Optional.empty();
                     undeliveredError = error;
                     listIsComplete = complete;
+                    if (listener instanceof RankingListener && !nextRanking.equals(ranking)) {
+                        delivered = Optional.empty();
+                    }
+                    ranking = nextRanking;
                     guard.listed(instances, complete, nanos.getAsLong());
                 }
                 notifyListener();
@@ -195,16 +221,23 @@ public final class InstanceWatch implements AutoCloseable {
     private void deliver() {
         Optional<List<Instance>> changed;
         Optional<RegistryException> failure;
+        Ranking current;
         synchronized (guard) {
             Optional<List<Instance>> now = guard.effective(nanos.getAsLong());
             changed = now.equals(delivered) ? Optional.empty() : now;
             failure = undeliveredError;
+            current = ranking;
             delivered = now;
             undeliveredError = Optional.empty();
             deliveryQueued = false;
         }
         try {
-            changed.filter(each -> !closed).ifPresent(listener::changed);
+            changed.filter(each -> !closed).ifPresent(instances -> {
+                if (listener instanceof RankingListener follower) {
+                    follower.ranking(current);
+                }
+                listener.changed(instances);
+            });
         } finally {
             failure.filter(each -> !closed).ifPresent(listener::failed);
         }
@@ -279,6 +312,19 @@ public final class InstanceWatch implements AutoCloseable {
     public Optional<List<Instance>> instances() {
         synchronized (guard) {
             return guard.effective(nanos.getAsLong());
+        }
+    }
+
+    /**
+     * Returns the backups of {@link #instances}, which has none of them.
+     *
+     * @hidden
+     */
+    @Internal
+    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
+    public Ranking ranking() {
+        synchronized (guard) {
+            return ranking;
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.client.Ranking;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticCopy;
@@ -131,6 +132,11 @@ final class RegistryFeed implements HostFeed {
         }
 
         @Override
+        public void ranking(Ranking ranking) {
+            receiver.ranking(ranking);
+        }
+
+        @Override
         public void withdrawn(Set<InstanceId> ids) {
             receiver.withdrawn(ids);
         }
@@ -186,7 +192,8 @@ final class RegistryFeed implements HostFeed {
     private Watch inferred(CopySource from, Sink sink) {
         // A copy falls back on the cache by itself.
         WatchListener<SemanticAnswer> listener = semanticListener(sink, CompletableFuture::new);
-        return Watches.raw(registry).watch(from.copy(), from.query(), from.gracePeriod(), listener, sink::withdrawn);
+        return Watches.raw(registry)
+                .watch(from.copy(), from.query(), from.gracePeriod(), listener, sink::ranking, sink::withdrawn);
     }
 
     private WatchListener<SemanticAnswer> semanticListener(
@@ -264,6 +271,7 @@ final class RegistryFeed implements HostFeed {
                     log.debug("cannot watch the hosts of {}: {}", target, error.getMessage());
                 }
                 if (received && error instanceof NotFound) {
+                    sink.ranking(Ranking.NONE);
                     sink.listed(List.of(), true); // the namespace has been deleted, and its instances with it
                 }
                 sink.unavailable(error);

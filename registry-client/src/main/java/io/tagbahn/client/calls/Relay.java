@@ -2,6 +2,7 @@
 package io.tagbahn.client.calls;
 
 import io.tagbahn.annotation.Internal;
+import io.tagbahn.client.Ranking;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.concurrent.Scheduler;
@@ -88,7 +89,7 @@ public final class Relay implements AutoCloseable {
         return new GuardedCall<>(caller.context(), Idempotency.IDEMPOTENT, timeout, call, call.loop(), false).start();
     }
 
-    /** Returns the number of hosts that take calls. */
+    /** Returns the number of hosts that take calls, without the backups. */
     public int hostCount() {
         return caller.context().roster().hosts().all().size();
     }
@@ -145,6 +146,11 @@ public final class Relay implements AutoCloseable {
                     Map<InstanceId, Integer> before = preferred;
                     preferred = HostRoster.preferredById(instances);
                     return !preferred.equals(before);
+                }
+
+                @Override
+                public void ranking(Ranking ranking) {
+                    sink.ranking(ranking.filter(Feed.this::isUsable));
                 }
 
                 @Override

@@ -57,8 +57,8 @@ final class TrackedHost {
     @GuardedBy("this")
     private long latencySumNanos;
 
-    /** Accessed only by the roster. */
-    private boolean ejected;
+    /** Written only by the pool. */
+    private volatile boolean ejected;
 
     private long ejectedUntilNanos;
     private int ejections;
@@ -290,7 +290,7 @@ final class TrackedHost {
         }
     }
 
-    // ------------------------------------------------------------ outlier ejection, used by the roster
+    // ------------------------------------------------------------ outlier ejection, used by the pool
 
     /** Returns the statistics since the last call of this method and resets them. */
     synchronized OutlierDetector.Stats takeStats() {

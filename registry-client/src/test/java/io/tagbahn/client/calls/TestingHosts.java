@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.client.Ranking;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -49,6 +50,10 @@ final class TestingHosts implements HostFeed {
 
     void list(Collection<Instance> instances, boolean complete) {
         sinks.forEach(sink -> sink.listed(instances, complete));
+    }
+
+    void rank(Ranking ranking) {
+        sinks.forEach(sink -> sink.ranking(ranking));
     }
 
     void unreachable() {

@@ -54,7 +54,8 @@ public class HostChoiceMicro {
 
     @Benchmark
     public Object chooseHost() {
-        HostPicker.Chosen chosen = choice.choose(roster.hosts(), List.of()).orElseThrow();
+        HostPicker.Chosen chosen =
+                choice.choose(roster.hosts(), List.of(), Failover.NONE).orElseThrow();
         long now = System.nanoTime();
         chosen.host().settle(chosen.permit(), TrackedHost.Outcome.ANSWER, now - 1_000_000, now, false);
         return chosen;

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import io.tagbahn.client.Ranking;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticCopy;
+import io.tagbahn.client.SemanticMatch;
 import io.tagbahn.client.internal.cache.DiscoveryCache;
 import io.tagbahn.client.internal.inference.QueryReports.Selected;
 import io.tagbahn.client.internal.transport.CoalescingTask;
@@ -14,8 +16,10 @@ import io.tagbahn.client.internal.watches.WatchDelivery;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.semantics.HostQuery;
+import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -36,7 +40,7 @@ public final class LiveQuery {
     private static final Logger log = LoggerFactory.getLogger(LiveQuery.class);
 
     /** @param rejected former hosts that are still registered but no longer match, and so get no grace period */
-    public record Update(SemanticAnswer answer, Set<InstanceId> rejected) {}
+    public record Update(SemanticAnswer answer, Ranking ranking, Set<InstanceId> rejected) {}
 
     /** @param gracePeriod how long the follower retains hosts after an empty result or an outage */
     public record Follower(WatchDelivery<Update> delivery, Duration gracePeriod) {}
@@ -54,9 +58,13 @@ public final class LiveQuery {
     private final HostQuery query;
     private final RegistryCopy data;
     private final QueryReports reports;
-    private final FollowedResult<SemanticAnswer> followed;
+    private final Result selection;
+
+    /** For a selector with a limit: the selected hosts and their backups, as {@link RankedAnswers} writes them. */
+    private final Optional<Result> ranked;
+
     private final DiscoveryCache outages;
-    private final RetainedHosts retained;
+
     private final CoalescingTask refreshTask;
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
     private volatile State state = State.LOADING;
@@ -69,8 +77,6 @@ public final class LiveQuery {
 
     /** When the query last failed, which starts a grace period in its followers. */
     private OptionalLong failedNanos = OptionalLong.empty();
-
-    private Set<InstanceId> rejected = Set.of();
 
     /** The callers that follow the result, and whether each has received the current one. */
     private final Map<Follower, Boolean> followers = new ConcurrentHashMap<>();
@@ -89,9 +95,11 @@ public final class LiveQuery {
         this.data = data;
         this.reports = reports;
         this.refreshTask = new CoalescingTask(thread, runtime.timer(), this::refresh);
-        this.followed = new FollowedResult<>(runtime, lookup, outages, refreshTask::request);
         this.outages = outages;
-        this.retained = new RetainedHosts(runtime, query, data, thread, refreshTask::request);
+        this.selection = new Result(lookup, thread);
+        this.ranked = ProviderLimit.appliesTo(query)
+                ? Optional.of(new Result(RankedAnswers.keyBeside(lookup), thread))
+                : Optional.empty();
         this.usedNanos = runtime.nanos().getAsLong();
     }
 
@@ -101,7 +109,11 @@ public final class LiveQuery {
 
     /** Returns the number of tags in the result. */
     public int size() {
-        return followed.result().map(answer -> answer.matches().size()).orElse(0);
+        return selection
+                .followed
+                .result()
+                .map(answer -> answer.matches().size())
+                .orElse(0);
     }
 
     /** Returns when the result was last read. */
@@ -118,7 +130,7 @@ public final class LiveQuery {
     public Optional<SemanticAnswer> answer(Optional<InvalidArgument> reasoningFailure) {
         usedNanos = runtime.nanos().getAsLong();
         Lag known = lag; // read first, so that an old result never loses its marks
-        Optional<SemanticAnswer> answer = state == State.SERVING ? followed.result() : Optional.empty();
+        Optional<SemanticAnswer> answer = state == State.SERVING ? selection.followed.result() : Optional.empty();
         if (answer.isPresent() && answer.get().freshness().stale()) {
             runtime.calls().counters().servedStale(answer.get().freshness().age());
         }
@@ -163,7 +175,10 @@ public final class LiveQuery {
             log.debug("cannot update the result of a semantic query", e);
             Selected.after(e).ifPresent(this::report);
             failedNanos = OptionalLong.of(runtime.nanos().getAsLong());
-            state = followed.failed(Failures.of(e)) && followed.isStale() ? State.SERVING : State.FAILED;
+            ranked.ifPresent(result -> result.followed.failed(Failures.of(e)));
+            state = selection.followed.failed(Failures.of(e)) && selection.followed.isStale()
+                    ? State.SERVING
+                    : State.FAILED;
             followers.replaceAll((follower, isCurrent) -> {
                 follower.delivery()
                         .deliver(state == State.SERVING ? update() : Optional.empty(), Optional.of(Failures.of(e)));
@@ -186,10 +201,9 @@ public final class LiveQuery {
     }
 
     private void publish(SemanticAnswer candidates) {
-        SemanticAnswer answer = ProviderLimit.apply(query, candidates);
-        Set<InstanceId> rejectedBefore = rejected;
-        rejected = findRejected(answer, candidates);
-        boolean hasChanged = followed.answered(answer, rejected) || !rejectedBefore.containsAll(rejected);
+        boolean hasNewRanking = ranked.isPresent()
+                && ranked.get().update(RankedAnswers.of((SparqlSelector) query, candidates), candidates);
+        boolean hasChanged = selection.update(ProviderLimit.apply(query, candidates), candidates) || hasNewRanking;
         state = State.SERVING;
         followers.replaceAll((follower, isCurrent) -> {
             if (hasChanged || !isCurrent) {
@@ -200,29 +214,58 @@ public final class LiveQuery {
     }
 
     private Optional<Update> update() {
-        return followed.result().map(answer -> new Update(answer, rejected));
+        return selection.followed.result().map(answer -> new Update(answer, ranking(answer), selection.rejected));
     }
 
-    /** Returns the rejected hosts. Their records are read only while the result or a follower may be retaining them. */
-    private Set<InstanceId> findRejected(SemanticAnswer fresh, SemanticAnswer candidates) {
-        boolean isRecovering = outages.isInGracePeriod() || fresh.mayBeIncomplete();
-        Duration gracePeriod = followers.keySet().stream()
-                .map(Follower::gracePeriod)
-                .reduce(runtime.config().kept().refillTime(), BinaryOperator.maxBy(Comparator.naturalOrder()));
-        boolean followsFailure = failedNanos.isPresent()
-                && runtime.nanos().getAsLong() - failedNanos.getAsLong() < gracePeriod.toNanos();
-        if (isRecovering
-                || (hasFollowers() && (followsFailure || fresh.matches().isEmpty()))) {
-            followed.result().ifPresent(earlier -> retained.retain(earlier, gracePeriod));
-        } else {
-            retained.clear();
+    private Ranking ranking(SemanticAnswer answer) {
+        if (ranked.isEmpty()) {
+            return Ranking.NONE;
         }
-        return retained.update(fresh, candidates, isRecovering);
+        List<SemanticMatch> matches =
+                ranked.get().followed.result().map(SemanticAnswer::matches).orElse(List.of());
+        return RankedAnswers.toRanking(((SparqlSelector) query).limit(), matches, answer);
     }
 
     public void close() {
-        retained.close();
+        selection.retained.close();
+        ranked.ifPresent(result -> result.retained.close());
         refreshTask.end();
         loaded.complete(null);
+    }
+
+    /** A result that keeps the hosts that the registry may merely have lost. */
+    private final class Result {
+        final FollowedResult<SemanticAnswer> followed;
+        final RetainedHosts retained;
+        Set<InstanceId> rejected = Set.of();
+
+        Result(LookupQuery.Semantic key, OwnerThread thread) {
+            this.followed = new FollowedResult<>(runtime, key, outages, refreshTask::request);
+            this.retained = new RetainedHosts(runtime, query, data, thread, refreshTask::request);
+        }
+
+        /** Applies a fresh answer, and returns whether the followers need to hear of it. */
+        boolean update(SemanticAnswer fresh, SemanticAnswer candidates) {
+            Set<InstanceId> rejectedBefore = rejected;
+            rejected = findRejected(fresh, candidates);
+            return followed.answered(fresh, rejected) || !rejectedBefore.containsAll(rejected);
+        }
+
+        /** Returns the rejected hosts. Their records are read only while the result or a follower may be retaining them. */
+        private Set<InstanceId> findRejected(SemanticAnswer fresh, SemanticAnswer candidates) {
+            boolean isRecovering = outages.isInGracePeriod() || fresh.mayBeIncomplete();
+            Duration gracePeriod = followers.keySet().stream()
+                    .map(Follower::gracePeriod)
+                    .reduce(runtime.config().kept().refillTime(), BinaryOperator.maxBy(Comparator.naturalOrder()));
+            boolean followsFailure = failedNanos.isPresent()
+                    && runtime.nanos().getAsLong() - failedNanos.getAsLong() < gracePeriod.toNanos();
+            if (isRecovering
+                    || (hasFollowers() && (followsFailure || fresh.matches().isEmpty()))) {
+                followed.result().ifPresent(earlier -> retained.retain(earlier, gracePeriod));
+            } else {
+                retained.clear();
+            }
+            return retained.update(fresh, candidates, isRecovering);
+        }
     }
 }
