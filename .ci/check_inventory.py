@@ -20,7 +20,9 @@ def has_licence_text(home: Path, licences: str, group: str, name: str, version: 
 
 
 def main(home: Path) -> None:
-    shipped = {jar.stem for jar in home.glob("lib/*.jar") if not jar.name.startswith("tagbahn")}
+    jars = [jar.stem for jar in home.glob("lib/*.jar") if not jar.name.startswith("tagbahn")]
+    # The jars of a native library, one for each platform, share their coordinates and their licence.
+    shipped = {re.sub(r"-(linux|osx|windows)-\w+$", "", jar) for jar in jars}
     components = json.loads((home / "sbom.cdx.json").read_text("utf-8"))["components"]
     licensed = re.findall(r"(.*) \(([\w.-]+):([\w.-]+):([\w.-]+) - ", (home / "THIRD-PARTY.txt").read_text("utf-8"))
     lists = {
@@ -33,7 +35,7 @@ def main(home: Path) -> None:
     lacking = [library[2] for library in licensed if not has_licence_text(home, *library)]
     if lacking:
         sys.exit(f"The licence texts of {lacking} are missing. Add them to the execution licence-texts in cli/pom.xml.")
-    print(f"The licences and the bill of materials cover all {len(shipped)} third-party jars.")
+    print(f"The licences and the bill of materials cover all {len(jars)} third-party jars.")
 
 
 if __name__ == "__main__":

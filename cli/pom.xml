@@ -55,6 +55,12 @@
       <artifactId>slf4j-jdk14</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- Only the distribution has BoringSSL, so that no library brings native code into an application. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>dnsjava</groupId>
       <artifactId>dnsjava</artifactId>
@@ -139,7 +145,23 @@
             </goals>
             <configuration>
               <target>
-                <delete dir="${project.build.directory}/tagbahn" includes="lib/*,share/clients/*" quiet="true"/>
+                <delete dir="${project.build.directory}/tagbahn" includes="lib/*,native/*,share/clients/*" quiet="true"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- BoringSSL for Linux, unpacked; see bin/tagbahn. -->
+            <id>native-libraries</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <copy todir="${project.build.directory}/native" flatten="true" overwrite="true">
+                  <javaresource name="META-INF/native/libnetty_tcnative_linux_x86_64.so" classpathref="maven.runtime.classpath"/>
+                  <javaresource name="META-INF/native/libnetty_tcnative_linux_aarch_64.so" classpathref="maven.runtime.classpath"/>
+                </copy>
               </target>
             </configuration>
           </execution>

@@ -24,6 +24,11 @@
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>
+      <directory>${project.build.directory}/native</directory>
+      <outputDirectory>native</outputDirectory>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <fileSet>
       <!-- Class archives go here; see bin/tagbahn. -->
       <directory>src/main/dist</directory>
       <outputDirectory>cache</outputDirectory>

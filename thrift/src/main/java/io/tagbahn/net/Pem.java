@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Set;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -155,13 +154,18 @@ public final class Pem {
     /** Returns key managers that present the given certificate chain. */
     public static KeyManager[] keyManagers(PrivateKey key, List<X509Certificate> chain)
             throws GeneralSecurityException, IOException {
+        return keyManagerFactory(key, chain).getKeyManagers();
+    }
+
+    static KeyManagerFactory keyManagerFactory(PrivateKey key, List<X509Certificate> chain)
+            throws GeneralSecurityException, IOException {
         // A PKCS #12 store refuses a chain that has more than one path.
         KeyStore own = KeyStore.getInstance("JKS");
         own.load(null, NO_PASSWORD);
         own.setKeyEntry("node", key, NO_PASSWORD, chain.toArray(Certificate[]::new));
         KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         keys.init(own, NO_PASSWORD);
-        return keys.getKeyManagers();
+        return keys;
     }
 
     /** Returns trust managers that trust only the given certificate authorities. */
@@ -175,13 +179,5 @@ public final class Pem {
         TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(trusted);
         return trust.getTrustManagers();
-    }
-
-    /**
-     * Minimizes the session caches. Sessions are not resumed, so each connection is checked against the current keys.
-     */
-    public static void forgetSessions(SSLContext context) {
-        context.getClientSessionContext().setSessionCacheSize(1);
-        context.getServerSessionContext().setSessionCacheSize(1);
     }
 }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
 
 /**
  * A private key, its certificate (the leaf) and the other certificates of its file, which may be in any order. Immutable.
@@ -172,6 +173,10 @@ public final class TlsIdentity {
 
     public KeyManager[] keyManagers() throws GeneralSecurityException, IOException {
         return Pem.keyManagers(key, chain());
+    }
+
+    KeyManagerFactory keyManagerFactory() throws GeneralSecurityException, IOException {
+        return Pem.keyManagerFactory(key, chain());
     }
 
     public Instant expiresAt() {

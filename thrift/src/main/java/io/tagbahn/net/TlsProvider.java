@@ -24,6 +24,9 @@ public interface TlsProvider {
      */
     String admit(SSLSession session) throws SSLException;
 
+    /** Learns, on an event loop, that the handshake of a Thrift connection has failed. */
+    default void handshakeFailed(Throwable failure) {}
+
     /**
      * Returns the Thrift methods that a peer may call although {@link #admit} has refused it. If there are none, the server closes the
      * connection.

@@ -5,7 +5,9 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
+import io.tagbahn.net.BoringSsl;
 import io.tagbahn.net.TlsProvider;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
@@ -14,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates TLS handlers for clients and servers, and classifies their failures. */
 final class Handshakes {
+
+    private static final String ALERT = "Received fatal alert";
 
     private Handshakes() {}
 
@@ -26,6 +30,11 @@ final class Handshakes {
     static SslHandler handler(TlsProvider tls, Duration longest) {
         SslHandler handler = new SslHandler(tls.newEngine());
         handler.setHandshakeTimeoutMillis(longest.toMillis());
+        var unused = handler.handshakeFuture().addListener(handshake -> {
+            if (!handshake.isSuccess()) {
+                tls.handshakeFailed(handshake.cause());
+            }
+        });
         return handler;
     }
 
@@ -47,16 +56,24 @@ final class Handshakes {
         return (failure instanceof SSLHandshakeException && !(failure instanceof SslHandshakeTimeoutException))
                 || failure instanceof SSLPeerUnverifiedException
                 // In TLS 1.3, the server's verdict arrives after the handshake, and ends a call that is in flight.
-                || String.valueOf(failure.getMessage()).contains("Received fatal alert");
+                || message(failure).contains(ALERT);
     }
 
     /** Describes a failure for the log, without the sender's bytes, which Netty includes without limit. */
     static String describe(SSLException failure) {
-        if (String.valueOf(failure.getMessage()).contains("PKIX path building failed")) {
+        if (message(failure).contains("PKIX path building failed")) {
             return "the peer's certificate is not signed by a trusted CA";
         }
         return failure instanceof NotSslRecordException
                 ? "received plaintext on a connection that requires TLS"
-                : String.valueOf(failure.getMessage());
+                : message(failure);
+    }
+
+    /** Returns a failure's message in the words of the JDK, even if it comes from BoringSSL. */
+    private static String message(Throwable failure) {
+        Throwable source = failure.getCause() instanceof CertificateException refused ? refused : failure;
+        return BoringSsl.receivedAlert(failure)
+                .map(alert -> ALERT + ": " + alert)
+                .orElse(String.valueOf(source.getMessage()));
     }
 }

@@ -6,17 +6,15 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.handler.ssl.SslHandler;
 import io.tagbahn.net.EventLoops;
+import io.tagbahn.net.MemoryHandshake;
 import io.tagbahn.net.ThrowawayTls;
 import io.tagbahn.rpc.codec.BufferProtocol;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import org.apache.thrift.TBase;
 import org.apache.thrift.TException;
@@ -83,26 +81,6 @@ public final class RpcWarmUp {
         connecting.setSSLParameters(parameters);
         SSLEngine accepting = context.createSSLEngine();
         accepting.setUseClientMode(false);
-        SslHandler handler = new SslHandler(connecting);
-        EmbeddedChannel client = new EmbeddedChannel(handler);
-        EmbeddedChannel server = new EmbeddedChannel(new SslHandler(accepting));
-        try {
-            while (!client.outboundMessages().isEmpty()) {
-                deliver(client, server);
-                deliver(server, client);
-            }
-            if (!handler.handshakeFuture().isSuccess()) {
-                throw new SSLException("the handshake did not finish");
-            }
-        } finally {
-            client.finishAndReleaseAll();
-            server.finishAndReleaseAll();
-        }
-    }
-
-    private static void deliver(EmbeddedChannel from, EmbeddedChannel to) {
-        for (Object bytes = from.readOutbound(); bytes != null; bytes = from.readOutbound()) {
-            to.writeInbound(bytes);
-        }
+        MemoryHandshake.complete(connecting, accepting);
     }
 }

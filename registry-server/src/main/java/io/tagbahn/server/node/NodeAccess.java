@@ -210,6 +210,7 @@ final class NodeAccess implements AutoCloseable {
     @Override
     public void close() {
         tlsWatch.close();
+        tls.ifPresent(ReloadingTls::close);
         files.close();
     }
 }

@@ -53,7 +53,7 @@ public final class ClusterKeys implements AutoCloseable {
         this.keys = new ReloadedFiles<>(
                 "the cluster keys",
                 NodeKeys.FILES.stream().map(directory::resolve).toList(),
-                this::read,
+                current -> NodeKeys.read(directory, cluster, node, current),
                 log::warn);
         logLoaded("loaded");
         this.watch = new ScheduledThreadPoolExecutor(1, Threads.daemon("keys-watch"));
@@ -74,7 +74,9 @@ public final class ClusterKeys implements AutoCloseable {
 
     /** Reloads the keys if their files have changed. Thread-safe. */
     synchronized void refresh() {
+        NodeKeys previous = keys.current();
         if (keys.refresh()) {
+            previous.releaseBoringSsl();
             reloads.increment();
             logLoaded("reloaded");
         }
@@ -100,25 +102,18 @@ public final class ClusterKeys implements AutoCloseable {
         }
     }
 
-    private NodeKeys read(Optional<NodeKeys> current) throws BadKeys {
-        NodeKeys renewed = NodeKeys.read(directory, cluster, node);
-        if (current.isPresent()) {
-            current.get().checkRenewal(renewed);
-        }
-        return renewed;
-    }
-
     private void logLoaded(String action) {
         NodeKeys current = keys.current();
         log.info(
-                "node {} {} the keys in {}: certificate {} valid until {}, {} gossip key(s), primary key {}",
+                "node {} {} the keys in {}: certificate {} valid until {}, {} gossip key(s), primary key {}; TLS uses {}",
                 node,
                 action,
                 directory,
                 current.name(),
                 expiresAt(),
                 current.packets().size(),
-                fingerprint(current.packets().get(0)));
+                fingerprint(current.packets().get(0)),
+                current.accepting().implementation());
     }
 
     /** Returns a short hash that identifies a key without revealing it. */
@@ -143,7 +138,7 @@ public final class ClusterKeys implements AutoCloseable {
 
     /** Returns the server side of TLS between nodes. */
     public TlsProvider accepting() {
-        return new PeerTls(() -> keys.current().context(), false, cluster, Optional.empty());
+        return new PeerTls(keys::current, false, cluster, Optional.empty());
     }
 
     /**
@@ -152,7 +147,7 @@ public final class ClusterKeys implements AutoCloseable {
      * @param expected id of the node to connect to, if known
      */
     public TlsProvider connecting(Optional<String> expected) {
-        return new PeerTls(() -> keys.current().context(), true, cluster, expected);
+        return new PeerTls(keys::current, true, cluster, expected);
     }
 
     /** Returns the client side of TLS for asking a seed's public port for its gossip address. */
@@ -186,5 +181,6 @@ public final class ClusterKeys implements AutoCloseable {
     @Override
     public void close() {
         watch.shutdownNow();
+        keys.current().releaseBoringSsl();
     }
 }

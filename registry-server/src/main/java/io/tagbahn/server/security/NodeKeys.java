@@ -3,6 +3,7 @@ package io.tagbahn.server.security;
 
 import io.tagbahn.net.BadPem;
 import io.tagbahn.net.Pem;
+import io.tagbahn.net.TlsContext;
 import io.tagbahn.net.TlsIdentity;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.Line;
@@ -10,7 +11,6 @@ import io.tagbahn.text.TextFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,9 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
@@ -31,7 +29,8 @@ import javax.net.ssl.X509TrustManager;
  * @param name the identity in the node's certificate
  * @param identity the node's key and certificates
  * @param trust verifies the certificates of other nodes
- * @param context the TLS context for both client and server side
+ * @param accepting the TLS context of the member port
+ * @param connecting the TLS context for the member ports of other nodes
  * @param seeking the TLS context for a seed's public port
  */
 record NodeKeys(
@@ -39,7 +38,8 @@ record NodeKeys(
         CertifiedName name,
         TlsIdentity identity,
         X509TrustManager trust,
-        SSLContext context,
+        TlsContext accepting,
+        TlsContext connecting,
         SSLContext seeking) {
 
     static final String PACKET_KEYS = "gossip.keys";
@@ -70,25 +70,29 @@ record NodeKeys(
      * @throws BadKeys if a file is missing or corrupt, or the certificate is not for this node
      */
     static NodeKeys read(Path directory, String cluster, String node) throws BadKeys {
+        return read(directory, cluster, node, Optional.empty());
+    }
+
+    /** Loads a key directory whose certificate must be fit to replace that of the current keys. */
+    static NodeKeys read(Path directory, String cluster, String node, Optional<NodeKeys> current) throws BadKeys {
         try {
-            return readAll(directory, cluster, node);
+            return readAll(directory, cluster, node, current);
         } catch (BadPem e) {
             throw new BadKeys(e);
         }
     }
 
-    /** Checks that keys from the same directory may replace these. */
-    void checkRenewal(NodeKeys renewed) throws BadKeys {
-        try {
-            renewed.identity().checkMayReplace(Optional.of(identity));
-        } catch (BadPem e) {
-            throw new BadKeys(e);
-        }
+    /** Releases BoringSSL on both sides, and returns whether it was in use. */
+    boolean releaseBoringSsl() {
+        boolean wasAccepting = accepting.releaseBoringSsl();
+        return connecting.releaseBoringSsl() || wasAccepting;
     }
 
-    private static NodeKeys readAll(Path directory, String cluster, String node) throws BadKeys, BadPem {
+    private static NodeKeys readAll(Path directory, String cluster, String node, Optional<NodeKeys> current)
+            throws BadKeys, BadPem {
         Path file = directory.resolve(CERTIFICATE);
         TlsIdentity own = TlsIdentity.readValid(file, directory.resolve(PRIVATE_KEY), Instant.now(), REMEDY);
+        own.checkMayReplace(current.map(NodeKeys::identity));
         CertifiedName name = CertifiedName.in(own.leaf())
                 .orElseThrow(() -> new BadKeys(
                         file, "the certificate does not identify a node: it has no URI tagbahn:CLUSTER/NODE"));
@@ -100,12 +104,17 @@ record NodeKeys(
         }
         List<SecretKey> packets = packetKeys(directory.resolve(PACKET_KEYS));
         try {
-            TrustManager[] trust = Pem.trustManagers(Pem.certificates(directory.resolve(AUTHORITIES), REMEDY));
-            KeyManager[] identity = own.keyManagers();
-            SSLContext context = SSLContext.getInstance("TLSv1.3");
-            context.init(identity, trust, new SecureRandom());
-            Pem.forgetSessions(context);
-            return new NodeKeys(packets, name, own, (X509TrustManager) trust[0], context, SeedTls.context(identity));
+            X509TrustManager trust =
+                    (X509TrustManager) Pem.trustManagers(Pem.certificates(directory.resolve(AUTHORITIES), REMEDY))[0];
+            SSLContext seeking = SeedTls.context(own.keyManagers());
+            return new NodeKeys(
+                    packets,
+                    name,
+                    own,
+                    trust,
+                    TlsContext.acceptingMembers(own, trust),
+                    TlsContext.connectingToMembers(own, trust),
+                    seeking);
         } catch (GeneralSecurityException | IOException e) {
             throw new BadKeys(directory, e);
         }

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.security;
 
+import io.tagbahn.net.BoringSsl;
 import io.tagbahn.net.TlsProvider;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Mutual TLS 1.3 between nodes, with certificates issued by the cluster's CA.
@@ -24,10 +25,9 @@ import javax.net.ssl.SSLSession;
  */
 final class PeerTls implements TlsProvider {
 
-    private static final String[] PROTOCOLS = {"TLSv1.3"};
-    private static final String[] SUITES = {"TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384"};
+    private static final Logger log = LoggerFactory.getLogger(PeerTls.class);
 
-    private final Supplier<SSLContext> context;
+    private final Supplier<NodeKeys> keys;
     private final boolean client;
     private final String cluster;
     private final Optional<String> expected;
@@ -37,8 +37,8 @@ final class PeerTls implements TlsProvider {
      *
      * @param expected id of the remote node, if known
      */
-    PeerTls(Supplier<SSLContext> context, boolean client, String cluster, Optional<String> expected) {
-        this.context = context;
+    PeerTls(Supplier<NodeKeys> keys, boolean client, String cluster, Optional<String> expected) {
+        this.keys = keys;
         this.client = client;
         this.cluster = cluster;
         this.expected = expected;
@@ -46,12 +46,17 @@ final class PeerTls implements TlsProvider {
 
     @Override
     public SSLEngine newEngine() {
-        SSLEngine engine = context.get().createSSLEngine();
-        SSLParameters parameters = new SSLParameters(SUITES, PROTOCOLS);
-        parameters.setNeedClientAuth(!client);
-        engine.setSSLParameters(parameters);
-        engine.setUseClientMode(client);
-        return engine;
+        return (client ? keys.get().connecting() : keys.get().accepting()).newEngine();
+    }
+
+    /** The other node may have a type of key that only the JDK can verify. Nodes retry their connections, so one failure does no harm. */
+    @Override
+    public void handshakeFailed(Throwable failure) {
+        if (BoringSsl.mayBeIncompatible(failure) && keys.get().releaseBoringSsl()) {
+            log.info(
+                    "TLS between nodes uses the JDK until the keys are reloaded, because BoringSSL may not support another node's key: {}",
+                    failure.getMessage());
+        }
     }
 
     @Override

@@ -4,12 +4,12 @@ package io.tagbahn.server.security;
 import io.tagbahn.net.BadPem;
 import io.tagbahn.net.Pem;
 import io.tagbahn.net.ReloadedFiles;
+import io.tagbahn.net.TlsContext;
 import io.tagbahn.net.TlsIdentity;
 import io.tagbahn.net.TlsProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -19,14 +19,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
-import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,10 +34,9 @@ import org.slf4j.LoggerFactory;
  * <p>{@link #refresh()} checks the files for changes. A new certificate applies to new connections. See {@link ReloadedFiles} for
  * what happens if the files are unusable.
  */
-public final class ReloadingTls implements TlsProvider {
+public final class ReloadingTls implements TlsProvider, AutoCloseable {
 
     private static final Duration EXPIRY_NOTICE = Duration.ofDays(14);
-    private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
     private static final String REMEDY = "check the settings tls.cert, tls.key and tls.client-ca";
 
     private static final Set<String> JOIN_METHODS = Set.of("memberAddress", "isNewNode");
@@ -52,7 +48,7 @@ public final class ReloadingTls implements TlsProvider {
     private final ReloadedFiles<Loaded> loaded;
     private Instant expiryWarnedAt = Instant.MIN;
 
-    private record Loaded(SSLContext context, SSLContext seeking, TlsIdentity identity, ClientTrust trust) {}
+    private record Loaded(TlsContext context, SSLContext seeking, TlsIdentity identity, ClientTrust trust) {}
 
     private ReloadingTls(TlsFiles files, Optional<ClusterKeys> keys, InstantSource clock) throws BadKeys {
         this.files = files;
@@ -89,11 +85,11 @@ public final class ReloadingTls implements TlsProvider {
                     ? Pem.certificates(files.clientAuthorities().get(), REMEDY)
                     : identity.chain(); // unused: clients are not asked for a certificate
             ClientTrust trust = new ClientTrust((X509TrustManager) Pem.trustManagers(authorities)[0], keys);
-            SSLContext context = SSLContext.getInstance("TLS");
-            KeyManager[] own = identity.keyManagers();
-            context.init(own, new TrustManager[] {trust}, new SecureRandom());
-            Pem.forgetSessions(context);
-            return new Loaded(context, SeedTls.context(own), identity, trust);
+            SSLContext seeking = SeedTls.context(identity.keyManagers());
+            TlsContext context = files.clientAuthorities().isPresent()
+                    ? TlsContext.verifyingClients(identity, trust)
+                    : TlsContext.acceptingClients(identity, List.of());
+            return new Loaded(context, seeking, identity, trust);
         } catch (GeneralSecurityException | IOException e) {
             throw new BadKeys(file, e);
         }
@@ -101,7 +97,9 @@ public final class ReloadingTls implements TlsProvider {
 
     /** Reloads the files if they have changed. Call every few seconds, but not on an event loop. */
     public synchronized void refresh() {
+        Loaded previous = loaded.current();
         if (loaded.refresh()) {
+            previous.context().releaseBoringSsl();
             logLoaded("reloaded");
         }
         warnOfExpiry();
@@ -128,11 +126,12 @@ public final class ReloadingTls implements TlsProvider {
     private void logLoaded(String action) {
         X509Certificate certificate = identity().leaf();
         log.info(
-                "{} the TLS certificate of {} from {}, valid until {}",
+                "{} the TLS certificate of {} from {}, valid until {}; TLS uses {}",
                 action,
                 certificate.getSubjectX500Principal(),
                 files.certificate(),
-                expiresAt());
+                expiresAt(),
+                loaded.current().context().implementation());
     }
 
     /** Returns when the current certificate or one of its issuers expires. */
@@ -147,14 +146,7 @@ public final class ReloadingTls implements TlsProvider {
     /** Creates the engine for a new client connection with the current certificate. Cheap enough for an event loop. */
     @Override
     public SSLEngine newEngine() {
-        SSLEngine engine = loaded.current().context().createSSLEngine();
-        engine.setUseClientMode(false);
-        SSLParameters parameters = engine.getSSLParameters();
-        parameters.setProtocols(PROTOCOLS);
-        parameters.setNeedClientAuth(files.clientAuthorities().isPresent());
-        parameters.setUseCipherSuitesOrder(true);
-        engine.setSSLParameters(parameters);
-        return engine;
+        return loaded.current().context().newEngine();
     }
 
     /** Returns the subject of the client's certificate, or an empty string if client certificates are not required. */
@@ -191,5 +183,10 @@ public final class ReloadingTls implements TlsProvider {
     /** Returns the client side of TLS for asking a seed's public port for its gossip address. */
     public TlsProvider seeking() {
         return SeedTls.of(() -> loaded.current().seeking());
+    }
+
+    @Override
+    public void close() {
+        loaded.current().context().releaseBoringSsl();
     }
 }

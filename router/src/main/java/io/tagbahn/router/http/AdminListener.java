@@ -53,6 +53,7 @@ public final class AdminListener implements Listener {
         this.runtime = new HttpRuntime(
                 1,
                 new ClientLimits(CONNECTIONS_MAX, usual.headerTimeout(), usual.stallTimeout(), usual.idleTimeout()),
+                /* usesTls= */ false,
                 nanos);
         HttpServer server = runtime.vertx().createHttpServer().requestHandler(this::respond);
         runtime.awaitBound(server.listen(bind.getPort(), bind.getAddress().getHostAddress()), bind, NAME);

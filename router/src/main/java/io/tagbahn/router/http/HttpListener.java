@@ -44,13 +44,13 @@ public final class HttpListener implements Listener {
     private HttpListener(Dispatcher dispatcher, HttpConfig config) {
         this.name = config.name();
         this.tlsReloader = new TlsReloader(config.tls());
-        HttpServerOptions server = serverOptions(config, tlsReloader.current());
+        HttpServerOptions server = serverOptions(config, tlsReloader);
         HttpClientOptions client = Upstreams.options(tlsReloader.current());
         ProxyHeaders headers = new ProxyHeaders(config.trustForwarded());
         RouteTable routes = new RouteTable(dispatcher, config);
         routes.replace(List.of());
         this.routesFile = config.routes().map(file -> RoutesFile.watch(file, dispatcher, routes));
-        this.runtime = new HttpRuntime(config.threads(), config.limits(), dispatcher.nanos());
+        this.runtime = new HttpRuntime(config.threads(), config.limits(), server.isSsl(), dispatcher.nanos());
         Supplier<ProxyLoop> newLoop = () -> {
             ProxyLoop loop = new ProxyLoop(dispatcher, routes, headers, config.limits(), server, client);
             loops.add(loop);
@@ -72,7 +72,7 @@ public final class HttpListener implements Listener {
                 .tag("listener", name)
                 .register(dispatcher.meters());
         tlsReloader.registerMetrics(dispatcher.meters(), name);
-        tlsReloader.start(tls -> updateTls(config, tls));
+        tlsReloader.start(this::updateUpstreamTls);
         for (int i = 0; i < loops.size(); i++) {
             dispatcher.watchdog().watch(name + "-" + (i + 1), loops.get(i));
         }
@@ -84,10 +84,9 @@ public final class HttpListener implements Listener {
         routesFile.ifPresent(RoutesFile::reload);
     }
 
-    private void updateTls(HttpConfig config, ProxyTls.Loaded tls) {
-        HttpServerOptions server = serverOptions(config, tls);
+    private void updateUpstreamTls(ProxyTls.Loaded tls) {
         HttpClientOptions client = Upstreams.options(tls);
-        loops.forEach(loop -> loop.updateTls(server, client));
+        loops.forEach(loop -> loop.updateUpstreamTls(client));
     }
 
     /** Returns a factory that throws {@link InvalidArgument} if the routes file or a TLS file is invalid. */
@@ -95,7 +94,7 @@ public final class HttpListener implements Listener {
         return dispatcher -> new HttpListener(dispatcher, config);
     }
 
-    private static HttpServerOptions serverOptions(HttpConfig config, ProxyTls.Loaded tls) {
+    static HttpServerOptions serverOptions(HttpConfig config, TlsReloader tls) {
         HttpServerOptions options = new HttpServerOptions()
                 .setHost(config.address().getAddress().getHostAddress())
                 .setPort(config.address().getPort())
@@ -112,8 +111,14 @@ public final class HttpListener implements Listener {
                 // The instance negotiates WebSocket extensions.
                 .setPerFrameWebSocketCompressionSupported(false)
                 .setPerMessageWebSocketCompressionSupported(false);
-        tls.listener()
-                .ifPresent(identity -> options.setSsl(true).setUseAlpn(true).setKeyCertOptions(identity.options()));
+        // Vert.x insists on a key in its options, although the engines bring their own.
+        tls.current()
+                .listener()
+                .ifPresent(identity -> options.setSsl(true)
+                        .setUseAlpn(true)
+                        .setKeyCertOptions(identity.options())
+                        .setSslEngineOptions(new ListenerEngines(
+                                () -> tls.current().listenerContext().orElseThrow())));
         return options;
     }
 

@@ -5,7 +5,10 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.EventLoop;
 import io.tagbahn.net.Addresses;
+import io.tagbahn.net.HandshakeQueue;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -16,6 +19,8 @@ import io.vertx.core.impl.transports.TransportInternal;
 import io.vertx.core.net.TcpConfig;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,13 +39,14 @@ final class HttpRuntime implements AutoCloseable {
 
     private final Vertx vertx;
     private final AtomicInteger connections = new AtomicInteger();
+    private final Map<EventLoop, HandshakeQueue> handshakes = new ConcurrentHashMap<>();
 
-    HttpRuntime(int threads, ClientLimits limits, LongSupplier nanos) {
+    HttpRuntime(int threads, ClientLimits limits, boolean usesTls, LongSupplier nanos) {
         NioTransport guarded = new NioTransport() {
             @Override
             public void configure(TcpConfig config, boolean domainSocket, ServerBootstrap bootstrap) {
                 super.configure(config, domainSocket, bootstrap);
-                bootstrap.handler(new Acceptor(limits, nanos));
+                bootstrap.handler(new Acceptor(limits, usesTls, nanos));
             }
         };
         this.vertx = Vertx.builder()
@@ -59,10 +65,12 @@ final class HttpRuntime implements AutoCloseable {
 
     private final class Acceptor extends ChannelInboundHandlerAdapter {
         private final ClientLimits limits;
+        private final boolean usesTls;
         private final LongSupplier nanos;
 
-        Acceptor(ClientLimits limits, LongSupplier nanos) {
+        Acceptor(ClientLimits limits, boolean usesTls, LongSupplier nanos) {
             this.limits = limits;
+            this.usesTls = usesTls;
             this.nanos = nanos;
         }
 
@@ -77,7 +85,20 @@ final class HttpRuntime implements AutoCloseable {
             var unused = accepted.closeFuture().addListener(closed -> connections.decrementAndGet());
             ConnectionGuard guard = new ConnectionGuard(limits, nanos);
             accepted.pipeline().addFirst(guard, guard.halfClose);
+            if (usesTls) {
+                accepted.pipeline().addLast(new GateInitializer());
+            }
             context.fireChannelRead(accepted);
+        }
+
+        /** Queues the connection's handshake, once the connection has an event loop. */
+        private final class GateInitializer extends ChannelInitializer<Channel> {
+            @Override
+            protected void initChannel(Channel channel) {
+                HandshakeQueue queue = handshakes.computeIfAbsent(
+                        channel.eventLoop(), loop -> new HandshakeQueue(loop, nanos, waitedNanos -> {}));
+                channel.pipeline().addLast(queue.newGate(HandshakeQueue.Peer.CLIENT));
+            }
         }
     }
 

@@ -94,12 +94,10 @@ final class ProxyLoop extends VerticleBase implements Scheduler {
         return started().scheduler().after(delay, () -> ((ContextInternal) context).dispatch(task));
     }
 
-    /** Applies the certificates of these options to new connections. */
-    void updateTls(HttpServerOptions server, HttpClientOptions client) {
-        Future<?> listener = server.isSsl()
-                ? started().server().updateSSLOptions(server.getSslOptions(), true)
-                : Future.succeededFuture();
-        Future.all(listener, upstreams().updateTls(client.getSslOptions()))
+    /** Applies the certificates of these options to new connections to instances. */
+    void updateUpstreamTls(HttpClientOptions client) {
+        upstreams()
+                .updateTls(client.getSslOptions())
                 .onFailure(error -> log.warn("cannot apply the TLS files: {}", Causes.describe(error)));
     }
 

@@ -4,6 +4,7 @@ package io.tagbahn.router.http;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.net.BadPem;
 import io.tagbahn.net.Pem;
+import io.tagbahn.net.TlsContext;
 import io.tagbahn.net.TlsIdentity;
 import io.tagbahn.text.Causes;
 import io.vertx.core.net.KeyCertOptions;
@@ -28,6 +29,8 @@ public record ProxyTls(Optional<Identity> listener, Optional<Path> upstreamAutho
 
     public static final ProxyTls NONE = new ProxyTls(Optional.empty(), Optional.empty(), Optional.empty());
 
+    static final List<String> APPLICATION_PROTOCOLS = List.of("h2", "http/1.1");
+
     /** A certificate chain and its unencrypted private key. */
     public record Identity(Path certificate, Path key) {
 
@@ -48,14 +51,26 @@ public record ProxyTls(Optional<Identity> listener, Optional<Path> upstreamAutho
     record Loaded(
             Optional<TrustOptions> upstreamTrust,
             Optional<LoadedIdentity> listener,
-            Optional<LoadedIdentity> upstream) {}
+            Optional<LoadedIdentity> upstream,
+            Optional<TlsContext> listenerContext) {}
 
     /** @throws InvalidArgument if a file is unusable */
     Loaded load(Optional<Loaded> current) {
+        Optional<LoadedIdentity> own = listener.map(identity -> identity.load(current.flatMap(Loaded::listener)));
         return new Loaded(
                 upstreamAuthorities.map(ProxyTls::trust),
-                listener.map(identity -> identity.load(current.flatMap(Loaded::listener))),
-                upstream.map(identity -> identity.load(current.flatMap(Loaded::upstream))));
+                own,
+                upstream.map(identity -> identity.load(current.flatMap(Loaded::upstream))),
+                // This comes last, so that an unusable file leaks no native memory.
+                own.map(ProxyTls::listenerContext));
+    }
+
+    private static TlsContext listenerContext(LoadedIdentity own) {
+        try {
+            return TlsContext.acceptingClients(own.identity(), APPLICATION_PROTOCOLS);
+        } catch (GeneralSecurityException | IOException e) {
+            throw new InvalidArgument("TLS", Causes.describe(e));
+        }
     }
 
     List<Path> files() {

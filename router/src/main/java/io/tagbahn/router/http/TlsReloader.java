@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.net.ReloadedFiles;
+import io.tagbahn.net.TlsContext;
 import io.tagbahn.net.TlsIdentity;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,6 +32,11 @@ final class TlsReloader implements AutoCloseable {
     TlsReloader(ProxyTls tls) {
         this.files = tls.files();
         this.loaded = new ReloadedFiles<>("the TLS files", files, tls::load, log::warn);
+        logImplementation();
+    }
+
+    private void logImplementation() {
+        current().listenerContext().ifPresent(context -> log.info("TLS uses {}", context.implementation()));
     }
 
     ProxyTls.Loaded current() {
@@ -77,14 +83,18 @@ final class TlsReloader implements AutoCloseable {
 
     private void poll(Consumer<ProxyTls.Loaded> listener) {
         timer.after(POLL, () -> poll(listener));
+        ProxyTls.Loaded previous = current();
         if (loaded.refresh()) {
+            previous.listenerContext().ifPresent(TlsContext::releaseBoringSsl);
             listener.accept(current());
             log.info("reloaded the TLS files {}", files);
+            logImplementation();
         }
     }
 
     @Override
     public void close() {
         timer.close();
+        current().listenerContext().ifPresent(TlsContext::releaseBoringSsl);
     }
 }
