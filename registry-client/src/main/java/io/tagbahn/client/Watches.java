@@ -13,6 +13,7 @@ import io.tagbahn.client.internal.watches.WatchLoop;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Locality;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Tag;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -79,6 +81,11 @@ public final class Watches {
 
     public Watch watch(InstanceQuery query, WatchListener<QueryResult> listener) {
         return start(new WatchedTarget.Query(query), new LookupQuery.Ranked(query), WatchUpdate::query, listener);
+    }
+
+    /** Like {@link RegistryInventory#withdrawnAsync}, for those who poll. They share their calls. */
+    public CompletionStage<List<InstanceId>> withdrawn(Namespace namespace, List<InstanceId> ids) {
+        return runtime.callbacks().on(runtime.withdrawn(namespace, ids));
     }
 
     /** Returns the client of a copy. Do not close it. */

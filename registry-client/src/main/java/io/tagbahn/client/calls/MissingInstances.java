@@ -102,9 +102,8 @@ final class MissingInstances {
             asked = origin;
         }
         if (!ids.isEmpty()) {
-            registry.inNamespace(asked)
-                    .inventory()
-                    .withdrawnAsync(ids)
+            Watches.raw(registry)
+                    .withdrawn(asked, ids)
                     .whenComplete((withdrawn, error) -> polled(asked, withdrawn, error));
         }
     }

@@ -114,16 +114,15 @@ final class RetainedHosts {
     }
 
     private CompletableFuture<Void> read(NamespaceTags tags, List<InstanceId> ids) {
-        return HostRecords.read(tags.client(), ids)
-                .thenCompose(records -> records.available().isEmpty()
-                        ? CompletableFuture.completedFuture(null)
-                        // A host's new tags may use a concept that was uploaded just before them.
-                        : tags.refreshOntologies().thenRunAsync(() -> judge(records, tags), thread));
+        Set<InstanceId> asked = Set.copyOf(ids);
+        return tags.records().read(asked).thenAcceptAsync(records -> judge(records, asked, tags), thread);
     }
 
-    private void judge(HostRecords records, NamespaceTags tags) {
+    private void judge(HostRecords records, Set<InstanceId> asked, NamespaceTags tags) {
         for (ListedInstance host : records.available()) {
-            if (isRejected(host, tags) && rejected.add(host.instance().id())) {
+            if (asked.contains(host.instance().id())
+                    && isRejected(host, tags)
+                    && rejected.add(host.instance().id())) {
                 listener.run();
             }
         }

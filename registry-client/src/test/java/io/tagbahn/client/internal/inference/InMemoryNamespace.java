@@ -61,6 +61,8 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
     /** Whether the node cannot reach the owners of the records, and so lists none. */
     boolean lacksRecords;
 
+    int recordReads;
+
     private final SteppedTimer timer;
     private final Map<Integer, ListedInstance> records = new TreeMap<>();
 
@@ -154,6 +156,7 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
 
     @Override
     public CompletionStage<InstancesPage> find(List<InstanceId> ids, CallContext context) {
+        recordReads++;
         return respond(() -> new InstancesPage(
                 records.values().stream()
                         .filter(host ->

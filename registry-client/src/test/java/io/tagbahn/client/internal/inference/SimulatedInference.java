@@ -33,6 +33,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The inference of one client over an {@link InMemoryNamespace}. The real reasoner runs, but on the test's thread and in virtual time. */
 final class SimulatedInference implements ClientContext {
@@ -55,6 +56,9 @@ final class SimulatedInference implements ClientContext {
     private final RegistryClientConfig config = RegistryClientConfig.defaults().withFallback(false);
     private final PollingContext polling;
     private final OntologySource ontologies;
+    private final List<LiveQuery> queries = new ArrayList<>();
+    private @Nullable RegistryCopy data;
+    private CompletableFuture<Void> started = new CompletableFuture<>();
 
     SimulatedInference(Reasoning reasoning) {
         SplittableRandom random = new SplittableRandom(1);
@@ -91,10 +95,17 @@ final class SimulatedInference implements ClientContext {
 
     /** Follows a query as a copy does, and returns once it has a result or has failed. */
     LiveQuery follow(HostQuery query) {
-        List<LiveQuery> queries = new ArrayList<>();
-        Runnable refresh = () -> queries.forEach(LiveQuery::refreshSoon);
-        RegistryCopy data = new RegistryCopy(
-                this, ontologies, tags, changed -> refresh.run(), refresh, cause -> warnings.add(cause.getMessage()));
+        if (data == null) {
+            Runnable refresh = () -> queries.forEach(LiveQuery::refreshSoon);
+            data = new RegistryCopy(
+                    this,
+                    ontologies,
+                    tags,
+                    changed -> refresh.run(),
+                    refresh,
+                    cause -> warnings.add(cause.getMessage()));
+            started = data.start();
+        }
         LiveQuery live = new LiveQuery(
                 this,
                 query,
@@ -104,7 +115,8 @@ final class SimulatedInference implements ClientContext {
                 new QueryReports(this, ontologies),
                 tags.thread());
         queries.add(live);
-        await(CompletableFuture.allOf(data.start(), live.loaded()));
+        live.refreshSoon();
+        await(CompletableFuture.allOf(started, live.loaded()));
         return live;
     }
 
