@@ -107,6 +107,12 @@ final class HostWatches {
         return Optional.ofNullable(tag.hosts);
     }
 
+    /** Returns the last known instances of a tag, without starting to watch it. */
+    List<Instance> known(String spelling) {
+        WatchedTag tag = tags.get(spelling);
+        return tag == null || tag.hosts == null ? List.of() : tag.hosts.instances();
+    }
+
     void unsubscribe(String spelling, Subscriber subscriber) {
         thread.assertCurrent();
         WatchedTag tag = tags.get(spelling);

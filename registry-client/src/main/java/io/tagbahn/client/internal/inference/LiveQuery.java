@@ -10,6 +10,7 @@ import io.tagbahn.client.internal.inference.QueryReports.Selected;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.LookupQuery;
+import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.client.internal.watches.FollowedResult;
 import io.tagbahn.client.internal.watches.WatchDelivery;
@@ -173,6 +174,12 @@ public final class LiveQuery {
             lag = next;
         } catch (RuntimeException e) {
             log.debug("cannot update the result of a semantic query", e);
+            if (state == State.LOADING
+                    && query instanceof SparqlSelector selector
+                    && Failures.isOutage(Failures.of(e))
+                    && !startFromMemory(selector)) {
+                return;
+            }
             Selected.after(e).ifPresent(this::report);
             failedNanos = OptionalLong.of(runtime.nanos().getAsLong());
             ranked.ifPresent(result -> result.followed.failed(Failures.of(e)));
@@ -187,6 +194,24 @@ public final class LiveQuery {
         }
         if (state != State.LOADING) {
             loaded.complete(null);
+        }
+    }
+
+    /** Gives new values a first result during an outage, if any host in memory matches. Returns false while the query runs. */
+    private boolean startFromMemory(SparqlSelector selector) {
+        try {
+            Optional<SemanticAnswer> candidates = data.answerFromMemory(selector);
+            candidates
+                    .filter(found -> found.matches().stream().anyMatch(SemanticAnswers::canTakeCalls))
+                    .ifPresent(found -> {
+                        Duration age = found.freshness().age();
+                        selection.followed.startFrom(ProviderLimit.apply(selector, found), age);
+                        ranked.ifPresent(result -> result.followed.startFrom(RankedAnswers.of(selector, found), age));
+                    });
+            return candidates.isPresent();
+        } catch (InvalidArgument e) {
+            log.debug("cannot answer {} from memory", selector, e); // the cache file may still have a result
+            return true;
         }
     }
 

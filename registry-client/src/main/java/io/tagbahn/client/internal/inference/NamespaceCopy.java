@@ -83,8 +83,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
      */
     Optional<SemanticAnswer> answer(HostQuery query, Lag lag) {
         tags.thread().assertCurrent();
-        Selection selection = selections.computeIfAbsent(
-                query, first -> new Selection(query, tags, watches, () -> listener.accept(query)));
+        Selection selection = selectionOf(query);
         Optional<RegistryException> failure = tags.entries().failure();
         if (failure.isPresent()) {
             throw failure.get();
@@ -98,6 +97,17 @@ final class NamespaceCopy implements NamespaceTags.Listener {
             departureCheck.request();
         }
         return answer;
+    }
+
+    private Selection selectionOf(HostQuery query) {
+        return selections.computeIfAbsent(
+                query, first -> new Selection(query, tags, watches, () -> listener.accept(query)));
+    }
+
+    /** See {@link Selection#answerFromMemory}. The tags must have been loaded. */
+    Optional<SemanticAnswer> answerFromMemory(SparqlSelector selector) {
+        tags.thread().assertCurrent();
+        return selectionOf(selector).answerFromMemory(tags.index().orElseThrow());
     }
 
     /** Stops following a query. */

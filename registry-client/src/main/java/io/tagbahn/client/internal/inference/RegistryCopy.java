@@ -4,11 +4,14 @@ package io.tagbahn.client.internal.inference;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.internal.transport.Failures;
+import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.client.internal.transport.WatchUpdate;
 import io.tagbahn.client.internal.transport.WatchedTarget;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.client.internal.watches.LatestResponse;
 import io.tagbahn.client.internal.watches.Poll;
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Freshness;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.Closure;
@@ -16,13 +19,16 @@ import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The data from which a {@link SemanticCopy} answers: the ontologies, the client's namespace and its fallbacks. Confined to
@@ -50,6 +56,9 @@ public final class RegistryCopy {
     private final Map<Namespace, NamespaceCopy> fallbacks = new HashMap<>();
     private final Map<HostQuery, Delegation> delegations = new HashMap<>();
     private final CopyFailures failures;
+
+    /** Since when the tags or the ontologies have been unreadable. */
+    private OptionalLong failingSinceNanos = OptionalLong.empty();
 
     /**
      * @param listener called with each query whose result may have changed
@@ -100,6 +109,9 @@ public final class RegistryCopy {
     private void logInputFailures() {
         failures.update(tags, tags.entries().failure());
         failures.update(ontologies, ontologies.failure());
+        failingSinceNanos = tags.entries().failure().or(ontologies::failure).isPresent()
+                ? OptionalLong.of(failingSinceNanos.orElseGet(runtime.nanos()))
+                : OptionalLong.empty();
     }
 
     /** A fallback that the token may not list is no failure, because the registry then runs the query. */
@@ -128,6 +140,34 @@ public final class RegistryCopy {
             failures.update(query, Optional.of(Failures.of(e)).filter(error -> !Failures.isInvalidRequest(error)));
             throw e;
         }
+    }
+
+    /**
+     * Answers a selector during an outage, from the facts and the hosts in memory. Returns empty while its query runs.
+     *
+     * @throws InvalidArgument if the query or the reasoner fails
+     */
+    Optional<SemanticAnswer> answerFromMemory(SparqlSelector selector) {
+        thread.assertCurrent();
+        List<@Nullable NamespaceCopy> copies = new ArrayList<>(List.of(own));
+        fallbackList.last().flatMap(list -> list).orElse(List.of()).forEach(name -> copies.add(fallbacks.get(name)));
+        SemanticAnswer answer = new SemanticAnswer(List.of(), "", true, List.of());
+        for (NamespaceCopy copy : copies) {
+            if (copy == null
+                    || !Fallbacks.continues(answer)
+                    || copy.isNotAllowed()
+                    || copy.tags().index().isEmpty()) {
+                break;
+            }
+            Optional<SemanticAnswer> next = copy.answerFromMemory(selector);
+            if (next.isEmpty()) {
+                return next;
+            }
+            answer = Fallbacks.combine(answer, next.get());
+        }
+        long nowNanos = runtime.nanos().getAsLong();
+        Duration age = Duration.ofNanos(nowNanos - failingSinceNanos.orElse(nowNanos));
+        return Optional.of(SemanticAnswers.marked(answer, DegradedReason.INCOMPLETE, new Freshness(age, true)));
     }
 
     private Optional<SemanticAnswer> search(HostQuery query, Lag lag) {

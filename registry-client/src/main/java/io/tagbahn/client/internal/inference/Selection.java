@@ -10,6 +10,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
@@ -65,6 +66,8 @@ final class Selection implements HostWatches.Subscriber {
     /** The tags whose watches are failing or marked. */
     private final Map<String, HostWatches.Hosts> degraded = new HashMap<>();
 
+    private final BorrowedTags borrowed = new BorrowedTags();
+
     private @Nullable Search search;
     private Providers providers = Providers.NONE;
     private boolean needsSearch;
@@ -102,6 +105,7 @@ final class Selection implements HostWatches.Subscriber {
         Matches matches = currentMatches(index);
         lag.consulted(new Candidates(tags, matches));
         DegradedReason reason = catalogReason.worst(reasonOfWatches());
+        borrowed.release();
         pendingSinceNanos.values().stream().findFirst().ifPresent(lag::lacksChange);
         if (!awaited.isEmpty() && (lastAnswer == null || (hosts.departed().isEmpty() && !hosts.canTakeCalls()))) {
             return Optional.empty();
@@ -127,6 +131,21 @@ final class Selection implements HostWatches.Subscriber {
         }
         hosts.firstDepartureNanos().ifPresent(lag::lacksChange);
         return Optional.of(lastAnswer);
+    }
+
+    /** Answers a selector from the hosts that are watched already, or returns empty while its query runs. */
+    Optional<SemanticAnswer> answerFromMemory(TagIndex index) {
+        return selectorResult.orElseThrow().latest(new Lag()).map(found -> {
+            Matches all = Matches.of(index, query, found, Integer.MAX_VALUE);
+            Map<String, List<Instance>> known = new HashMap<>();
+            for (String tag : all.tags()) {
+                if (!watches.known(tag).isEmpty()) {
+                    known.put(tag, watches.known(tag));
+                    borrowed.add(tag);
+                }
+            }
+            return all.answer(new TagPeers(known, false), DegradedReason.INCOMPLETE);
+        });
     }
 
     private Match currentRank(Match former) {
@@ -304,6 +323,27 @@ final class Selection implements HostWatches.Subscriber {
     void close() {
         thread.assertCurrent();
         foreignFacts.ifPresent(ForeignFacts::close);
+        borrowed.release();
         rows.keySet().forEach(tag -> watches.unsubscribe(tag, this));
+    }
+
+    /** Keeps the hosts of an answer from memory known for later values, even if the queries that watched them are evicted. */
+    private final class BorrowedTags implements HostWatches.Subscriber {
+        private final Set<String> spellings = new HashSet<>();
+
+        void add(String tag) {
+            spellings.add(tag);
+            watches.subscribe(tag, this);
+        }
+
+        void release() {
+            spellings.forEach(tag -> watches.unsubscribe(tag, this));
+            spellings.clear();
+        }
+
+        @Override
+        public void hostsChanged(String tag, HostWatches.Hosts found) {
+            listener.run();
+        }
     }
 }

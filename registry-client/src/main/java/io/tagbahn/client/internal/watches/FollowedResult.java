@@ -123,7 +123,7 @@ public final class FollowedResult<A> {
     }
 
     /** Serves a result of this age as stale until the registry responds. */
-    private void startFrom(A result, Duration age) {
+    public void startFrom(A result, Duration age) {
         known = new Known<>(result, OptionalLong.of(runtime.nanos().getAsLong() - age.toNanos()));
     }
 
