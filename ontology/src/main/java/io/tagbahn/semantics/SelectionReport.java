@@ -46,6 +46,16 @@ public record SelectionReport(Question question, List<String> tags, List<String>
      * @param concept present if the caller also selects whatever the registry finds for this query
      */
     public record Question(long id, long valuesId, String text, String values, Optional<MatchQuery> concept) {
+        /**
+         * The values of a report that selects nothing, and says that a copy has reported all the values that it remembers
+         * since the report's time. Nodes compare this text, so it must not change.
+         */
+        public static final String CUTOFF = "(only the last 1,000 sets of values count)";
+
+        public boolean isCutoff() {
+            return values.equals(CUTOFF);
+        }
+
         public Question {
             for (String line : List.of(text, values)) {
                 if (line.length() > TEXT_CHARS_MAX || line.chars().anyMatch(Character::isISOControl)) {

@@ -8,11 +8,13 @@ import io.tagbahn.client.internal.inference.OntologyMirror;
 import io.tagbahn.client.internal.inference.OntologySource;
 import io.tagbahn.client.internal.inference.OwnerThread;
 import io.tagbahn.client.internal.inference.QueryReports;
+import io.tagbahn.client.internal.inference.RecentValues;
 import io.tagbahn.client.internal.inference.RegistryCopy;
 import io.tagbahn.client.internal.inference.RegistryIndex;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.transport.QueryDeadline;
 import io.tagbahn.client.internal.watches.Poll;
+import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
@@ -89,12 +91,16 @@ public final class SemanticCopy implements AutoCloseable {
     /** How often {@link #awaitReady} checks whether the registry has refused the copy. */
     private static final Duration REFUSAL_CHECK = Duration.ofMillis(100);
 
+    /** The least pause between two {@linkplain #review reviews}, and the least time that a selector outlives its last follower. */
+    private static final Duration REVIEW_PAUSE = Duration.ofSeconds(30);
+
     private final ClientRuntime runtime;
     private final OntologySource ontologies;
     private final OwnerThread thread = new OwnerThread(new ThreadPoolExecutor(
             0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), Threads.daemon("tagbahn-client-copy")));
 
     private final QueryReports reports;
+    private final RecentValues recentValues;
     private final NamespaceTags tags;
     private final RegistryCopy data;
     private final DiscoveryCache cache;
@@ -105,11 +111,13 @@ public final class SemanticCopy implements AutoCloseable {
     private final CompletableFuture<Void> ready;
     private final Runnable closing = this::close;
     private volatile boolean closed;
+    private volatile Scheduler.Scheduled nextReview = () -> {};
 
     private SemanticCopy(ClientRuntime runtime, OntologySource ontologies) {
         this.runtime = runtime;
         this.ontologies = ontologies;
         this.reports = new QueryReports(runtime, ontologies);
+        this.recentValues = new RecentValues(runtime, reports, this::judge);
         this.tags = new NamespaceTags(reports.reader(), ontologies, thread);
         this.data = new RegistryCopy(
                 reports.reader(),
@@ -122,6 +130,9 @@ public final class SemanticCopy implements AutoCloseable {
         this.direct = new RegistryIndex(reports.reader(), ontologies, tags, cache);
         this.ready = data.start();
         runtime.addCloseAction(closing);
+        if (ontologies.readsTags()) {
+            reviewAfter(REVIEW_PAUSE);
+        }
     }
 
     /**
@@ -284,12 +295,7 @@ public final class SemanticCopy implements AutoCloseable {
         use.start();
         return new Watch(() -> {
             use.close();
-            synchronized (liveQueries) {
-                live.removeFollower(follower);
-                if (query instanceof SparqlSelector && !live.hasFollowers()) {
-                    evict(live); // so that the graph can be freed
-                }
-            }
+            live.removeFollower(follower);
             follower.delivery().closed();
         });
     }
@@ -303,6 +309,10 @@ public final class SemanticCopy implements AutoCloseable {
             makeRoomForSelector();
         }
         makeRoom();
+        return start(query);
+    }
+
+    private LiveQuery start(HostQuery query) {
         LiveQuery live = liveQueries.computeIfAbsent(
                 query,
                 first -> new LiveQuery(runtime, query, ontologies.cacheKey(query), data, cache, reports, thread));
@@ -336,12 +346,72 @@ public final class SemanticCopy implements AutoCloseable {
 
     private void evict(LiveQuery oldest) {
         if (liveQueries.remove(oldest.query(), oldest)) {
+            if (oldest.wasRead()) {
+                recentValues.remember(oldest);
+            }
             oldest.close();
             runOnThread(() -> {
                 data.release(oldest.query());
                 refresh(oldest.query()); // it may have been asked again meanwhile
             });
         }
+    }
+
+    /** Reviews take at most a quarter of the time. */
+    private void reviewAfter(Duration pause) {
+        if (closed || runtime.isClosed()) {
+            return;
+        }
+        nextReview = runtime.timer()
+                .after(
+                        pause,
+                        () -> runOnThread(() -> {
+                            long beganNanos = runtime.nanos().getAsLong();
+                            review().whenComplete((done, error) -> {
+                                if (error != null) {
+                                    log.debug("cannot report the recent values of selectors", error);
+                                }
+                                long tookNanos = runtime.nanos().getAsLong() - beganNanos;
+                                reviewAfter(Duration.ofNanos(Math.max(REVIEW_PAUSE.toNanos(), 3 * tookNanos)));
+                            });
+                        }));
+    }
+
+    /** Evicts the selectors that have lost their followers, so that the graph can be freed, and reports the recent values. */
+    CompletionStage<Void> review() {
+        synchronized (liveQueries) {
+            for (LiveQuery live : liveQueries.values()) {
+                if (live.query() instanceof SparqlSelector && live.isAbandonedFor(REVIEW_PAUSE)) {
+                    evict(live);
+                } else {
+                    recentValues.remember(live);
+                }
+            }
+        }
+        // Without a selector, judging the values would keep the graph alive for nobody.
+        return liveQueries.keySet().stream().anyMatch(SparqlSelector.class::isInstance)
+                ? recentValues.review(data.graphChanges())
+                : CompletableFuture.completedFuture(null);
+    }
+
+    /** Finds the selection of a remembered value, without displacing a query that is in use. */
+    private CompletableFuture<QueryReports.Selected> judge(SparqlSelector selector) {
+        if (closed) {
+            return CompletableFuture.failedFuture(closedFailure());
+        }
+        LiveQuery live = start(selector);
+        return live.loaded()
+                .thenApplyAsync(
+                        done -> {
+                            synchronized (liveQueries) {
+                                if (!live.wasRead() && !live.hasFollowers()) {
+                                    evict(live);
+                                }
+                            }
+                            return live.selected()
+                                    .orElseThrow(() -> new Unreachable("there is no current result of " + selector));
+                        },
+                        thread);
     }
 
     private void refresh(HostQuery query) {
@@ -423,6 +493,7 @@ public final class SemanticCopy implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        nextReview.cancel();
         ready.complete(null);
         runtime.removeCloseAction(closing);
         ontologies.close();

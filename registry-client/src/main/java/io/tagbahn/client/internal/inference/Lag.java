@@ -30,6 +30,10 @@ public final class Lag {
         }
     }
 
+    boolean lacksAnyChange() {
+        return sinceNanos.isPresent();
+    }
+
     /** Notes the last search in a namespace. */
     void consulted(Candidates latest) {
         candidates = Stream.concat(

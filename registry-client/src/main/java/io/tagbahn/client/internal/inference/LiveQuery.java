@@ -70,6 +70,13 @@ public final class LiveQuery {
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
     private volatile State state = State.LOADING;
     private volatile long usedNanos;
+
+    /** Whether the application has read the result, and not only a review. */
+    private volatile boolean wasRead;
+
+    /** When a follower last left. */
+    private volatile OptionalLong leftNanos = OptionalLong.empty();
+
     private volatile Lag lag = new Lag();
     private volatile Optional<Selected> selected = Optional.empty();
 
@@ -130,6 +137,7 @@ public final class LiveQuery {
     /** Returns the result, if there is one. */
     public Optional<SemanticAnswer> answer(Optional<InvalidArgument> reasoningFailure) {
         usedNanos = runtime.nanos().getAsLong();
+        wasRead = true;
         Lag known = lag; // read first, so that an old result never loses its marks
         Optional<SemanticAnswer> answer = state == State.SERVING ? selection.followed.result() : Optional.empty();
         if (answer.isPresent() && answer.get().freshness().stale()) {
@@ -149,6 +157,21 @@ public final class LiveQuery {
 
     public void removeFollower(Follower follower) {
         followers.remove(follower);
+        leftNanos = OptionalLong.of(runtime.nanos().getAsLong());
+    }
+
+    public boolean wasRead() {
+        return wasRead;
+    }
+
+    /** Returns whether the last follower left this long ago, and nobody has asked since. A stale result stays, because it could not be fetched again. */
+    public boolean isAbandonedFor(Duration time) {
+        OptionalLong left = leftNanos;
+        return left.isPresent()
+                && !hasFollowers()
+                && !selection.followed.isStale()
+                && usedNanos - left.getAsLong() <= 0
+                && runtime.nanos().getAsLong() - left.getAsLong() >= time.toNanos();
     }
 
     public boolean hasFollowers() {

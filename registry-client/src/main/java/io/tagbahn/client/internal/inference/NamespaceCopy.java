@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -38,6 +39,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     private final NamespaceTags tags;
     private final Consumer<HostQuery> listener;
     private final Runnable statusListener;
+    private final AtomicLong graphChanges;
     private final HostWatches watches;
     private final CoalescingTask departureCheck;
     private final CoalescingTask graphRelease;
@@ -46,11 +48,15 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     /** Whether records are being read, or the pause after that is running. */
     private volatile boolean isChecking;
 
+    private Optional<Long> graphRun = Optional.empty();
+
     /**
      * @param listener called with each query whose result may have changed
      * @param statusListener called if the failure of the catalog may have changed
+     * @param graphChanges counts the runs of the reasoner that replace a graph
      */
-    NamespaceCopy(NamespaceTags tags, Consumer<HostQuery> listener, Runnable statusListener) {
+    NamespaceCopy(NamespaceTags tags, Consumer<HostQuery> listener, Runnable statusListener, AtomicLong graphChanges) {
+        this.graphChanges = graphChanges;
         this.tags = tags;
         this.listener = listener;
         this.statusListener = statusListener;
@@ -149,6 +155,11 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     @Override
     public void statusChanged() {
         tags.thread().assertCurrent();
+        Optional<Long> run = tags.runs().graph().map(ReasonerRuns.Graph::run);
+        if (run.isPresent() && !run.equals(graphRun)) {
+            graphChanges.addAndGet(graphRun.isPresent() ? 1 : 0);
+            graphRun = run;
+        }
         statusListener.run();
         selections.keySet().forEach(listener);
     }

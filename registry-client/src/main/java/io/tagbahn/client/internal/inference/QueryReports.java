@@ -281,6 +281,30 @@ public final class QueryReports {
                 usage);
     }
 
+    /** Sends a selection even if it has not changed. Call it on the client's inference thread. */
+    CompletableFuture<Void> resend(SparqlSelector selector, Selected selected, Duration idle) {
+        Usage usage = usages.getOrDefault(selector, new Usage());
+        Content content =
+                writer.write(selector, selected.matches(), selected.lag().candidates());
+        usage.sent = Optional.of(content);
+        usage.wasEverSent = true;
+        return deliver(
+                new SelectionReport.Delivery(content.report(), content.services(), idle, nextReportMillis(usage)),
+                usage);
+    }
+
+    /** Tells the registry that the reports of a selector's values from before a {@linkplain #nodeMillis time} no longer count. */
+    CompletableFuture<Void> cutOff(SparqlSelector selector, long atMillis, Duration idle) {
+        return deliver(
+                new SelectionReport.Delivery(writer.cutoff(selector), List.of(), idle, OptionalLong.of(atMillis)),
+                new Usage());
+    }
+
+    /** Returns the time by the nodes' clocks, once a node has taken a report. */
+    OptionalLong nodeMillis() {
+        return nextReportMillis(new Usage());
+    }
+
     private OptionalLong nextReportMillis(Usage usage) {
         long offsetMillis = clockOffsetMillis.get();
         return offsetMillis == Long.MIN_VALUE

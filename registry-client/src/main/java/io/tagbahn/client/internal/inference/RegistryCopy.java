@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,7 @@ public final class RegistryCopy {
     private final Map<Namespace, NamespaceCopy> fallbacks = new HashMap<>();
     private final Map<HostQuery, Delegation> delegations = new HashMap<>();
     private final CopyFailures failures;
+    private final AtomicLong graphChanges = new AtomicLong();
 
     /** Since when the tags or the ontologies have been unreadable. */
     private OptionalLong failingSinceNanos = OptionalLong.empty();
@@ -78,7 +80,7 @@ public final class RegistryCopy {
         this.tags = tags;
         this.thread = tags.thread();
         this.listener = listener;
-        this.own = new NamespaceCopy(tags, listener, this::logInputFailures);
+        this.own = new NamespaceCopy(tags, listener, this::logInputFailures, graphChanges);
         this.ontologies = new Poll<>(runtime.polling(), POLL_EVERY, source::current, thread, () -> {
             logInputFailures();
             tags.applyOntologies();
@@ -103,6 +105,11 @@ public final class RegistryCopy {
                 .flatMap(Optional::stream)
                 .filter(error -> !Failures.isOutage(error))
                 .findFirst();
+    }
+
+    /** Returns how often a graph that selectors read has changed. Thread-safe. */
+    public long graphChanges() {
+        return graphChanges.get();
     }
 
     /** Covers what a copy reads even without a query. Any other failure is logged when it affects a query. */
@@ -212,7 +219,8 @@ public final class RegistryCopy {
         while (tried < list.size() && Fallbacks.continues(answer)) {
             NamespaceCopy copy = fallbacks.computeIfAbsent(
                     list.get(tried++),
-                    name -> new NamespaceCopy(tags.inNamespace(name), listener, () -> logFallbackFailure(name))
+                    name -> new NamespaceCopy(
+                                    tags.inNamespace(name), listener, () -> logFallbackFailure(name), graphChanges)
                             .start());
             if (copy.isNotAllowed()) {
                 return delegate(query, closure, answer);

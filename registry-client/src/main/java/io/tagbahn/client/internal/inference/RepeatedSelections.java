@@ -24,7 +24,7 @@ final class RepeatedSelections {
     private static final Duration REPEAT_AFTER = Duration.ofSeconds(30);
 
     /** Holds hashes, because a selection may have thousands of providers. */
-    private record Key(String text, int matchesHash, List<Integer> candidateHashes) {}
+    private record Key(String text, boolean hasTies, int matchesHash, List<Integer> candidateHashes) {}
 
     private final Map<String, Integer> valuesByText = new HashMap<>();
     private final Map<Key, Long> sent = new HashMap<>();
@@ -41,6 +41,7 @@ final class RepeatedSelections {
         // Each run of the reasoner makes a new list of descriptions.
         Key key = new Key(
                 selector.text(),
+                selector.hasTies(),
                 selected.matches().hashCode(),
                 selected.lag().candidates().stream()
                         .map(found -> Objects.hash(found.providers(), System.identityHashCode(found.judged())))

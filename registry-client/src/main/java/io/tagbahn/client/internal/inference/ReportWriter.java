@@ -69,6 +69,14 @@ final class ReportWriter {
                 services);
     }
 
+    /** Returns the report that outdates the earlier reports of all values of a selector. */
+    SelectionReport cutoff(SparqlSelector selector) {
+        Question asked = question(selector);
+        Question cutoff = new Question(
+                asked.id(), SelectionReport.digest(Question.CUTOFF), asked.text(), Question.CUTOFF, Optional.empty());
+        return new SelectionReport(cutoff, List.of(), List.of(), JudgedDescriptions.NOT_READ);
+    }
+
     private Question question(HostQuery query) {
         if (query instanceof SparqlSelector selector) {
             String values = selector.values().entrySet().stream()

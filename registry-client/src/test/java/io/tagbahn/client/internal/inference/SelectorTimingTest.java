@@ -16,6 +16,7 @@ import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -57,7 +58,7 @@ class SelectorTimingTest {
     void graphIsKeptOnlyWhileThereIsASelector() {
         Supplier<Boolean> hasGraph = () -> client.await(
                 CompletableFuture.supplyAsync(() -> client.tags.runs().graph().isPresent(), client.tags.thread()));
-        NamespaceCopy copy = new NamespaceCopy(client.tags, query -> {}, () -> {}).start();
+        NamespaceCopy copy = new NamespaceCopy(client.tags, query -> {}, () -> {}, new AtomicLong()).start();
         client.await(client.tags.loaded());
         assertThat(hasGraph.get()).isFalse();
 

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.callers.report;
 
+import static io.tagbahn.server.callers.ValueRows.questionOf;
+
 import io.tagbahn.model.Namespace;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SelectionReport.Question;
 import io.tagbahn.server.callers.CallerIdentity;
 import io.tagbahn.server.callers.RecordedLookup;
-import io.tagbahn.server.callers.RecordedQuery;
+import io.tagbahn.server.callers.ValueRows;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -50,12 +52,12 @@ final class QuestionVersions {
     private QuestionVersions() {}
 
     /**
-     * Returns the reports that no other version has replaced.
+     * Returns the reports that no other version has replaced, and no cutoff has outdated.
      *
      * @param isValid tests a token's id. A name is only a claim, so no other token replaces the report of a valid one
      */
     static List<RecordedLookup> current(List<RecordedLookup> reports, Predicate<String> isValid, long nowMillis) {
-        Map<Key, List<RecordedLookup>> lastUsedFirst = reports.stream()
+        Map<Key, List<RecordedLookup>> lastUsedFirst = ValueRows.withoutOutdated(reports).stream()
                 .sorted(Comparator.comparingLong(RecordedLookup::lastSeenMillis).reversed())
                 .collect(Collectors.groupingBy(Key::of));
         List<RecordedLookup> current = new ArrayList<>();
@@ -82,9 +84,5 @@ final class QuestionVersions {
                 && !isCut
                 && latest.lastSeenMillis() > row.lastSeenMillis()
                 && nowMillis - row.lastSeenMillis() > Math.max(SILENCE.toMillis(), overlapMillis);
-    }
-
-    private static Question questionOf(RecordedLookup row) {
-        return ((RecordedQuery.Inferred) row.query()).report().question();
     }
 }
