@@ -123,12 +123,14 @@ public final class SparqlSelector implements HostQuery {
      */
     public SparqlSelector with(String variable, Object value) {
         Objects.requireNonNull(value, "value");
-        return bind(variable, () -> BoundValues.toTerm(value));
+        // A caller may bind a value for each call, and checking a literal costs more than the call.
+        boolean isAlwaysValid = value instanceof Integer || value instanceof Long || value instanceof Boolean;
+        return bind(variable, () -> isAlwaysValid ? BoundValues.toTerm(value) : checked(BoundValues.toTerm(value)));
     }
 
     /** Like {@link #with}, for a term in Turtle's syntax with the query's prefixes, such as {@code :EUR} or {@code 0.25}. */
     public SparqlSelector withTurtle(String variable, String term) {
-        return bind(variable, () -> query.parseTerm(checkLength(term)));
+        return bind(variable, () -> checked(query.parseTerm(checkLength(term))));
     }
 
     /**
@@ -178,16 +180,20 @@ public final class SparqlSelector implements HostQuery {
         try {
             query.checkBindable(name);
             Term term = value.get();
-            checkLength(term.ntriples());
-            if (term instanceof Literal && !FactInput.isComparable(FactInput.nodeOf(term))) {
-                throw new InvalidArgument("value", term.ntriples() + " is ill-typed, NaN or infinite");
-            }
             SortedMap<String, Term> more = new TreeMap<>(values);
             more.put(name, term);
             return new SparqlSelector(source, text, query, more, hasTies);
         } catch (InvalidArgument e) {
             throw new InvalidArgument(source, "cannot bind ?" + name + ": " + e.reason());
         }
+    }
+
+    private static Term checked(Term term) {
+        checkLength(term.ntriples());
+        if (term instanceof Literal && !FactInput.isComparable(FactInput.nodeOf(term))) {
+            throw new InvalidArgument("value", term.ntriples() + " is ill-typed, NaN or infinite");
+        }
+        return term;
     }
 
     private static String checkLength(String value) {

@@ -42,6 +42,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -276,12 +277,18 @@ public final class SemanticCopy implements AutoCloseable {
         ontologies.requireRunnable(query);
     }
 
+    /** Builds the graph for a selector whose values will follow, so that its first call does not wait for the reasoner. */
+    void prepareForValues() {
+        ontologies.requireFacts();
+        runOnThread(data::keepGraph);
+    }
+
     ClientRuntime runtime() {
         return runtime;
     }
 
     /** Delivers a query's result and its changes until the watch is closed. The query is not evicted meanwhile. */
-    Watch follow(HostQuery query, LiveQuery.Follower follower) {
+    Watch follow(HostQuery query, LiveQuery.Follower follower, BooleanSupplier isInUse) {
         if (closed) {
             throw closedFailure();
         }
@@ -290,8 +297,14 @@ public final class SemanticCopy implements AutoCloseable {
             live = liveQuery(query);
             live.addFollower(follower);
         }
-        Poll<SemanticAnswer> use =
-                new Poll<>(runtime.polling(), FOLLOWER_USE_INTERVAL, () -> resolve(query), thread, () -> {});
+        Poll<Void> use = new Poll<>(
+                runtime.polling(),
+                FOLLOWER_USE_INTERVAL,
+                () -> isInUse.getAsBoolean()
+                        ? resolve(query).thenRun(() -> {})
+                        : CompletableFuture.completedFuture(null),
+                thread,
+                () -> {});
         use.start();
         return new Watch(() -> {
             use.close();

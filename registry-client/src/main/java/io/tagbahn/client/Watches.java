@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -98,10 +99,16 @@ public final class Watches {
         copy.requireRunnable(query);
     }
 
+    /** Like {@link #requireRunnable}, for a selector that gets its values with each call. */
+    public static void prepareForValues(SemanticCopy copy) {
+        copy.prepareForValues();
+    }
+
     /**
      * Watches a query that a copy answers.
      *
      * @param gracePeriod how long the listener retains hosts after an empty result or an outage
+     * @param isInUse whether the record of callers should count the query as asked
      * @param onRanking called before each result
      * @param onRejected called after a result, with the hosts that must not be retained because they no longer match
      */
@@ -109,6 +116,7 @@ public final class Watches {
             SemanticCopy copy,
             HostQuery query,
             Duration gracePeriod,
+            BooleanSupplier isInUse,
             WatchListener<SemanticAnswer> listener,
             Consumer<Ranking> onRanking,
             Consumer<Set<InstanceId>> onRejected) {
@@ -134,7 +142,7 @@ public final class Watches {
         };
         WatchDelivery<LiveQuery.Update> delivery =
                 new WatchDelivery<>(runtime.callbacks(), runtime.timer(), poll -> Optional.empty(), updates);
-        Watch watch = copy.follow(query, new LiveQuery.Follower(delivery, gracePeriod));
+        Watch watch = copy.follow(query, new LiveQuery.Follower(delivery, gracePeriod), isInUse);
         delivery.finishWith(runtime);
         return watch;
     }

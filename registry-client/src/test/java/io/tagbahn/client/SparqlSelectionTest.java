@@ -11,6 +11,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.calls.Caller;
+import io.tagbahn.client.calls.Idempotency;
 import io.tagbahn.client.calls.InstanceWatch;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceStatus;
@@ -126,8 +127,18 @@ class SparqlSelectionTest {
                         SemanticCopy.of(client, REASONING.withLimits(ReasoningLimits.DEFAULT.withSize(10_000)))) {
             assertThatThrownBy(() -> withoutTags.select(cheapest(1))).hasMessageContaining("withTags()");
             assertThatThrownBy(() -> Caller.of(withoutTags, cheapest(1))).hasMessageContaining("withTags()");
-            assertThatThrownBy(() -> Caller.of(copy, selector("{ ?provider :fee ?fee FILTER (?fee < ?max) }")))
-                    .hasMessageContaining("?max has no value");
+            SparqlSelector unbound = selector("{ ?provider :fee ?fee FILTER (?fee < ?max) }");
+            assertThatThrownBy(() -> Caller.of(withoutTags, unbound)).hasMessageContaining("withTags()");
+            try (Caller caller = Caller.of(copy, unbound);
+                    Caller byName = Caller.of(client, CallTarget.named("pay"))) {
+                Duration timeout = Duration.ofMinutes(1);
+                assertThatThrownBy(() -> caller.call(Idempotency.IDEMPOTENT, host -> host))
+                        .hasMessageContaining("?max has no value");
+                assertThatThrownBy(() -> caller.call(unbound, timeout, Idempotency.IDEMPOTENT, host -> host))
+                        .hasMessageContaining("?max has no value");
+                assertThatThrownBy(() -> byName.call(cheapest(1), timeout, Idempotency.IDEMPOTENT, host -> host))
+                        .hasMessageContaining("Caller.of(copy, selector)");
+            }
             assertThatThrownBy(() -> Caller.of(client, new CallTarget.Selected(cheapest(1))))
                     .hasMessageContaining("SemanticCopy");
             assertThatThrownBy(() -> copy.select(selector("{ ?provider ?a ?b . ?c ?d ?e . ?f ?g ?h }")))

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.apache.jena.graph.Node;
 import org.apache.jena.rdf.model.RDFNode;
 import org.apache.jena.riot.system.ErrorHandlerFactory;
@@ -53,6 +54,9 @@ public final class BoundValues {
             LocalDate.class,
             "date");
 
+    private static final Map<Class<?>, Iri> DATATYPES = XSD_TYPES.entrySet().stream()
+            .collect(Collectors.toMap(Map.Entry::getKey, type -> new Iri(Facts.XSD + type.getValue())));
+
     private BoundValues() {}
 
     /** @throws InvalidArgument if no IRI or literal stands for the value */
@@ -71,13 +75,13 @@ public final class BoundValues {
         } else if (value instanceof BigDecimal decimal) {
             return Literal.of(decimal.toPlainString(), new Iri(Facts.XSD + "decimal"));
         }
-        String type = XSD_TYPES.get(value.getClass());
+        Iri type = DATATYPES.get(value.getClass());
         if (type == null) {
             throw new InvalidArgument(
                     "value",
                     "a " + value.getClass().getSimpleName() + " is not an IRI or a literal; pass an Iri or a Literal");
         }
-        return Literal.of(value.toString(), new Iri(Facts.XSD + type));
+        return Literal.of(value.toString(), type);
     }
 
     static Term parse(String turtle, PrefixMapping prefixes) {

@@ -1,28 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
-import io.tagbahn.client.Ranking;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.concurrent.ElasticExecutor;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.model.Instance;
-import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.model.NotReady;
-import io.tagbahn.model.OutcomeUnknown;
-import io.tagbahn.model.RankedInstance;
-import io.tagbahn.model.RegistryException;
-import io.tagbahn.model.Unreachable;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -33,6 +24,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +50,7 @@ public final class Caller implements AutoCloseable {
 
     private final CallerContext context;
     private final HostFeed feed;
+    private final ValueRosters values;
     private final Runnable end;
     private volatile boolean closed;
     private volatile Scheduler.Scheduled nextSweep = () -> {};
@@ -65,6 +58,7 @@ public final class Caller implements AutoCloseable {
     private Caller(ContextFactory made, HostFeed feed, Runnable end) {
         this.context = made.with(() -> closed);
         this.feed = feed;
+        this.values = new ValueRosters(context, feed);
         this.end = end;
     }
 
@@ -133,7 +127,9 @@ public final class Caller implements AutoCloseable {
      * so {@code ORDER BY} steers them only together with {@code LIMIT}. The next ten providers are then backups, which get a call
      * only if no better host can take it. Under {@code LIMIT n}, at most {@code n} providers may have executed one call.
      *
-     * @throws InvalidArgument if a selector lacks a value, or the copy's reasoner does not read the tags
+     * <p>If a selector lacks a value, every call must {@linkplain #call(SparqlSelector, Duration, Idempotency, HostCall) bring its own}.
+     *
+     * @throws InvalidArgument if the query is a selector, and the copy's reasoner does not read the tags
      */
     public static Caller of(SemanticCopy copy, HostQuery query) {
         return of(copy, query, CallerConfig.defaults());
@@ -154,7 +150,7 @@ public final class Caller implements AutoCloseable {
         CallTarget target = RegistryFeed.targetOf(query);
         Duration gracePeriod = Objects.requireNonNull(config, "config").spread().keepWhenEmpty();
         return of(
-                new RegistryFeed(Objects.requireNonNull(copy, "copy"), query, gracePeriod),
+                new CopyFeed(Objects.requireNonNull(copy, "copy"), query, gracePeriod),
                 target,
                 config,
                 kinds,
@@ -241,51 +237,13 @@ public final class Caller implements AutoCloseable {
                         CallerContext.of(target, config, kinds, listener, timer, callbacks, nanos, random, isClosed),
                 feed,
                 end);
-        feed.start(caller.new RosterSink());
+        feed.start(new RosterSink(caller.context.roster()));
         caller.sweepLater();
         return caller;
     }
 
-    /** Forwards the feed's updates to the roster. */
-    private final class RosterSink implements HostFeed.Sink {
-        @Override
-        public void listed(Collection<Instance> instances, boolean complete) {
-            if (!closed) {
-                context.roster().listed(instances, complete);
-            }
-        }
-
-        @Override
-        public void ranked(List<RankedInstance> instances, boolean complete) {
-            if (!closed) {
-                context.roster().ranked(instances, complete);
-            }
-        }
-
-        @Override
-        public void ranking(Ranking ranking) {
-            context.roster().ranking(ranking);
-        }
-
-        @Override
-        public void withdrawn(Set<InstanceId> ids) {
-            if (!closed) {
-                context.roster().withdraw(ids);
-            }
-        }
-
-        @Override
-        public void restarted() {
-            context.roster().restarted();
-        }
-
-        @Override
-        public void unavailable(RegistryException why) {
-            context.roster().recordFailure(why);
-            if (why instanceof Unreachable || why instanceof OutcomeUnknown || why instanceof NotReady) {
-                context.roster().outage();
-            }
-        }
+    private Stream<HostRoster> rosters() {
+        return Stream.concat(Stream.of(context.roster()), values.rosters());
     }
 
     private void sweepLater() {
@@ -293,9 +251,14 @@ public final class Caller implements AutoCloseable {
                 context.config().ejection().map(EjectionConfig::interval).orElse(SWEEP);
         nextSweep = context.timer().after(pause, () -> {
             if (!closed) { // also ends the loop: a closed timer runs tasks immediately
-                context.roster().sweep();
-                if (context.pool().ejectOutliers(context.roster().peerGroups())) {
-                    context.roster().ejectionsChanged();
+                List<HostRoster> rosters = rosters().toList();
+                rosters.forEach(HostRoster::sweep);
+                if (context.pool()
+                        .ejectOutliers(rosters.stream()
+                                .flatMap(roster -> roster.peerGroups().stream())
+                                .distinct()
+                                .toList())) {
+                    rosters.forEach(HostRoster::ejectionsChanged);
                 }
                 sweepLater();
             }
@@ -319,10 +282,39 @@ public final class Caller implements AutoCloseable {
 
     /** Makes a blocking call with its own timeout, typically what is left of an incoming request's deadline. */
     public <T extends @Nullable Object> T call(Duration timeout, Idempotency idempotency, HostCall<T> call) {
+        return callAt(ownDestination(), timeout, idempotency, call);
+    }
+
+    /**
+     * Makes a blocking call to the hosts that a selector chooses, which is typically the caller's own with other values. All calls share
+     * the circuit breakers, the retry budget and the bulkhead. The first call with a set of values waits for the query, within its timeout.
+     *
+     * @throws InvalidArgument if the selector lacks a value, or the caller has no {@link SemanticCopy} that can run it
+     */
+    public <T extends @Nullable Object> T call(
+            SparqlSelector selector, Duration timeout, Idempotency idempotency, HostCall<T> call) {
+        return callAt(values.destination(selector), timeout, idempotency, call);
+    }
+
+    private Destination ownDestination() {
+        if (!context.roster().hosts().known() && context.target() instanceof CallTarget.Selected selected) {
+            selected.selector().requireComplete();
+        }
+        return context;
+    }
+
+    private <T extends @Nullable Object> T callAt(
+            Destination destination, Duration timeout, Idempotency idempotency, HostCall<T> call) {
         Objects.requireNonNull(call, "call");
         CallingThread thread = new CallingThread();
         GuardedCall<T> guarded = new GuardedCall<>(
-                context, idempotency, timeout, host -> CompletableFuture.completedFuture(call.on(host)), thread, true);
+                context,
+                destination,
+                idempotency,
+                timeout,
+                host -> CompletableFuture.completedFuture(call.on(host)),
+                thread,
+                true);
         CompletableFuture<T> result = guarded.start();
         try {
             thread.runUntil(result);
@@ -374,8 +366,19 @@ public final class Caller implements AutoCloseable {
     /** Makes a non-blocking call with its own timeout, typically what is left of an incoming request's deadline. */
     public <T extends @Nullable Object> CompletionStage<T> callAsync(
             Duration timeout, Idempotency idempotency, AsyncHostCall<T> call) {
+        return callAsyncAt(ownDestination(), timeout, idempotency, call);
+    }
+
+    /** The non-blocking form of {@link #call(SparqlSelector, Duration, Idempotency, HostCall)}. It throws at once if the selector cannot run. */
+    public <T extends @Nullable Object> CompletionStage<T> callAsync(
+            SparqlSelector selector, Duration timeout, Idempotency idempotency, AsyncHostCall<T> call) {
+        return callAsyncAt(values.destination(selector), timeout, idempotency, call);
+    }
+
+    private <T extends @Nullable Object> CompletionStage<T> callAsyncAt(
+            Destination destination, Duration timeout, Idempotency idempotency, AsyncHostCall<T> call) {
         Objects.requireNonNull(call, "call");
-        return new GuardedCall<>(context, idempotency, timeout, call, context.callTimer(), false).start();
+        return new GuardedCall<>(context, destination, idempotency, timeout, call, context.callTimer(), false).start();
     }
 
     CallerContext context() {
@@ -389,9 +392,14 @@ public final class Caller implements AutoCloseable {
         return context.counters().snapshot();
     }
 
-    /** Returns a snapshot of the known hosts and their state, without the backups. */
+    /** Returns a snapshot of the known hosts and their state. It has those that recent values select, but no backups. */
     public List<HostView> hosts() {
-        return context.roster().views();
+        long now = context.nanos().getAsLong();
+        return rosters()
+                .flatMap(roster -> roster.members().stream())
+                .distinct()
+                .map(host -> host.view(now))
+                .toList();
     }
 
     /** Stops watching and makes no further attempts. Attempts in flight run to completion. Idempotent. */
@@ -403,6 +411,8 @@ public final class Caller implements AutoCloseable {
         closed = true;
         nextSweep.cancel(); // the timer's thread would wait for it
         feed.close();
+        context.roster().close();
+        values.close();
         context.bulkhead().ifPresent(Bulkhead::admitAll);
         end.run();
     }

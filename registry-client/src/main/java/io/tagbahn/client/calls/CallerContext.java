@@ -38,7 +38,13 @@ record CallerContext(
         Scheduler callTimer,
         LongSupplier nanos,
         RandomGenerator random,
-        BooleanSupplier isClosed) {
+        BooleanSupplier isClosed)
+        implements Destination {
+
+    @Override
+    public HostRoster rosterUntil(long deadlineNanos) {
+        return roster;
+    }
 
     static CallerContext of(
             CallTarget target,

@@ -7,6 +7,7 @@ import io.tagbahn.client.resilience.AdaptiveThrottle;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Overloaded;
+import io.tagbahn.model.RegistryException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +42,7 @@ final class GuardedCall<T> {
     private static final Logger log = LoggerFactory.getLogger(GuardedCall.class);
 
     private final CallerContext context;
+    private final Destination destination;
     private final Idempotency idempotency;
     private final AsyncHostCall<T> function;
     /** The function again, if a proxy makes the call. */
@@ -60,6 +62,9 @@ final class GuardedCall<T> {
     private volatile @Nullable CompletableFuture<Void> bulkheadSlot;
     private volatile @Nullable Attempt attempt;
     private volatile @Nullable FailedAttempts failures;
+    /** The destination's roster, once the call has passed the bulkhead. */
+    private HostRoster roster;
+
     private int made;
     private int declined;
 
@@ -73,12 +78,15 @@ final class GuardedCall<T> {
      */
     GuardedCall(
             CallerContext context,
+            Destination destination,
             Idempotency idempotency,
             Duration timeout,
             AsyncHostCall<T> function,
             Executor executor,
             boolean blocking) {
         this.context = context;
+        this.destination = destination;
+        this.roster = context.roster();
         this.idempotency = idempotency;
         this.function = function;
         this.relayed = function instanceof RelayedCall<T> call ? call : null;
@@ -107,7 +115,7 @@ final class GuardedCall<T> {
         } else if (isThrottled()) {
             reject(
                     CallRejected.Reason.THROTTLE,
-                    "call throttled: the hosts of " + context.target() + " are rejecting most calls");
+                    "call throttled: the hosts of " + destination.target() + " are rejecting most calls");
         } else {
             context.budget().called();
             enter();
@@ -138,7 +146,7 @@ final class GuardedCall<T> {
         if (slot.isEmpty()) {
             reject(
                     CallRejected.Reason.BULKHEAD,
-                    "too many calls to " + context.target() + " are waiting; the bulkhead queue is full");
+                    "too many calls to " + destination.target() + " are waiting; the bulkhead queue is full");
             return;
         }
         CompletableFuture<Void> given = slot.get();
@@ -152,7 +160,7 @@ final class GuardedCall<T> {
             if (!given.isDone()) {
                 reject(
                         CallRejected.Reason.BULKHEAD,
-                        "too many calls to " + context.target() + " are in flight; no bulkhead slot within "
+                        "too many calls to " + destination.target() + " are in flight; no bulkhead slot within "
                                 + wait.toMillis() + " ms");
             }
         });
@@ -168,12 +176,19 @@ final class GuardedCall<T> {
     // ------------------------------------------------------------ host selection
 
     private void awaitHosts() {
-        if (context.roster().hosts().known()) {
+        try {
+            roster = destination.rosterUntil(deadlineNanos);
+        } catch (RegistryException e) {
+            result.completeExceptionally(
+                    new NoHosts("cannot select the hosts of " + destination.target() + ": " + e.getMessage()));
+            return;
+        }
+        if (roster.hosts().known() || context.isClosed().getAsBoolean()) {
             next();
             return;
         }
         Scheduler.Scheduled over = timer.after(left(), () -> result.completeExceptionally(noFirstList()));
-        CompletionStage<HostSet> first = context.roster().first();
+        CompletionStage<HostSet> first = roster.first();
         first.thenRunAsync(
                 () -> {
                     over.cancel();
@@ -183,11 +198,9 @@ final class GuardedCall<T> {
     }
 
     private NoHosts noFirstList() {
-        String cause = context.roster()
-                .lastFailure()
-                .map(failure -> ": " + failure.getMessage())
-                .orElse("");
-        return new NoHosts("the registry has not returned the hosts of " + context.target() + " yet" + cause);
+        String cause =
+                roster.lastFailure().map(failure -> ": " + failure.getMessage()).orElse("");
+        return new NoHosts("the registry has not returned the hosts of " + destination.target() + " yet" + cause);
     }
 
     private void next() {
@@ -199,12 +212,13 @@ final class GuardedCall<T> {
             return;
         }
         if (left().isZero()) {
-            fail(new DeadlineExceeded("deadline exceeded before the call was sent to a host of " + context.target()));
+            fail(new DeadlineExceeded(
+                    "deadline exceeded before the call was sent to a host of " + destination.target()));
             return;
         }
-        HostSet hosts = context.roster().hosts();
+        HostSet hosts = roster.hosts();
         if (hosts.size() == 0) {
-            fail(new NoHosts("no host of " + context.target() + " is available"));
+            fail(new NoHosts("no host of " + destination.target() + " is available"));
             return;
         }
         Optional<HostPicker.Chosen> chosen = context.picker().choose(hosts, tried, failover);
@@ -215,7 +229,7 @@ final class GuardedCall<T> {
         if (chosen.isEmpty()) {
             refuse(
                     CallRejected.Reason.BREAKER,
-                    "all hosts of " + context.target() + " are failing or at their concurrency limit");
+                    "all hosts of " + destination.target() + " are failing or at their concurrency limit");
             return;
         }
         attempt(chosen.get(), hosts);
@@ -334,7 +348,8 @@ final class GuardedCall<T> {
             try {
                 under.toCompletableFuture().cancel(true);
             } catch (RuntimeException e) {
-                log.debug("cannot cancel a call to {}", context.target(), e); // stages need not support cancellation
+                log.debug(
+                        "cannot cancel a call to {}", destination.target(), e); // stages need not support cancellation
             }
         }
 
@@ -398,7 +413,7 @@ final class GuardedCall<T> {
         try {
             return Objects.requireNonNull(context.kinds().apply(cause), "the failure classifier returned null");
         } catch (Throwable e) {
-            log.warn("cannot classify a failure of a call to {}", context.target(), e);
+            log.warn("cannot classify a failure of a call to {}", destination.target(), e);
             return FailureKind.of(cause);
         }
     }
@@ -407,7 +422,7 @@ final class GuardedCall<T> {
 
     private void repeatDeclined(TrackedHost host, FailedAttempts failed) {
         if (declined == DECLINED_MAX || !mayRetry(FailureKind.NOT_SENT, true)) {
-            result.completeExceptionally(failed.toError(context.target()));
+            result.completeExceptionally(failed.toError(destination.target()));
             return;
         }
         if (declined++ == 0) {
@@ -426,14 +441,14 @@ final class GuardedCall<T> {
                 isNewRefusal && elsewhere && context.config().retry().attemptsMax() > 1;
         failovers += failsOver ? 1 : 0;
         if (!mayRetry(kind, elsewhere) || isLastAttempt() || context.isClosed().getAsBoolean()) {
-            result.completeExceptionally(failed.toError(context.target()));
+            result.completeExceptionally(failed.toError(destination.target()));
             return;
         }
         Duration pause = elsewhere && kind != FailureKind.HOST_FAILED
                 ? Duration.ZERO
                 : context.backoff().pause(made - failovers - 1, context.random());
         if (left().compareTo(pause) <= 0) {
-            result.completeExceptionally(failed.toError(context.target()));
+            result.completeExceptionally(failed.toError(destination.target()));
             return;
         }
         // One overloaded host says nothing about the others. Restrict the budget only if most calls end up rejected.
@@ -450,7 +465,7 @@ final class GuardedCall<T> {
         if (!granted) {
             context.counters().count(Count.BUDGET_SPENT);
             context.counters().publish(new CallEvent.BudgetSpent(kind));
-            result.completeExceptionally(failed.toError(context.target()));
+            result.completeExceptionally(failed.toError(destination.target()));
             return;
         }
         context.counters().publish(new CallEvent.Retried(host.instance(), kind, made));
@@ -462,7 +477,7 @@ final class GuardedCall<T> {
     }
 
     private boolean hasUntriedHost() {
-        HostSet hosts = context.roster().hosts();
+        HostSet hosts = roster.hosts();
         return IntStream.range(0, hosts.size())
                 .mapToObj(hosts::host)
                 .anyMatch(host -> !tried.contains(host) && failover.permits(host, hosts.ranking()));
@@ -482,7 +497,7 @@ final class GuardedCall<T> {
     /** Fails a call that cannot continue, with the error of its last attempt if there was one. */
     private void fail(CallFailure withoutAttempts) {
         FailedAttempts failed = failures;
-        result.completeExceptionally(failed == null ? withoutAttempts : failed.toError(context.target()));
+        result.completeExceptionally(failed == null ? withoutAttempts : failed.toError(destination.target()));
     }
 
     private boolean isOutcomeUnknown() {
@@ -499,7 +514,7 @@ final class GuardedCall<T> {
         if (failed == null) {
             reject(reason, message);
         } else {
-            result.completeExceptionally(failed.toError(context.target()));
+            result.completeExceptionally(failed.toError(destination.target()));
         }
     }
 

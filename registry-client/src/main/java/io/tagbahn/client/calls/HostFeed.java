@@ -4,11 +4,14 @@ package io.tagbahn.client.calls;
 import io.tagbahn.client.Ranking;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.semantics.SparqlSelector;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** Supplies the current host list and every change, until it is closed. */
 interface HostFeed extends AutoCloseable {
@@ -44,6 +47,17 @@ interface HostFeed extends AutoCloseable {
 
         /** Called before the first list from a registry that has restarted. */
         default void restarted() {}
+    }
+
+    /** @throws InvalidArgument if {@link #forSelector} cannot follow the selector */
+    default void requireRunnable(SparqlSelector selector) {
+        throw new InvalidArgument(
+                "selector", "this caller cannot run a selector; create it with Caller.of(copy, selector)");
+    }
+
+    /** Returns a new feed for the selector of a call, which {@link #requireRunnable} has accepted. */
+    default HostFeed forSelector(SparqlSelector selector, BooleanSupplier isInUse) {
+        throw new IllegalStateException("cannot follow " + selector);
     }
 
     /** Starts the feed. Call it only once. */

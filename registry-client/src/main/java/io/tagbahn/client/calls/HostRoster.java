@@ -55,6 +55,9 @@ final class HostRoster {
     private List<Instance> applied = List.of();
 
     @GuardedBy("this")
+    private boolean isClosed;
+
+    @GuardedBy("this")
     private Ranking ranking = Ranking.NONE;
 
     @GuardedBy("this")
@@ -140,7 +143,7 @@ final class HostRoster {
     /** Returns whether the ranking has changed. Backups need no grace period here, because the copy gives them one. */
     @GuardedBy("this")
     private boolean applyRanking(long now) {
-        if (nextRanking.equals(ranking)) {
+        if (isClosed || nextRanking.equals(ranking)) {
             return false;
         }
         ranking = nextRanking;
@@ -214,6 +217,9 @@ final class HostRoster {
 
     @GuardedBy("this")
     private void replace(Collection<Instance> instances, boolean complete, long now) {
+        if (isClosed) {
+            return;
+        }
         List<Instance> list = List.copyOf(instances);
         Optional<InstanceChanges> changes =
                 complete && list.size() <= HOSTS_MAX ? InstanceChanges.between(applied, list) : Optional.empty();
@@ -322,8 +328,7 @@ final class HostRoster {
 
     /** Returns the groups of hosts that share calls, and so can be compared. */
     synchronized List<List<TrackedHost>> peerGroups() {
-        return Stream.concat(Stream.of(List.copyOf(tracked.values())), backups.stream())
-                .toList();
+        return Stream.concat(Stream.of(members()), backups.stream()).toList();
     }
 
     /** Applies the pool's ejections. */
@@ -353,9 +358,16 @@ final class HostRoster {
         first.complete(now);
     }
 
-    /** Returns a snapshot of all known hosts. */
-    synchronized List<HostView> views() {
-        long now = nanos.getAsLong();
-        return tracked.values().stream().map(host -> host.view(now)).toList();
+    /** Returns the hosts to the pool, and ignores all further changes. Calls in flight keep the last snapshot. */
+    synchronized void close() {
+        if (!isClosed) {
+            isClosed = true;
+            peerGroups().forEach(peers -> peers.forEach(host -> pool.release(host, nanos.getAsLong())));
+        }
+    }
+
+    /** Returns all known hosts but the backups. */
+    synchronized List<TrackedHost> members() {
+        return tracked.values().stream().toList();
     }
 }

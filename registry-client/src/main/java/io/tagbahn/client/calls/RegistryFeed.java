@@ -33,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,7 +49,7 @@ final class RegistryFeed implements HostFeed {
     private static final int WARNINGS_REMEMBERED_MAX = 100;
 
     /** @param gracePeriod how long the sink retains hosts after an empty list or an outage */
-    private record CopySource(SemanticCopy copy, HostQuery query, Duration gracePeriod) {}
+    private record CopySource(SemanticCopy copy, HostQuery query, Duration gracePeriod, BooleanSupplier isInUse) {}
 
     private final RegistryClient registry;
     private final CallTarget target;
@@ -57,14 +58,17 @@ final class RegistryFeed implements HostFeed {
     private final Optional<CopySource> source;
 
     private final WatchFailureLog failureLog = new WatchFailureLog();
-    private final Set<String> logged = ConcurrentHashMap.newKeySet();
+
+    /** The warnings that have been logged. The feeds of one caller share them. */
+    private final Set<String> logged;
+
     private volatile boolean received;
     private @Nullable Watch watch;
     private @Nullable MissingInstances missing;
     private @Nullable ServiceFilter filter;
 
     RegistryFeed(RegistryClient registry, CallTarget target) {
-        this(registry, target, Optional.empty());
+        this(registry, target, Optional.empty(), ConcurrentHashMap.newKeySet());
         if (this.target instanceof CallTarget.Selected) {
             throw new InvalidArgument(
                     "target", "the registry cannot run a SPARQL selector; pass a SemanticCopy and the selector");
@@ -72,11 +76,21 @@ final class RegistryFeed implements HostFeed {
     }
 
     RegistryFeed(SemanticCopy copy, HostQuery query, Duration gracePeriod) {
-        this(Watches.clientOf(copy), targetOf(query), Optional.of(new CopySource(copy, query, gracePeriod)));
+        this(copy, query, gracePeriod, () -> true, ConcurrentHashMap.newKeySet());
+    }
+
+    RegistryFeed(
+            SemanticCopy copy, HostQuery query, Duration gracePeriod, BooleanSupplier isInUse, Set<String> logged) {
+        this(
+                Watches.clientOf(copy),
+                targetOf(query),
+                Optional.of(new CopySource(copy, query, gracePeriod, isInUse)),
+                logged);
         Watches.requireRunnable(copy, query);
     }
 
-    private RegistryFeed(RegistryClient registry, CallTarget target, Optional<CopySource> source) {
+    private RegistryFeed(RegistryClient registry, CallTarget target, Optional<CopySource> source, Set<String> logged) {
+        this.logged = logged;
         this.source = source;
         RegistryClient serial = registry.withCallbackExecutor(new SerialExecutor(Runnable::run));
         if (target instanceof CallTarget.Namespaced namespaced) {
@@ -193,7 +207,14 @@ final class RegistryFeed implements HostFeed {
         // A copy falls back on the cache by itself.
         WatchListener<SemanticAnswer> listener = semanticListener(sink, CompletableFuture::new);
         return Watches.raw(registry)
-                .watch(from.copy(), from.query(), from.gracePeriod(), listener, sink::ranking, sink::withdrawn);
+                .watch(
+                        from.copy(),
+                        from.query(),
+                        from.gracePeriod(),
+                        from.isInUse(),
+                        listener,
+                        sink::ranking,
+                        sink::withdrawn);
     }
 
     private WatchListener<SemanticAnswer> semanticListener(

@@ -86,7 +86,9 @@ public final class Relay implements AutoCloseable {
      * @return a future that fails with a {@link CallFailure}
      */
     public <T> CompletableFuture<T> call(Duration timeout, RelayedCall<T> call) {
-        return new GuardedCall<>(caller.context(), Idempotency.IDEMPOTENT, timeout, call, call.loop(), false).start();
+        return new GuardedCall<>(
+                        caller.context(), caller.context(), Idempotency.IDEMPOTENT, timeout, call, call.loop(), false)
+                .start();
     }
 
     /** Returns the number of hosts that take calls, without the backups. */

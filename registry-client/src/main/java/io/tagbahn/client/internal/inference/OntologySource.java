@@ -149,13 +149,20 @@ public interface OntologySource {
 
     /** @throws InvalidArgument if the query is a selector that lacks a value, or has no facts to read */
     default HostQuery requireRunnable(HostQuery query) {
-        if (query instanceof SparqlSelector && !readsTags()) {
+        if (query instanceof SparqlSelector) {
+            requireFacts();
+        }
+        return query instanceof SparqlSelector selector ? selector.requireComplete() : query;
+    }
+
+    /** @throws InvalidArgument if a selector would have no facts to read */
+    default void requireFacts() {
+        if (!readsTags()) {
             throw new InvalidArgument(
                     "reasoning",
                     "a SPARQL selector needs a reasoner that reads the tags;"
                             + " create the index or the copy with one, such as Reasoning.rdfs().withTags()");
         }
-        return query instanceof SparqlSelector selector ? selector.requireComplete() : query;
     }
 
     /** Returns whether a reasoner reads the tags as facts. */

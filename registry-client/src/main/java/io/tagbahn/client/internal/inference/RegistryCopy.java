@@ -296,6 +296,10 @@ public final class RegistryCopy {
         return fallbacks.getOrDefault(namespace, own).tags();
     }
 
+    public void keepGraph() {
+        tags.runs().keepGraph();
+    }
+
     /** Stops following a query. */
     public void release(HostQuery query) {
         thread.assertCurrent();

@@ -19,13 +19,15 @@ public final class Poll<T> {
 
     private final PollingContext polling;
     private final Duration interval;
-    private final Supplier<CompletableFuture<T>> fetch;
+
+    /** Null once closed, so that the timer of the next poll keeps nothing large alive. */
+    private volatile @Nullable Supplier<CompletableFuture<T>> fetch;
+
     private final CoalescingTask listener;
     private final AtomicBoolean started = new AtomicBoolean();
     private final CompletableFuture<Void> first = new CompletableFuture<>();
     private volatile Optional<T> last = Optional.empty();
     private volatile Optional<RegistryException> failure = Optional.empty();
-    private volatile boolean closed;
 
     /** @param thread runs the listener */
     public Poll(
@@ -76,8 +78,9 @@ public final class Poll<T> {
     }
 
     private void poll() {
-        if (!closed && !polling.isClosed().getAsBoolean()) {
-            CompletionStage<T> call = fetch.get();
+        Supplier<CompletableFuture<T>> source = fetch;
+        if (source != null && !polling.isClosed().getAsBoolean()) {
+            CompletionStage<T> call = source.get();
             call.whenComplete(this::responded);
         }
     }
@@ -96,7 +99,7 @@ public final class Poll<T> {
     }
 
     public void close() {
-        closed = true;
+        fetch = null;
         listener.end();
     }
 }
