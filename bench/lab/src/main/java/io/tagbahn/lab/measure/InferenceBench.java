@@ -65,6 +65,8 @@ import org.apache.jena.vocabulary.RDF;
  * bench/run InferenceBench LAUNCHER first OTHER       the first answer among 10,000 descriptions, paired five times with the
  *                                                     client of another distribution among as many plain tags
  * bench/run InferenceBench LAUNCHER selectors         a SPARQL selector among 100,000 facts, paired five times with bare ARQ
+ * bench/run InferenceBench LAUNCHER values            calls with recent values, paired five times with a fixed one, and the heap
+ *                                                     after 100,000 values
  * </pre>
  *
  * <p>{@code lookups} must use only the API of release 0.2.0, because {@code --against} runs it with the jars of each distribution.
@@ -124,9 +126,9 @@ public final class InferenceBench {
         boolean withDescriptions = args.length == 3 && args[1].equals("first") && isLauncher(args[2]);
         if ((args.length != 2 && !withDescriptions)
                 || !isLauncher(args[0])
-                || !List.of("lookups", "fifty", "first", "selectors").contains(args[1])) {
+                || !List.of("lookups", "fifty", "first", "selectors", "values").contains(args[1])) {
             System.err.println(
-                    "usage: bench/run InferenceBench LAUNCHER lookups|fifty|selectors|first [LAUNCHER]|--against LAUNCHER");
+                    "usage: bench/run InferenceBench LAUNCHER lookups|fifty|selectors|values|first [LAUNCHER]|--against LAUNCHER");
             System.exit(2);
         }
         Process node = new ProcessBuilder(
@@ -146,6 +148,7 @@ public final class InferenceBench {
                 switch (withDescriptions ? "descriptions" : args[1]) {
                     case "descriptions" -> bench.measureDescriptions(Path.of(args[0]), Path.of(args[2]));
                     case "first" -> bench.measureFirstAnswer();
+                    case "values" -> bench.measureValues();
                     case "selectors" -> bench.measureSelectors();
                     case "fifty" -> bench.measureFiftyAtOnce();
                     default -> bench.measureLookups();
@@ -271,13 +274,21 @@ public final class InferenceBench {
     }
 
     private void measureSelectors() {
-        registerPayments();
-        SelectorComparison.descriptions()
-                .forEach(turtle -> register(
-                        client,
-                        Description.read("provider.ttl", turtle.getBytes(StandardCharsets.UTF_8))
-                                .tags()));
+        registerDescriptions(SelectorComparison.descriptions());
         SelectorComparison.run(() -> connect(address));
+    }
+
+    private void measureValues() {
+        registerDescriptions(SelectorComparison.descriptions().limit(100));
+        SelectorComparison.compareCalls(client);
+    }
+
+    private void registerDescriptions(Stream<String> descriptions) {
+        registerPayments();
+        descriptions.forEach(turtle -> register(
+                client,
+                Description.read("provider.ttl", turtle.getBytes(StandardCharsets.UTF_8))
+                        .tags()));
     }
 
     private void measureFiftyAtOnce() {

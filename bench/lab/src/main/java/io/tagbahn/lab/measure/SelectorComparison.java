@@ -3,12 +3,16 @@ package io.tagbahn.lab.measure;
 
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticCopy;
+import io.tagbahn.client.calls.Caller;
+import io.tagbahn.client.calls.HostCall;
+import io.tagbahn.client.calls.Idempotency;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.SparqlSelector;
 import java.io.StringReader;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -47,6 +51,9 @@ final class SelectorComparison {
     private static final int PROVIDERS = 10_000;
     private static final int CURRENCIES = 50;
     private static final int VALUES = 1_000;
+    private static final int CALLS = 500_000;
+    private static final int RECENT_VALUES = 50;
+    private static final int DIFFERENT_VALUES = 100_000;
     private static final int WARM_UP_PAIRS = 2;
 
     /** @param cpuMillis of all threads but the JVM's compiler and collector, for each new value */
@@ -88,6 +95,34 @@ final class SelectorComparison {
             }
         }
         InferenceBench.printRatios(List.of("the CPU per new value", "the graph's heap"), ratios);
+    }
+
+    /** Compares calls that bind a recently used value with calls that have a fixed one. They send nothing, so no I/O hides the difference. */
+    static void compareCalls(RegistryClient client) {
+        SparqlSelector cheapest = SparqlSelector.parse(CHEAPEST);
+        Duration timeout = Duration.ofMinutes(1);
+        HostCall<String> send = host -> host.instance().serviceName().value();
+        try (SemanticCopy copy = SemanticCopy.of(client, Reasoning.rdfs().withTags());
+                Caller caller = Caller.of(copy, cheapest.with("days", 20))) {
+            IntFunction<String> withValue =
+                    i -> caller.call(cheapest.with("days", 20 + i), timeout, Idempotency.IDEMPOTENT, send);
+            double[][] ratios = new double[1][InferenceBench.PAIRS];
+            for (int pair = -WARM_UP_PAIRS; pair < InferenceBench.PAIRS; pair++) {
+                double fixed = cpuMillisOfEach(CALLS, i -> caller.call(timeout, Idempotency.IDEMPOTENT, send));
+                double recent = cpuMillisOfEach(CALLS, i -> withValue.apply(i % RECENT_VALUES));
+                if (pair >= 0) {
+                    System.out.printf("a recent value: %.0f ns; a fixed value: %.0f ns%n", recent * 1e6, fixed * 1e6);
+                    ratios[0][pair] = recent / fixed;
+                }
+            }
+            InferenceBench.printRatios(List.of("the CPU per call"), ratios);
+            for (int i = 1; i <= DIFFERENT_VALUES; i++) {
+                String service = withValue.apply(i);
+                if (i % (DIFFERENT_VALUES / 5) == 0) {
+                    System.out.printf("%d different values for %s: %.1f MiB of heap%n", i, service, liveMib());
+                }
+            }
+        }
     }
 
     private static Cost withArq() {
