@@ -11,7 +11,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.client.calls.Caller;
 import io.tagbahn.client.calls.CallerConfig;
+import io.tagbahn.client.calls.HostRejected;
 import io.tagbahn.client.calls.Idempotency;
+import io.tagbahn.client.calls.NotSent;
+import io.tagbahn.client.calls.RetryConfig;
 import io.tagbahn.client.calls.SpreadConfig;
 import io.tagbahn.model.ChangeOptions;
 import io.tagbahn.model.ChangeVerdict;
@@ -45,6 +48,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.apache.jena.rdf.model.Model;
 import org.apache.jena.rdf.model.ModelFactory;
@@ -66,6 +70,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Providers are deployed, redescribed, drained and removed on five nodes with two replicas, while nodes crash. The reference
  * is bare Jena on the ontology and one host's description, and bare ARQ on all running descriptions for a query with a limit.
+ * Random hosts of that query also refuse their calls, which must then follow ARQ's order.
  * Run other seeds with {@code -Ddescriptions.seed=N}.
  */
 class DescriptionAgreementTest {
@@ -114,6 +119,7 @@ class DescriptionAgreementTest {
     private final Map<Integer, String> descriptions = new TreeMap<>();
 
     private final List<Selection> selections = new ArrayList<>();
+    private final List<Runnable> failoverChecks = new ArrayList<>();
     private final Set<Integer> running = new TreeSet<>();
     private final Set<Integer> drained = new TreeSet<>();
     private final Random random = new Random(SEED);
@@ -176,6 +182,7 @@ class DescriptionAgreementTest {
                     steps.forEach(Runnable::run);
                     selections.forEach(Selection::awaitAgreement);
                 });
+                failoverChecks.forEach(Runnable::run);
                 if (round % 2 == 1) {
                     checkDrains(seed);
                 }
@@ -208,7 +215,52 @@ class DescriptionAgreementTest {
                     where.contains("LIMIT") ? Optional.of(() -> selectAmongAll(where, bare)) : Optional.empty(),
                     Caller.of(copy, selector, config),
                     () -> index.select(selector)));
+            if (where.equals(CHEAPEST)) {
+                failoverChecks.add(() -> checkFailover(seed, copy, selector, bare));
+            }
         }
+    }
+
+    /** A call must end at the best provider that has a working host, and fail only if neither a selected one nor a backup has any. */
+    private void checkFailover(long seed, SemanticCopy copy, SparqlSelector selector, Reasoner bare) {
+        List<Integer> ranked = selectAmongAll(CHEAPEST.replace("LIMIT 2", "LIMIT 12"), bare);
+        List<String> versions =
+                ranked.stream().map(descriptions::get).distinct().toList();
+        ToIntFunction<Integer> tierOf = port -> Math.max(1, versions.indexOf(descriptions.get(port)));
+        Random faults = new Random(seed + generation);
+        // Breakers would remember the hosts that failed in earlier trials.
+        try (Caller caller = Caller.of(copy, selector, CallerConfig.unguarded().withRetry(RetryConfig.defaults()))) {
+            retry(() -> assertThat(attempts(caller, ranked)).as("seed %d", seed).hasSameElementsAs(ranked));
+            for (int trial = 0; trial < 30; trial++) {
+                List<Integer> failing =
+                        ranked.stream().filter(port -> faults.nextInt(3) > 0).toList();
+                List<Integer> tried = attempts(caller, failing);
+                assertThat(tried).as("seed %d", seed).isSubsetOf(ranked);
+                ranked.stream()
+                        .filter(port -> !failing.contains(port))
+                        .findFirst()
+                        .ifPresent(best -> assertThat(tried)
+                                .as("seed %d: %s without %s", seed, ranked, failing)
+                                .filteredOn(port -> !failing.contains(port))
+                                .map(tierOf::applyAsInt)
+                                .containsExactly(tierOf.applyAsInt(best)));
+            }
+        }
+    }
+
+    private static List<Integer> attempts(Caller caller, List<Integer> failing) {
+        List<Integer> tried = new ArrayList<>();
+        return caller.callAsync(PATIENCE, Idempotency.IDEMPOTENT, host -> {
+                    int port = host.instance().port();
+                    tried.add(port);
+                    if (failing.contains(port)) {
+                        throw port % 2 == 0 ? new NotSent("refused") : new HostRejected("429");
+                    }
+                    return CompletableFuture.completedFuture(port);
+                })
+                .handle((port, error) -> tried)
+                .toCompletableFuture()
+                .join();
     }
 
     private static List<String> selectWithArq(String where, Reasoner bare, Model data) {
