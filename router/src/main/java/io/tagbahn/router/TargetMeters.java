@@ -62,6 +62,7 @@ final class TargetMeters implements AutoCloseable {
                 .tags(tags)
                 .register(registry));
         count(relay, "retries", "Attempts other than the first of a request", tags, CallCounters::retries);
+        count(relay, "backup.attempts", "Attempts on the backups of a selection", tags, CallCounters::backupAttempts);
         count(relay, "breakers.opened", "Times a circuit breaker opened", tags, CallCounters::breakersOpened);
         for (String distance : DISTANCES) {
             int index = DISTANCES.indexOf(distance);

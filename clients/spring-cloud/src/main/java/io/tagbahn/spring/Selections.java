@@ -22,7 +22,7 @@ import org.springframework.core.io.ResourceLoader;
 /** The selections in {@code tagbahn.discovery.selections}, with one semantic copy for each reasoner. */
 final class Selections implements AutoCloseable {
 
-    private static final String PROPERTY = "tagbahn.discovery.selections";
+    static final String PROPERTY = "tagbahn.discovery.selections";
 
     private final RegistryClient registry;
     private final Map<String, DeclaredSelection> byId = new HashMap<>();
@@ -51,7 +51,7 @@ final class Selections implements AutoCloseable {
         try {
             return query == null
                     ? DeclaredSelection.concept(Objects.requireNonNull(config.concept()), reasoner, documents)
-                    : DeclaredSelection.sparql(query, config.bind(), reasoner, documents);
+                    : DeclaredSelection.sparql(query, config.bind(), config.ties(), reasoner, documents);
         } catch (InvalidArgument e) {
             throw e.within(PROPERTY + "." + id);
         }

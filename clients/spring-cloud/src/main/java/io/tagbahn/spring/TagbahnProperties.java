@@ -225,13 +225,16 @@ public record TagbahnProperties(
      * @param sparql SPARQL query that selects ?provider, as classpath:NAME or the path of a file.
      * @param bind Values of the query's variables, in Turtle's syntax and with the query's prefixes.
      * @param reasoner Either rdfs, which is the default, or owl, or Jena rules as classpath:NAME or the path of a file.
+     * @param ties Whether to also select every provider that ties with the last one within the query's LIMIT.
      */
     public record Selection(
             @Nullable String concept,
             @Nullable String sparql,
             @DefaultValue Map<String, String> bind,
-            @Nullable String reasoner) {
+            @Nullable String reasoner,
+            boolean ties) {
 
+        @ConstructorBinding
         public Selection {
             concept = unlessBlank(concept);
             sparql = unlessBlank(sparql);
@@ -242,7 +245,19 @@ public record TagbahnProperties(
             if (sparql == null && !bind.isEmpty()) {
                 throw new IllegalArgumentException("bind applies only to sparql, not to concept");
             }
+            if (sparql == null && ties) {
+                throw new IllegalArgumentException("ties applies only to sparql, not to concept");
+            }
             bind = Map.copyOf(bind);
+        }
+
+        /** Selects without ties. */
+        public Selection(
+                @Nullable String concept,
+                @Nullable String sparql,
+                Map<String, String> bind,
+                @Nullable String reasoner) {
+            this(concept, sparql, bind, reasoner, /* ties= */ false);
         }
     }
 

@@ -111,6 +111,7 @@ class SelectionsTest {
                         List.of("concept=payment", "reasoner=classpath:two-providers.ttl"), "selections.pay.reasoner: ",
                         List.of("concept=payment", "resoner=owl"), "selections.pay.resoner] were left unbound",
                         List.of("concept=payment", "bind.days=2"), "bind applies only to sparql",
+                        List.of("concept=payment", "ties=true"), "ties applies only to sparql",
                         List.of("reasoner=owl"), "exactly one of concept and sparql")
                 .forEach((keys, error) -> {
                     String[] arguments = keys.stream()

@@ -47,9 +47,13 @@ public final class DeclaredSelection {
 
     /** @param values the values of the query's variables, in Turtle */
     public static DeclaredSelection sparql(
-            String name, Map<String, String> values, String reasoner, Function<String, byte[]> documents) {
+            String name,
+            Map<String, String> values,
+            boolean withTies,
+            String reasoner,
+            Function<String, byte[]> documents) {
         SparqlSelector unbound = atKey("sparql", () -> SparqlSelector.parse(name, documents.apply(name)));
-        SparqlSelector query = atKey("bind", () -> unbound.withTurtle(values));
+        SparqlSelector query = atKey("bind", () -> (withTies ? unbound.withTies() : unbound).withTurtle(values));
         return new DeclaredSelection(query, query.fingerprint(), reasoner, documents);
     }
 
@@ -65,6 +69,11 @@ public final class DeclaredSelection {
 
     public HostQuery query() {
         return query;
+    }
+
+    /** Returns whether the query has a {@code LIMIT}, beyond which providers are backups. */
+    public boolean hasLimit() {
+        return query instanceof SparqlSelector selector && selector.limit() < Integer.MAX_VALUE;
     }
 
     public CallTarget target() {

@@ -151,19 +151,27 @@ final class Attempt {
         response = received;
         String grpcStatus = exchange.head().grpc() ? received.getHeader(ProxyHeaders.GRPC_STATUS) : null;
         // The gRPC statuses are RESOURCE_EXHAUSTED and UNAVAILABLE.
-        overloaded =
-                status == 429 || status == 503 || status == 508 || "8".equals(grpcStatus) || "14".equals(grpcStatus);
+        boolean rejected = status == 429 || "8".equals(grpcStatus);
+        overloaded = rejected || status == 503 || status == 508 || "14".equals(grpcStatus);
         if ((overloaded || status >= 500) && !result.isDone()) {
-            // Lowers the instance's share, but spares its breaker: one client's failing path must not lock out the
-            // rest.
             received.pause();
             exchange.hold(this);
-            result.completeExceptionally(new HostRejected("status " + status));
+            result.completeExceptionally(
+                    rejected ? new HostRejected("status " + status) : requestFailed("status " + status));
         } else if (status == 101 || (exchange.head().grpc() && grpcStatus == null)) {
             succeed();
         } else {
             awaitBody(received);
         }
+    }
+
+    /**
+     * Returns the failure of a request that a running instance may have executed. Usually that lowers the instance's share, but
+     * spares its breaker: one client's failing path must not lock out the rest. A ranked provider has no share to lower, so only
+     * its breaker can move requests to a backup.
+     */
+    private Exception requestFailed(String reason) {
+        return exchange.isRanked() ? new IOException(reason) : new HostRejected(reason);
     }
 
     private void awaitBody(HttpClientResponse received) {
@@ -230,14 +238,14 @@ final class Attempt {
                 || (lastAccepted >= 0 && request.streamId() > lastAccepted);
     }
 
-    /** A reset comes from a running instance and concerns one request, so it spares the breaker. */
+    /** A reset comes from a running instance and concerns one request. */
     private Exception wasReset(StreamResetException reset) {
         resetCode = OptionalLong.of(reset.getCode());
         if (reset.getCode() == Http2Error.CANCEL.code()) {
             return new CancellationException("the instance cancelled the stream");
         }
         excusedFailure = Optional.of(FailureKind.HOST_FAILED);
-        return new HostRejected("the instance reset the stream with code " + reset.getCode());
+        return requestFailed("the instance reset the stream with code " + reset.getCode());
     }
 
     void markRequestEnded() {

@@ -3,6 +3,7 @@ package io.tagbahn.router.http;
 
 import io.netty.handler.codec.http2.Http2Error;
 import io.tagbahn.client.calls.CalledHost;
+import io.tagbahn.client.calls.DeclaredSelection;
 import io.tagbahn.client.calls.FailureKind;
 import io.tagbahn.client.calls.Relay;
 import io.tagbahn.client.calls.RelayedCall;
@@ -161,6 +162,9 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
     void send(Attempt attempt, HttpClientRequest upstream) {
         RequestHead head = head();
         RequestBody body = routed().body();
+        if (held != null && isRanked()) {
+            held.close(); // an earlier 429 would tell the client that nobody has executed its request
+        }
         upstream.setURI(head.target().forwarded(routed().route()));
         upstream.headers().addAll(request.headers());
         if (upstream.version() != HttpVersion.HTTP_2 && request.headers().contains(ProxyHeaders.TE)) {
@@ -190,6 +194,15 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
         return head().grpc() && routed().route().timeout().isEmpty();
     }
 
+    /** Returns whether the route selects only the best providers, and has the next ones as backups. */
+    boolean isRanked() {
+        return routed().route()
+                .destination()
+                .selection()
+                .filter(DeclaredSelection::hasLimit)
+                .isPresent();
+    }
+
     void stopSendingTo(HttpClientRequest upstream) {
         if (routed().body().isSendingTo(upstream)) {
             routed().body().detach();
@@ -211,10 +224,14 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
     @Override
     public boolean mayRetry(FailureKind reported) {
         FailureKind kind = Objects.requireNonNull(current).excusedFailure().orElse(reported);
+        if (isRanked() && kind == FailureKind.HOST_FAILED && reported == FailureKind.REJECTED) {
+            return false; // the relay would go on to another provider
+        }
         boolean safe = kind == FailureKind.NOT_SENT
+                || (kind == FailureKind.REJECTED && isRanked())
                 || head().isIdempotent()
                 || routed().route().idempotent();
-        boolean useful = kind != FailureKind.REJECTED || (held != null && held.isOverloaded());
+        boolean useful = !current.equals(held) || current.isOverloaded();
         boolean retry = safe && useful && routed().body().isReplayable();
         if (retry) {
             routed().body().detach(); // or it could outgrow the replay buffer before the next attempt starts

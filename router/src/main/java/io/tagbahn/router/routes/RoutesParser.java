@@ -159,8 +159,9 @@ final class RoutesParser {
     }
 
     private Destination destination(YamlValue to) throws BadTextFile {
-        YamlValue.Fields fields = to.fields(Stream.concat(KINDS.stream(), Stream.of("namespace", "reasoner", "bind"))
-                .toArray(String[]::new));
+        YamlValue.Fields fields =
+                to.fields(Stream.concat(KINDS.stream(), Stream.of("namespace", "reasoner", "bind", "ties"))
+                        .toArray(String[]::new));
         List<String> given = KINDS.stream().filter(fields::has).toList();
         if (given.size() != 1) {
             throw to.error("needs exactly one of " + String.join(", ", KINDS) + ", as in 'to: {service: orders}'");
@@ -190,9 +191,15 @@ final class RoutesParser {
             throw reasoner.error("has no value; give it rdfs, owl or a rules file, or remove it");
         }
         boolean isQuery = kind.equals("sparql");
-        if (!isQuery && fields.has("bind")) {
-            throw fields.get("bind").error("applies only to sparql, not to " + kind);
+        for (String key : List.of("bind", "ties")) {
+            if (!isQuery && fields.has(key)) {
+                throw fields.get(key).error("applies only to sparql, not to " + kind);
+            }
         }
+        if (fields.isEmpty("ties")) {
+            throw fields.get("ties").error("has no value; give it true or false, or remove it");
+        }
+        boolean withTies = fields.has("ties") && fields.get("ties").bool();
         if (!isQuery && reasoner.isAbsent()) {
             return Optional.empty();
         }
@@ -210,7 +217,7 @@ final class RoutesParser {
         try {
             return Optional.of(
                     isQuery
-                            ? DeclaredSelection.sparql(question, values, rules, documents)
+                            ? DeclaredSelection.sparql(question, values, withTies, rules, documents)
                             : DeclaredSelection.concept(question, rules, documents));
         } catch (InvalidArgument e) {
             throw fields.get(fields.has(e.field()) ? e.field() : kind).error(e.reason());

@@ -87,6 +87,16 @@ final class RoutesParserTest {
     }
 
     @Test
+    void tiesNeedAQueryAndABoolean() {
+        Map.of(
+                        "concept: payment, ties: true", "ties: applies only to sparql",
+                        "sparql: a.rq, ties: all", "ties: 'all' is not true or false",
+                        "sparql: a.rq, ties: ", "ties: has no value")
+                .forEach((to, error) -> assertThatThrownBy(() -> parse("routes:\n  - to: {" + to + "}"))
+                        .hasMessageContaining(error));
+    }
+
+    @Test
     void numberOfRoutesIsBounded() throws BadTextFile {
         String rule = "\n  - to: {service: a}";
 
@@ -106,7 +116,7 @@ final class RoutesParserTest {
                     timeout: 2s
                   - {to: {statement: "<urn:a> <urn:b> *"}, rate-limit: 5}
                   - to: {service: a}
-                  - to: {sparql: a.rq, bind: {days: 2}, reasoner: rdfs}
+                  - to: {sparql: a.rq, bind: {days: 2}, ties: true, reasoner: rdfs}
                 """;
         long seed = System.nanoTime();
         Random random = new Random(seed);
