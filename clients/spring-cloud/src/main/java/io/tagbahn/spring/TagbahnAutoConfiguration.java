@@ -19,6 +19,7 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.annotation.Bean;
@@ -37,6 +38,11 @@ public class TagbahnAutoConfiguration {
             TagbahnProperties properties, Environment environment, ObjectProvider<TraceSource> trace) {
         return RegistryClient.connect(config(properties, environment.getProperty("spring.application.name"))
                 .withTrace(trace.getIfAvailable(() -> TraceSource.NONE)));
+    }
+
+    @Bean
+    static ConfigurationPropertiesBindHandlerAdvisor tagbahnPlainDecimals() {
+        return PlainDecimals::new;
     }
 
     /** Propagates traces to the registry if Micrometer Tracing is present. */
