@@ -109,16 +109,28 @@ class TagbahnLoadBalancerConfiguration {
     }
 
     @Bean
+    @ConditionalOnBean(WatchedServices.class)
+    @Conditional(DefaultOrZonePreference.class)
+    BackupFailover tagbahnBackupFailover(Environment environment, WatchedServices services) {
+        String serviceId = Objects.requireNonNull(LoadBalancerClientFactory.getName(environment));
+        return new BackupFailover(serviceId, () -> services.ranking(serviceId), services.nanos());
+    }
+
+    @Bean
     @ConditionalOnMissingBean
     @ConditionalOnBean(WatchedServices.class)
     @Conditional(DefaultOrZonePreference.class)
     ServiceInstanceListSupplier tagbahnServiceInstanceListSupplier(
-            ConfigurableApplicationContext context, WatchedServices services, TagbahnProperties properties) {
+            ConfigurableApplicationContext context,
+            WatchedServices services,
+            TagbahnProperties properties,
+            BackupFailover failover) {
         String serviceId = Objects.requireNonNull(LoadBalancerClientFactory.getName(context.getEnvironment()));
         int order = properties.discovery().order();
         Mono<List<ServiceInstance>> before = others(context, serviceId + " before Tagbahn", other -> other < order);
         Mono<List<ServiceInstance>> after = others(context, serviceId + " after Tagbahn", other -> other >= order);
         Mono<List<ServiceInstance>> registered = Monos.of(() -> services.instancesAsync(serviceId))
+                .map(failover::candidates)
                 .filter(list -> !list.isEmpty())
                 .flatMap(list -> services.isFallback(serviceId, list) ? after.defaultIfEmpty(list) : Mono.just(list));
         Flux<List<ServiceInstance>> instances = before.switchIfEmpty(registered)

@@ -2,6 +2,7 @@
 package io.tagbahn.spring;
 
 import io.tagbahn.client.Demand;
+import io.tagbahn.client.Ranking;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.calls.InstanceWatch;
@@ -117,6 +118,16 @@ public final class WatchedServices implements AutoCloseable {
 
     private boolean isAlias(String serviceId) {
         return meanings.containsKey(serviceId) || selected.containsKey(serviceId);
+    }
+
+    /** Returns the backups of a selection, which no list of instances contains. */
+    Ranking ranking(String serviceId) {
+        Service selection = selected.get(serviceId);
+        return selection == null ? Ranking.NONE : selection.watch.ranking();
+    }
+
+    LongSupplier nanos() {
+        return nanos;
     }
 
     /** Why the instances of a service are read. */
