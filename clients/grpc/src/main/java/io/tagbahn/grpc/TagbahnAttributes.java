@@ -2,6 +2,8 @@
 package io.tagbahn.grpc;
 
 import io.grpc.Attributes;
+import io.grpc.EquivalentAddressGroup;
+import java.util.List;
 
 /** Attributes of each resolved address group, which describe the instance for use by load balancers. */
 public final class TagbahnAttributes {
@@ -18,6 +20,10 @@ public final class TagbahnAttributes {
 
     /** The instance's relative weight, from 1 to 65,535. Instances of weight 0 are left out. */
     public static final Attributes.Key<Integer> WEIGHT = Attributes.Key.create("io.tagbahn.grpc.weight");
+
+    /** The backups of a selection, best first. They are an attribute of the whole result, so that other policies never call them. */
+    static final Attributes.Key<List<List<EquivalentAddressGroup>>> BACKUPS =
+            Attributes.Key.create("io.tagbahn.grpc.backups");
 
     private TagbahnAttributes() {}
 }

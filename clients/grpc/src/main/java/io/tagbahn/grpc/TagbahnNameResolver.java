@@ -1,19 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.grpc;
 
+import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.Status;
 import io.grpc.StatusOr;
 import io.grpc.SynchronizationContext;
+import io.tagbahn.client.Ranking;
 import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.calls.InstanceWatch;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.RegistryException;
 import java.net.InetSocketAddress;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -29,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A bad token gives {@code UNAUTHENTICATED}, a missing permission {@code PERMISSION_DENIED}, and a rejected query {@code INTERNAL}.
  * Addresses are shuffled by weight for each channel, and carry {@link TagbahnAttributes}. Instances with weight 0 are left out, so
  * that no policy calls them.
+ *
+ * <p>gRPC replaces the resolver of a channel that goes idle. The new one falls back on the instances that the old one knew.
  */
 final class TagbahnNameResolver extends NameResolver {
 
@@ -41,8 +48,21 @@ final class TagbahnNameResolver extends NameResolver {
         default void close() {}
     }
 
+    /** The instances of the target, and the backups if it is a selection. */
+    private record Listing(List<Instance> instances, Ranking ranking) {}
+
     /** Instances and their resolved addresses. */
-    private record Resolution(List<Instance> instances, Addresses.Found found) {}
+    private record Resolution(List<Instance> instances, Addresses.Found found, List<Addresses.Found> backups) {}
+
+    /** What each idle channel last knew, by the synchronization context that all its resolvers share, and then by target. */
+    private static final Map<SynchronizationContext, Map<TagbahnTarget, Listing>> BEFORE_IDLE =
+            Collections.synchronizedMap(new WeakHashMap<>());
+
+    /** How long a channel that was idle waits for a silent registry. */
+    private static final long REGISTRY_WAIT_SECONDS = 1;
+
+    /** How long it distrusts an empty list that may be incomplete. One default lease lets a restarted registry refill. */
+    private static final long REFILL_SECONDS = 30;
 
     /** Delay before an unresolved host is looked up again. Matches the JVM's negative DNS cache. */
     private static final long RETRY_SECONDS = 10;
@@ -67,7 +87,11 @@ final class TagbahnNameResolver extends NameResolver {
     private @Nullable Loan loan;
     private @Nullable InstanceWatch watch;
     private @Nullable Listener2 listener;
-    private @Nullable List<Instance> listed;
+    private @Nullable Listing listed;
+    /** What the channel knew before it went idle, until the registry has responded. */
+    private @Nullable Listing beforeIdle;
+
+    private SynchronizationContext.@Nullable ScheduledHandle wakeTimer;
     private @Nullable Resolution taken;
     /** The addresses that the channel holds, and their service config. */
     private List<EquivalentAddressGroup> published = List.of();
@@ -96,6 +120,10 @@ final class TagbahnNameResolver extends NameResolver {
     @Override
     public void start(Listener2 newListener) {
         listener = newListener;
+        beforeIdle = BEFORE_IDLE.getOrDefault(context, Map.of()).get(target);
+        if (beforeIdle != null) {
+            wakeTimer = context.schedule(this::fallBack, REGISTRY_WAIT_SECONDS, TimeUnit.SECONDS, timer);
+        }
         borrowAndWatch();
     }
 
@@ -110,10 +138,18 @@ final class TagbahnNameResolver extends NameResolver {
         }
         loan = borrowed;
         try {
-            watch = borrowed.watch(target.hosts(), new InstanceWatch.Listener() {
+            watch = borrowed.watch(target.hosts(), new InstanceWatch.RankingListener() {
+                private Ranking ranking = Ranking.NONE;
+
+                @Override
+                public void ranking(Ranking next) {
+                    ranking = next;
+                }
+
                 @Override
                 public void changed(List<Instance> instances) {
-                    context.execute(() -> resolve(instances));
+                    Listing listing = new Listing(instances, ranking);
+                    context.execute(() -> received(listing));
                 }
 
                 @Override
@@ -123,6 +159,29 @@ final class TagbahnNameResolver extends NameResolver {
             });
         } catch (RegistryException e) {
             publishResult(StatusOr.fromStatus(RegistryStatus.of(e, target)), null);
+        }
+    }
+
+    private void received(Listing listing) {
+        cancelWakeTimer();
+        if (beforeIdle != null && listing.instances().isEmpty() && watch != null && watch.mayBeIncomplete()) {
+            fallBack();
+            wakeTimer = context.schedule(() -> resolve(listing), REFILL_SECONDS, TimeUnit.SECONDS, timer);
+        } else {
+            resolve(listing);
+        }
+        beforeIdle = null;
+    }
+
+    private void fallBack() {
+        if (listed == null && beforeIdle != null) {
+            resolve(beforeIdle);
+        }
+    }
+
+    private void cancelWakeTimer() {
+        if (wakeTimer != null) {
+            wakeTimer.cancel();
         }
     }
 
@@ -136,48 +195,61 @@ final class TagbahnNameResolver extends NameResolver {
             borrowAndWatch();
             return;
         }
-        List<Instance> known = listed;
+        Listing known = listed;
         // Skip if a lookup is running: with slow DNS and many failing connections, each would supersede the last.
         if (known != null && answered == asked) {
             resolve(known);
         }
     }
 
-    private void resolve(List<Instance> instances) {
+    private void resolve(Listing listing) {
         if (shutdown) {
             return;
         }
-        listed = instances;
+        listed = listing;
+        List<Instance> instances = listing.instances();
         cancelRetry();
         long turn = ++asked;
         offload.execute(() -> {
             List<Instance> callable =
                     instances.stream().filter(Instance::canTakeCalls).toList();
             Addresses.Found found = addresses.of(callable);
+            List<Addresses.Found> backups = listing.ranking().filter(Instance::canTakeCalls).backups().stream()
+                    .map(addresses::of)
+                    .toList();
             ConfigOrError config = ServiceConfig.parsed(callable, parser);
             context.execute(() -> {
                 if (turn == asked && !shutdown) {
                     answered = turn;
-                    resolved(new Resolution(instances, found), config);
+                    resolved(new Resolution(instances, found, backups), config);
                 }
             });
         });
     }
 
     private void resolved(Resolution resolution, @Nullable ConfigOrError config) {
-        if (!resolution.found().complete()) {
+        if (!resolution.found().complete() || !resolution.backups().stream().allMatch(Addresses.Found::complete)) {
             // A channel that reaches the other instances never requests a refresh.
             retry = context.schedule(this::refresh, RETRY_SECONDS, TimeUnit.SECONDS, timer);
         }
         List<EquivalentAddressGroup> groups = resolution.found().groups();
-        if (groups.isEmpty()) {
+        List<List<EquivalentAddressGroup>> backups = resolution.backups().stream()
+                .map(Addresses.Found::groups)
+                .filter(tier -> !tier.isEmpty())
+                .toList();
+        if (groups.isEmpty() && backups.isEmpty()) {
             noAddresses(resolution.instances());
         } else if (!resolution.equals(taken)) {
             // A balancer may respond to addresses with a refresh; repeating the same ones would cause a loop.
             taken = resolution;
-            published = groups;
+            published = groups.isEmpty() ? NOWHERE : groups;
             publishedConfig = config;
-            publishResult(StatusOr.fromValue(groups), config);
+            publishResult(
+                    StatusOr.fromValue(published),
+                    config,
+                    Attributes.newBuilder()
+                            .set(TagbahnAttributes.BACKUPS, backups)
+                            .build());
         }
     }
 
@@ -214,17 +286,24 @@ final class TagbahnNameResolver extends NameResolver {
     }
 
     private void unresolved(RegistryException why) {
+        fallBack();
         if (listed == null) {
             publishResult(StatusOr.fromStatus(RegistryStatus.of(why, target)), null);
         }
     }
 
     private void publishResult(StatusOr<List<EquivalentAddressGroup>> groups, @Nullable ConfigOrError config) {
+        publishResult(groups, config, Attributes.EMPTY);
+    }
+
+    private void publishResult(
+            StatusOr<List<EquivalentAddressGroup>> groups, @Nullable ConfigOrError config, Attributes attributes) {
         Listener2 current = listener;
         if (shutdown || current == null) {
             return;
         }
-        ResolutionResult.Builder result = ResolutionResult.newBuilder().setAddressesOrError(groups);
+        ResolutionResult.Builder result =
+                ResolutionResult.newBuilder().setAddressesOrError(groups).setAttributes(attributes);
         if (config != null) {
             result.setServiceConfig(config);
         }
@@ -237,6 +316,12 @@ final class TagbahnNameResolver extends NameResolver {
     @Override
     public void shutdown() {
         shutdown = true;
+        beforeIdle = null;
+        if (listed != null) {
+            // An empty list would only fail the calls that could wait for the registry.
+            BEFORE_IDLE.put(context, listed.instances().isEmpty() ? Map.of() : Map.of(target, listed));
+        }
+        cancelWakeTimer();
         cancelRetry();
         InstanceWatch running = watch;
         if (running != null) {

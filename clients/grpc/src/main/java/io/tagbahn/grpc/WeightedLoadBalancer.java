@@ -10,15 +10,18 @@ import io.grpc.SynchronizationContext;
 import io.tagbahn.client.resilience.WeightedChoice;
 import io.tagbahn.model.Instance;
 import java.net.SocketAddress;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A channel that is new or was idle opens all connections at once. The first one to become ready would get every
  * waiting call, even if it leads to a canary. Calls therefore wait briefly until most of the weight is connected.
+ *
+ * <p>The backups of a selection form further tiers. A tier is connected and called only once all better ones are unreachable.
  */
 final class WeightedLoadBalancer extends LoadBalancer {
 
@@ -36,6 +41,9 @@ final class WeightedLoadBalancer extends LoadBalancer {
     /** How long calls wait for further connections once one is ready. It bounds the delay that a silent host causes. */
     private static final long CONNECTIONS_WAIT_MILLIS = 250;
 
+    /** How long calls wait for a tier's first connection before the next tier is tried too. */
+    private static final long FAILOVER_MILLIS = 1_000;
+
     private final Helper helper;
     private final Map<Set<SocketAddress>, Backend> backends = new LinkedHashMap<>();
     private final AtomicLong turn = new AtomicLong(ThreadLocalRandom.current().nextLong());
@@ -44,10 +52,17 @@ final class WeightedLoadBalancer extends LoadBalancer {
 
     private SynchronizationContext.@Nullable ScheduledHandle waitTimer;
 
+    /** The last tier that may get calls now. The selected instances are tier 0. */
+    private int activeTier;
+
+    private SynchronizationContext.@Nullable ScheduledHandle failoverTimer;
+
     private static final class Backend {
         final Subchannel subchannel;
         ConnectivityStateInfo state = ConnectivityStateInfo.forNonError(ConnectivityState.CONNECTING);
         int weight;
+        int tier;
+        boolean isStarted;
 
         Backend(Subchannel subchannel) {
             this.subchannel = subchannel;
@@ -68,19 +83,26 @@ final class WeightedLoadBalancer extends LoadBalancer {
         Map<Set<SocketAddress>, Backend> previous = new LinkedHashMap<>(backends);
         backends.clear();
         previous.values().forEach(backend -> backend.weight = 0);
-        for (EquivalentAddressGroup group : resolved.getAddresses()) {
-            Backend backend = backends.computeIfAbsent(
-                    Set.copyOf(group.getAddresses()),
-                    key -> Objects.requireNonNullElseGet(previous.remove(key), () -> connect(key, group)));
-            backend.weight += Objects.requireNonNullElse(
-                    group.getAttributes().get(TagbahnAttributes.WEIGHT), Instance.WEIGHT_DEFAULT);
+        List<List<EquivalentAddressGroup>> tiers = new ArrayList<>(List.of(resolved.getAddresses()));
+        tiers.addAll(Objects.requireNonNullElse(resolved.getAttributes().get(TagbahnAttributes.BACKUPS), List.of()));
+        for (int tier = 0; tier < tiers.size(); tier++) {
+            for (EquivalentAddressGroup group : tiers.get(tier)) {
+                Backend backend = backends.computeIfAbsent(
+                        Set.copyOf(group.getAddresses()),
+                        key -> Objects.requireNonNullElseGet(previous.remove(key), () -> create(key, group)));
+                if (backend.weight == 0 || backend.tier == tier) { // an address counts only in its best tier
+                    backend.tier = tier;
+                    backend.weight += Objects.requireNonNullElse(
+                            group.getAttributes().get(TagbahnAttributes.WEIGHT), Instance.WEIGHT_DEFAULT);
+                }
+            }
         }
         publish();
         previous.values().forEach(backend -> backend.subchannel.shutdown());
         return Status.OK;
     }
 
-    private Backend connect(Set<SocketAddress> key, EquivalentAddressGroup group) {
+    private Backend create(Set<SocketAddress> key, EquivalentAddressGroup group) {
         Backend backend = new Backend(helper.createSubchannel(
                 CreateSubchannelArgs.newBuilder().setAddresses(group).build()));
         backend.subchannel.start(state -> {
@@ -88,7 +110,6 @@ final class WeightedLoadBalancer extends LoadBalancer {
                 changed(backend, state);
             }
         });
-        backend.subchannel.requestConnection();
         return backend;
     }
 
@@ -110,20 +131,68 @@ final class WeightedLoadBalancer extends LoadBalancer {
         }
     }
 
+    /** Moves on from tiers that have failed, and returns to a better one as soon as it is connected. */
+    private void chooseTier() {
+        int before = activeTier;
+        int last = backends.values().stream()
+                .mapToInt(backend -> backend.tier)
+                .max()
+                .orElse(0);
+        int firstReady = firstTier(state -> state == ConnectivityState.READY).orElse(last);
+        int firstNotFailed =
+                firstTier(state -> state != ConnectivityState.TRANSIENT_FAILURE).orElse(last);
+        activeTier = Math.min(Math.max(activeTier, firstNotFailed), firstReady);
+        boolean isWaiting = activeTier < firstReady;
+        if (!isWaiting || activeTier != before) {
+            cancelFailover();
+        }
+        if (isWaiting && failoverTimer == null) {
+            failoverTimer = after(FAILOVER_MILLIS, this::failOver);
+        }
+        for (Backend backend : backends.values()) {
+            if (backend.tier <= activeTier && !backend.isStarted) {
+                backend.isStarted = true;
+                backend.subchannel.requestConnection();
+            }
+        }
+    }
+
+    private OptionalInt firstTier(Predicate<ConnectivityState> hasState) {
+        return backends.values().stream()
+                .filter(backend -> hasState.test(backend.state.getState()))
+                .mapToInt(backend -> backend.tier)
+                .min();
+    }
+
+    private void failOver() {
+        failoverTimer = null;
+        activeTier++;
+        publish();
+    }
+
+    private void cancelFailover() {
+        if (failoverTimer != null) {
+            failoverTimer.cancel();
+            failoverTimer = null;
+        }
+    }
+
+    private SynchronizationContext.ScheduledHandle after(long millis, Runnable task) {
+        return helper.getSynchronizationContext()
+                .schedule(task, millis, TimeUnit.MILLISECONDS, helper.getScheduledExecutorService());
+    }
+
     private void publish() {
+        chooseTier();
         List<Backend> ready = in(ConnectivityState.READY);
         List<Backend> failed = in(ConnectivityState.TRANSIENT_FAILURE);
-        long reachableWeight = weightOf(backends.values()) - weightOf(failed);
+        long reachableWeight =
+                weightOf(ready) + weightOf(in(ConnectivityState.CONNECTING)) + weightOf(in(ConnectivityState.IDLE));
         serving = !ready.isEmpty() && (serving || weightOf(ready) >= READY_SHARE_MIN * reachableWeight);
         if (serving || ready.isEmpty()) {
             cancelWait();
         } else if (waitTimer == null) {
-            waitTimer = helper.getSynchronizationContext()
-                    .schedule(
-                            this::endWait,
-                            CONNECTIONS_WAIT_MILLIS,
-                            TimeUnit.MILLISECONDS,
-                            helper.getScheduledExecutorService());
+            waitTimer = after(CONNECTIONS_WAIT_MILLIS, this::endWait);
         }
         if (serving) {
             WeightedChoice<Backend> choice = new WeightedChoice<>(ready, backend -> backend.weight);
@@ -158,7 +227,7 @@ final class WeightedLoadBalancer extends LoadBalancer {
 
     private List<Backend> in(ConnectivityState state) {
         return backends.values().stream()
-                .filter(backend -> backend.state.getState() == state)
+                .filter(backend -> backend.tier <= activeTier && backend.state.getState() == state)
                 .toList();
     }
 
@@ -176,6 +245,7 @@ final class WeightedLoadBalancer extends LoadBalancer {
 
     @Override
     public void shutdown() {
+        cancelFailover();
         cancelWait();
         backends.values().forEach(backend -> backend.subchannel.shutdown());
         backends.clear();

@@ -12,6 +12,8 @@ import io.grpc.LoadBalancerProvider;
  * Grpc.newChannelBuilder("tagbahn:///cards", credentials).defaultLoadBalancingPolicy("tagbahn_weighted")
  * }</pre>
  *
+ * <p>It calls the backups of a {@link TagbahnSelection} while it cannot connect to any better instance.
+ *
  * <p>The policy has no settings. It does not use gRPC's client-side health checks, so let the registry check the instances.
  */
 public final class WeightedLoadBalancerProvider extends LoadBalancerProvider {

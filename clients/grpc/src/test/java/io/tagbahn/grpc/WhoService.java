@@ -31,8 +31,12 @@ final class WhoService {
     private WhoService() {}
 
     static Server start(String name) {
+        return start(name, 0);
+    }
+
+    static Server start(String name, int port) {
         try {
-            return Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
+            return Grpc.newServerBuilderForPort(port, InsecureServerCredentials.create())
                     .addService(ServerServiceDefinition.builder("Who")
                             .addMethod(WHO, ServerCalls.asyncUnaryCall((request, answer) -> {
                                 answer.onNext(name);
