@@ -11,7 +11,8 @@ from traffic import Flow, Outcome, Probe, is_excused
 
 LEGEND = """\
 (N)      requests that failed because the rehearsal had stopped or paused the nodes that they need: all nodes for musl,
-         glibc and spring-consul, any node for nginx, and the node that was asked for lookups and ready
+         glibc and spring-consul, any node for nginx, and the node that was asked for lookups and ready;
+         also the first requests to a provider that it has killed
 dnsmasq  nginx behind that DNS cache
 lookups  direct lookups by name, tag and concept that were refused, or lacked an instance without the mark INCOMPLETE
 ready    readiness checks"""
@@ -30,7 +31,7 @@ class Row:
 def render(title: str, rows: Sequence[Row], flows: Sequence[Flow], probes: Sequence[Probe]) -> tuple[str, bool]:
     """Returns the report, and whether the rehearsal has passed."""
     series: list[tuple[str, Sequence[Outcome], Callable[[Outcome], bool]]] = [
-        *((flow.caller.name, flow.outcomes, partial(is_excused, flow.caller, probes=probes)) for flow in flows),
+        *((flow.caller.name, flow.outcomes, partial(_has_cause, flow, probes)) for flow in flows),
         *(("lookups", lookups, probe.is_excused) for probe in probes for lookups in probe.lookups.values()),
         *(("ready", probe.readiness, probe.is_excused) for probe in probes),
     ]
@@ -67,6 +68,10 @@ def describe(failures: Sequence[Outcome]) -> str:
 
 def clock(moment: float) -> str:
     return time.strftime("%T", time.localtime(time.time() - time.monotonic() + moment))
+
+
+def _has_cause(flow: Flow, probes: Sequence[Probe], request: Outcome) -> bool:
+    return request in flow.excused or is_excused(flow.caller, request, probes)
 
 
 def _between(began: float, ended: float, outcomes: Sequence[Outcome]) -> list[Outcome]:

@@ -1,19 +1,24 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Drains and deploys providers under --if-safe, while Spring and the router select the cheapest one with SPARQL."""
+"""Kills, drains and deploys providers, while Spring and the router select the cheapest one with SPARQL."""
 
 import machine
 from registry import Connection
 from retirement import objectors
-from shop import Instance, Shop
+from shop import FOLLOW_SECONDS, Instance, Shop
 
 # A caller reports a new selection within a second. The rest is for a busy machine.
 REPORT_SECONDS = 10
 SETTLED_ANSWERS = 4
+# A kill may lose the request that is in flight. Spring also loses the one from which it learns that the port is closed.
+LOST_TO_A_KILL = {"router": 1, "spring": 2}
 
 
 def selection(shop: Shop) -> None:
     callers = {flow.caller.name for flow in shop.flows_to("cheapest")}
     cheapest, second = shop.exchanges
+
+    shop.begin("cheapest killed")
+    _kill(shop, shop.deploy_exchange("kiosk", "0.10"), cheapest)
 
     shop.begin("cheapest drained")
     _await_only(shop, cheapest)
@@ -26,6 +31,19 @@ def selection(shop: Shop) -> None:
     successor = shop.deploy_exchange("bank", "0.45")
     machine.holds_within(REPORT_SECONDS, lambda: not _objectors_to_removing(shop, second))
     _drain(shop, second, successor)
+
+
+def _kill(shop: Shop, victim: Instance, backup: Instance) -> None:
+    """A caller that waited for the victim's lease to end would lose a dozen requests."""
+    _await_only(shop, victim)
+    flows = shop.flows_to("cheapest")
+    finished = {flow: len(flow.outcomes) for flow in flows}
+    victim.process.kill()
+    _await_only(shop, backup)
+    for flow in flows:
+        lost = [request for request in flow.outcomes[finished[flow] :] if request.error]
+        flow.excused.update(lost[: LOST_TO_A_KILL[flow.caller.name]])
+    shop.registry.await_status(shop.registry.nodes[0], victim.path, 404, seconds=FOLLOW_SECONDS)
 
 
 def _drain(shop: Shop, old: Instance, new: Instance) -> None:

@@ -40,6 +40,8 @@ class Flow:
         self.caller = caller
         self.target = target
         self.outcomes: list[Outcome] = []
+        self.excused: set[Outcome] = set()
+        """The requests that may fail because the rehearsal has killed their provider."""
         self._burst = 0
         self._stopped = threading.Event()
         self._thread = threading.Thread(target=self._send, daemon=True)
