@@ -79,6 +79,8 @@ public final class GossipClient implements Streams, SeedLookup {
         NEW,
         /** The seed has been in a cluster, or runs a release that cannot say. */
         MEMBER,
+        /** The seed has no member port, and so rejects even the question. */
+        STANDALONE,
         UNKNOWN
     }
 
@@ -173,9 +175,14 @@ public final class GossipClient implements Streams, SeedLookup {
                                 Gossip.isNewNode_result::new,
                                 result -> result.isSuccess() ? SeedState.NEW : SeedState.MEMBER,
                                 SEED_TIMEOUT))
-                .exceptionally(error -> Futures.cause(error) instanceof RegistryFault fault && fault.isUnknownMethod()
-                        ? SeedState.MEMBER
-                        : SeedState.UNKNOWN);
+                .exceptionally(error -> stateAfter(Futures.cause(error)));
+    }
+
+    private static SeedState stateAfter(Throwable failure) {
+        if (failure instanceof RegistryFault fault && fault.isUnknownMethod()) {
+            return SeedState.MEMBER;
+        }
+        return failure instanceof Unauthorized ? SeedState.STANDALONE : SeedState.UNKNOWN;
     }
 
     /** Asks a node's public port for its {@code cluster.replicas}. Every release reports it in every phase, without a token. */
@@ -262,6 +269,7 @@ public final class GossipClient implements Streams, SeedLookup {
             switch (state) {
                 case NEW -> refusalListener.accept(new Refusal(seed, Refusal.Kind.SETTINGS, true, reason));
                 case MEMBER -> rejectionListener.accept(new Unauthorized(reason));
+                case STANDALONE -> refusalListener.accept(new Refusal(seed, Refusal.Kind.SETTINGS, false, reason));
                 case UNKNOWN -> refusalListener.accept(new Refusal(seed, Refusal.Kind.UNCONFIRMED, false, reason));
             }
         }
