@@ -13,9 +13,13 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Determines the address at which others reach a node. */
 final class AdvertisedAddress {
+
+    private static final Logger log = LoggerFactory.getLogger(AdvertisedAddress.class);
 
     private AdvertisedAddress() {}
 
@@ -26,6 +30,14 @@ final class AdvertisedAddress {
      * @throws InvalidConfig if the node listens on a wildcard address and the machine has only loopback
      */
     static HostPort of(NodeConfig config, int boundPort) {
+        // Other nodes use only the host, so a wrong port would go unnoticed until clients need this node.
+        config.advertise()
+                .filter(address -> address.port() != boundPort)
+                .ifPresent(address -> log.warn(
+                        "node.advertise is {}, but this node listens on port {}; unless port {} is forwarded to it, clients cannot fail over to this node",
+                        address,
+                        boundPort,
+                        address.port()));
         return config.advertise()
                 .orElseGet(() -> new HostPort(
                         config.listen().isWildcard()
