@@ -90,7 +90,7 @@ final class CoresRules {
     static final ArchRule ownershipMachineIsPure = noClasses()
             .that()
             .haveNameMatching(
-                    ".*\\.ownership\\.(Ownership(Machine|Event|Effect|State)|Coverage|RingHistory|LostMembers).*")
+                    ".*\\.ownership\\.(Ownership(Machine|Event|Effect|State)|Coverage|RingHistory|LostMembers|BrokenLinks).*")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(

@@ -25,7 +25,6 @@ public final class Roster {
     private static final String REPLICAS = "replicas";
     private static final String SETTINGS = "settings";
     private static final String PLAN = "plan";
-    private static final String LINKS = "links";
     private static final Map<String, NodeStage> STAGES = Arrays.stream(NodeStage.values())
             .collect(Collectors.toUnmodifiableMap(Roster::encode, Function.identity()));
 
@@ -48,8 +47,8 @@ public final class Roster {
 
     /** Returns this node's gossip metadata: its stage, its commit, its settings and the state of its connections. */
     public synchronized Map<String, String> ownMetadata() {
-        Map<String, String> metadata =
-                new HashMap<>(Map.of(STAGE, encode(stage), SETTINGS, settings.digests(), LINKS, links.format()));
+        Map<String, String> metadata = new HashMap<>(Map.of(STAGE, encode(stage), SETTINGS, settings.digests()));
+        metadata.putAll(links.format());
         self.commit().ifPresent(commit -> metadata.put(COMMIT, commit));
         settings.replicas().ifPresent(replicas -> metadata.put(REPLICAS, ReplicaPlan.formatNumber(replicas)));
         settings.plan().ifPresent(plan -> metadata.put(PLAN, plan.format()));
@@ -93,7 +92,7 @@ public final class Roster {
                     view.incarnation(),
                     Optional.ofNullable(view.record().metadata().get(COMMIT)),
                     me ? settings : settings(view.record().metadata()),
-                    Optional.ofNullable(view.record().metadata().get(LINKS)).map(LinkReport::parse)));
+                    LinkReport.parse(view.record().metadata())));
         }
         members = List.copyOf(seen);
     }

@@ -21,6 +21,9 @@ enum DegradedCause {
             "this node has not met a majority since it started",
             parts -> ownership(parts).isStale()),
     NODES_LOST("too many nodes were lost at once", parts -> ownership(parts).hasLostData()),
+    BROKEN_LINKS(
+            "this node cannot exchange writes with another node",
+            parts -> ownership(parts).isMissingWrites()),
     STORE_FULL(
             "this node has dropped copies at one of its limits",
             parts -> ownership(parts).droppedCopies().isLacking()),

@@ -9,12 +9,14 @@ import io.tagbahn.server.cluster.replica.PeerConnections;
 import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.LinkReport;
 import io.tagbahn.server.cluster.view.Membership;
+import io.tagbahn.server.cluster.view.NodeStage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,8 +25,7 @@ import org.slf4j.LoggerFactory;
  * misses such faults, because any path keeps a member alive, whereas a write needs a TCP connection from its sender.
  *
  * <p>After a call has failed, the monitor pings all members, and gossips those that run but stay silent in a {@link LinkReport}.
- * Of the two ends of a broken link, the one with more broken links in that direction withdraws. In a tie the receiver does,
- * unless the link is broken in both directions, which is a partition. Each node decides only about itself.
+ * {@link BrokenLinks} judges the reports of all members. Each node acts only on the result for itself.
  *
  * <p>It runs on the scheduler, and counts rounds instead of time, so that this node's own pauses count against nobody.
  */
@@ -38,7 +39,17 @@ public final class LinkMonitor {
     /** The rounds for which a fault must last, so that reports that were sent together have all arrived. */
     private static final int CONFIRMATIONS = 3;
 
+    private static final String ADVICE = "check the firewalls, node.advertise and cluster.listen";
+
     private static final Logger log = LoggerFactory.getLogger(LinkMonitor.class);
+
+    /** How this node treats requests. */
+    private enum Mode {
+        SERVING,
+        /** It serves, but reports its own data as incomplete. */
+        DEGRADED,
+        WITHDRAWN
+    }
 
     /** The connections between this node and another member. */
     private final class Link {
@@ -48,6 +59,9 @@ public final class LinkMonitor {
         private long unanswered;
 
         private boolean showsLife;
+
+        /** Whether the member has had broken links ever since it was joining. */
+        private boolean brokenSinceJoin;
 
         Link(ClusterMember member) {
             this.member = member;
@@ -63,6 +77,16 @@ public final class LinkMonitor {
             }
             showsLife = latest.state() == MemberState.ALIVE || latest.incarnation() > member.incarnation();
             member = latest;
+            brokenSinceJoin = !report().isHealthy() && (brokenSinceJoin || latest.stage() == NodeStage.JOINING);
+        }
+
+        /** An earlier release ends its join even if it could not copy the data, and does not say so. */
+        BrokenLinks.Node toNode() {
+            LinkReport report = report();
+            if (brokenSinceJoin && report.earlierRelease() && !report.withdrawn()) {
+                report = new LinkReport(LinkReport.State.INCOMPLETE, report.unreached(), true);
+            }
+            return new BrokenLinks.Node(member.id(), member.stage() == NodeStage.JOINING, report);
         }
 
         LinkReport report() {
@@ -77,10 +101,18 @@ public final class LinkMonitor {
             return report().names(self);
         }
 
+        boolean isBroken() {
+            return isBrokenInbound() || isBrokenOutbound();
+        }
+
+        boolean isUndecided() {
+            return unanswered > 0 && !isBrokenOutbound();
+        }
+
         boolean needsCheck() {
             return showsLife
                     && (unanswered > 0
-                            || !report().equals(LinkReport.HEALTHY)
+                            || !report().isHealthy()
                             || connections.to(member).isFailing());
         }
 
@@ -111,8 +143,16 @@ public final class LinkMonitor {
     private final Map<String, Link> links = new TreeMap<>();
 
     private LinkReport announced = LinkReport.HEALTHY;
-    private long inboundFaultRounds;
-    private long outboundFaultRounds;
+    private Mode mode = Mode.SERVING;
+
+    /** The mode that the reports call for, and for how many rounds they have done so. */
+    private Mode wanted = Mode.SERVING;
+
+    private long wantedRounds;
+
+    /** The rounds for which this node has been at fault. */
+    private long faultRounds;
+
     private long uncalledRounds;
 
     public LinkMonitor(ClusterContext context, Membership membership, PeerConnections<?> connections) {
@@ -149,20 +189,25 @@ public final class LinkMonitor {
             return; // responses may have arrived unread
         }
         updateLinks();
-        List<Link> active = select(link -> link.member.isReachable() && !link.member.isWithdrawn());
+        List<Link> running = select(link -> link.member.isReachable());
         // Members of an earlier release send no reports, so only the absence of their calls shows a fault.
         boolean uncalled = context.ownership().voters().awaitsFirstCall()
-                && active.stream().allMatch(link -> link.member.links().isEmpty());
+                && running.stream()
+                        .allMatch(link ->
+                                link.member.isWithdrawn() || link.member.links().isEmpty());
         uncalledRounds = uncalled ? uncalledRounds + 1 : 0;
-        if (!context.freshness().isWithdrawn()) {
-            findOwnFault(own, active).ifPresent(this::withdraw);
-        } else if (!uncalled && active.stream().noneMatch(link -> link.isBrokenInbound() || link.isBrokenOutbound())) {
-            context.ownership().rejoin();
+        Mode next = uncalledRounds > patienceRounds + CONFIRMATIONS ? Mode.WITHDRAWN : chooseMode(own, running);
+        if (next != mode) {
+            enter(next, describeFault(own, running));
         }
         if (links.values().stream().anyMatch(Link::needsCheck)) {
-            select(link -> link.member.isReachable()).forEach(Link::ping);
+            running.forEach(Link::ping);
         }
-        announce();
+        LinkReport report = ownReport(running);
+        if (!report.equals(announced)) {
+            announced = report;
+            membership.announce(report);
+        }
     }
 
     /** Keeps the links to dead members, because a node that receives nothing may be declared dead again and again. */
@@ -180,59 +225,88 @@ public final class LinkMonitor {
         return links.values().stream().filter(condition).toList();
     }
 
-    private Optional<String> findOwnFault(ClusterMember own, List<Link> active) {
-        List<Link> inbound = active.stream().filter(Link::isBrokenInbound).toList();
-        List<Link> outbound = active.stream().filter(Link::isBrokenOutbound).toList();
-        boolean failsAsReceiver = inbound.stream().anyMatch(sender -> {
-            long unreached = countUnreached(sender.report(), active);
-            return inbound.size() > unreached || (inbound.size() == unreached && sender.unanswered == 0);
-        });
-        boolean failsAsSender =
-                outbound.stream().anyMatch(receiver -> outbound.size() > countReporters(receiver.member.id(), active));
-        inboundFaultRounds = failsAsReceiver ? inboundFaultRounds + 1 : 0;
-        outboundFaultRounds = failsAsSender ? outboundFaultRounds + 1 : 0;
+    private Mode chooseMode(ClusterMember own, List<Link> running) {
+        BrokenLinks.Node node = new BrokenLinks.Node(self, own.stage() == NodeStage.JOINING, ownReport(running));
+        BrokenLinks broken =
+                new BrokenLinks(Stream.concat(Stream.of(node), running.stream().map(Link::toNode))
+                        .toList());
+        // A node that has made room for another keeps missing writes until that one has withdrawn.
+        boolean degraded = broken.isAtFault(node) || (mode != Mode.SERVING && broken.awaitsWithdrawal(node));
+        Mode latest = broken.withdraws(node) ? Mode.WITHDRAWN : degraded ? Mode.DEGRADED : Mode.SERVING;
+        wantedRounds = latest == wanted ? wantedRounds + 1 : 1;
+        wanted = latest;
+        faultRounds = broken.isAtFault(node) ? faultRounds + 1 : 0;
+        return isConfirmed(running) ? wanted : mode;
+    }
 
-        if (inboundFaultRounds >= CONFIRMATIONS || uncalledRounds > patienceRounds + CONFIRMATIONS) {
-            return Optional.of("other nodes cannot reach this node over TCP at " + own.peerAddress());
+    private boolean isConfirmed(List<Link> running) {
+        if (running.stream().noneMatch(Link::isBroken)) {
+            return true;
+        }
+        if (wantedRounds < CONFIRMATIONS) {
+            return false;
+        }
+        if (mode != Mode.SERVING) {
+            return true;
+        }
+        if (running.stream().noneMatch(link -> link.isBroken() && link.showsLife)) {
+            return false; // this may be a crash or a partition that the failure detector has yet to confirm
         }
         // The others may have begun to ping only when they saw this node's report, so they need the time to confirm it.
-        return outboundFaultRounds > patienceRounds + CONFIRMATIONS
-                ? Optional.of("this node cannot reach other nodes over TCP at "
+        boolean isReceiver = running.stream().anyMatch(link -> link.isBrokenInbound() && !link.isUndecided());
+        return isReceiver || faultRounds > patienceRounds + CONFIRMATIONS;
+    }
+
+    private static String describeFault(ClusterMember own, List<Link> running) {
+        List<Link> outbound = running.stream().filter(Link::isBrokenOutbound).toList();
+        return outbound.size() > running.stream().filter(Link::isBrokenInbound).count()
+                ? "this node cannot reach other nodes over TCP at "
                         + outbound.stream()
                                 .map(link -> link.member.peerAddress())
-                                .toList())
-                : Optional.empty();
+                                .toList()
+                : "other nodes cannot reach this node over TCP at " + own.peerAddress();
     }
 
-    /** Counts this node, and the active members that a report may name. */
-    private static long countUnreached(LinkReport report, List<Link> active) {
-        return 1
-                + active.stream()
-                        .filter(link -> report.mayName(link.member.id()))
-                        .count();
+    /** Each restriction begins before the previous one ends, so that no read in between sees complete data. */
+    private void enter(Mode next, String fault) {
+        Ownership ownership = context.ownership();
+        switch (next) {
+            case WITHDRAWN -> {
+                log.error("{}, so it refuses requests; {}", fault, ADVICE);
+                context.freshness().withdraw(fault);
+                ownership.setMissingWrites(false);
+            }
+            case DEGRADED -> {
+                log.error("{}; it keeps serving, but treats its own data as incomplete; {}", fault, ADVICE);
+                ownership.setMissingWrites(true);
+                if (mode == Mode.WITHDRAWN) {
+                    ownership.rejoin();
+                }
+            }
+            case SERVING -> {
+                ownership.rejoin();
+                ownership.setMissingWrites(false);
+            }
+        }
+        mode = next;
     }
 
-    /** Counts this node, and the active members that may be unable to reach a member. */
-    private static long countReporters(String id, List<Link> active) {
-        return 1 + active.stream().filter(link -> link.report().mayName(id)).count();
-    }
-
-    private void withdraw(String reason) {
-        log.error("{}, so it refuses requests; check the firewalls, node.advertise and cluster.listen", reason);
-        context.freshness().withdraw(reason);
-        inboundFaultRounds = 0;
-        outboundFaultRounds = 0;
-    }
-
-    private void announce() {
-        LinkReport report = context.freshness().isWithdrawn()
-                ? LinkReport.WITHDRAWN
-                : LinkReport.of(select(Link::isBrokenOutbound).stream()
+    private LinkReport ownReport(List<Link> running) {
+        return LinkReport.of(
+                ownState(running),
+                select(Link::isBrokenOutbound).stream()
                         .map(link -> link.member.id())
                         .toList());
-        if (!report.equals(announced)) {
-            announced = report;
-            membership.announce(report);
+    }
+
+    private LinkReport.State ownState(List<Link> running) {
+        if (mode == Mode.WITHDRAWN) {
+            return LinkReport.State.WITHDRAWN;
         }
+        // Each announcement makes the others pull this node's tables, so an ordinary join or pause causes none.
+        if (running.stream().anyMatch(Link::isBroken) && !context.ownership().hasCopiedData()) {
+            return LinkReport.State.INCOMPLETE;
+        }
+        return mode == Mode.DEGRADED && faultRounds > 0 ? LinkReport.State.AT_FAULT : LinkReport.State.NORMAL;
     }
 }

@@ -73,6 +73,7 @@ public final class Ownership {
     private volatile @Nullable Driver running;
     private volatile OwnershipState state;
     private volatile boolean closed;
+    private volatile boolean missingWrites;
 
     /** Whether requests from before the end of a pause may still be in {@link CatchUpTracker#hold}. */
     private volatile boolean backlogHeld;
@@ -174,10 +175,24 @@ public final class Ownership {
         });
     }
 
-    /** Ends a withdrawal, after which this node catches up. Call on the scheduler. */
+    /** Ends a withdrawal, if there is one, and catches up with the other nodes. Call on the scheduler. */
     void rejoin() {
         Objects.requireNonNull(running).step(new OwnershipEvent.Rejoined());
         freshness.rejoin();
+    }
+
+    void setMissingWrites(boolean missing) {
+        missingWrites = missing;
+    }
+
+    /** Returns true while this node serves although it cannot exchange writes with another. Its data is incomplete meanwhile. */
+    public boolean isMissingWrites() {
+        return missingWrites;
+    }
+
+    /** Returns true if this node has joined, and has finished a state transfer since it was last paused or cut off. */
+    boolean hasCopiedData() {
+        return !view().isJoining(self) && !state.coverage().rings().isEmpty();
     }
 
     public ClusterView view() {
@@ -209,7 +224,7 @@ public final class Ownership {
     }
 
     private Coverage coverage(OwnershipState now) {
-        return now.dataLost() || recovery.isIncomplete() || droppedCopies.isLacking() || isStale()
+        return now.dataLost() || missingWrites || recovery.isIncomplete() || droppedCopies.isLacking() || isStale()
                 ? nothing
                 : now.coverage();
     }

@@ -22,7 +22,7 @@ sealed interface OwnershipEvent {
     /** This node learned that other members had declared it dead. */
     record DeclaredDead() implements OwnershipEvent {}
 
-    /** The {@link LinkMonitor} has ended a withdrawal of this node. */
+    /** The {@link LinkMonitor} has ended a time in which this node was withdrawn or missed writes. */
     record Rejoined() implements OwnershipEvent {}
 
     /** This node is about to tell the others that it has left, after which they send it no writes. */
@@ -37,6 +37,9 @@ sealed interface OwnershipEvent {
 
     /** All other members see the rings of the transfer, so they send this node its writes. */
     record RingsAgreed(long id) implements OwnershipEvent {}
+
+    /** The transfer has copied what it could, but some data is only on members that this node cannot reach. */
+    record TransferIncomplete(long id) implements OwnershipEvent {}
 
     /** @param sourceLostData whether a source reported that data may be missing from the whole cluster */
     record TransferFinished(long id, boolean sourceLostData) implements OwnershipEvent {}

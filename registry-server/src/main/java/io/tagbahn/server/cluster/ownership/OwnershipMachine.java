@@ -23,6 +23,7 @@ import java.util.OptionalLong;
  * Incomplete   --the store follows the rings--------------------> Transferring
  * Transferring --the transfer finishes--------------------------> Complete
  * Transferring --rings or members change, or writes were missed--> Incomplete
+ * Transferring --some data is out of reach-----------------------> Incomplete
  * Complete     --its share grows, or writes were missed----------> Incomplete
  * any          --this node leaves-------------------------------> Departed
  * </pre>
@@ -98,6 +99,9 @@ final class OwnershipMachine {
     private OptionalLong ringsChangeNanos = OptionalLong.empty();
     /** True from the healing of a partition until only one ring is in use. */
     private boolean healing;
+
+    /** Whether other members may have data that this node has yet to copy for the first time, or could not receive. */
+    private boolean lacksData = true;
 
     private long lastStepNanos;
     private long resumingUntilNanos;
@@ -189,6 +193,8 @@ final class OwnershipMachine {
             missedWrites("this node could not exchange writes with the others", Trust.CUT_OFF, nowNanos);
             if (view.reachable().size() == 1) {
                 loseData(nowNanos); // the nodes that had those writes are gone
+            } else {
+                lacksData = true;
             }
         } else if (event instanceof OwnershipEvent.Departing) {
             becomeIncomplete(nowNanos);
@@ -202,6 +208,9 @@ final class OwnershipMachine {
             store = new Store.Outdated(nowNanos + config.settle().toNanos());
         } else if (event instanceof OwnershipEvent.RingsAgreed agreed && isTransferring(agreed.id())) {
             trust = trust == Trust.CUT_OFF ? Trust.UNCONFIRMED : trust;
+        } else if (event instanceof OwnershipEvent.TransferIncomplete incomplete && isTransferring(incomplete.id())) {
+            lacksData = true;
+            becomeIncomplete(nowNanos);
         } else if (event instanceof OwnershipEvent.TransferFinished finished && isTransferring(finished.id())) {
             finishTransfer(finished.sourceLostData(), nowNanos);
         }
@@ -247,6 +256,9 @@ final class OwnershipMachine {
 
     private void updateView(ReplicaPlan ownPlan, long nowNanos) {
         ClusterView before = view;
+        if (phase instanceof Phase.Complete) {
+            losses.noteHandovers(before);
+        }
         view = rings.next(before, members, agreement.adopted(ownPlan, members), nowNanos);
         if (!view.plan().equals(announcedPlan)) {
             announcedPlan = view.plan();
@@ -353,9 +365,11 @@ final class OwnershipMachine {
 
     private void finishTransfer(boolean sourceLostData, long nowNanos) {
         // Members that were running saw the losses themselves.
-        if (sourceLostData && view.isJoining(self) && dataLostUntilNanos.isEmpty()) {
+        boolean lost = (sourceLostData && view.isJoining(self)) || (lacksData && LostMembers.areAllSourcesGone(view));
+        if (lost && dataLostUntilNanos.isEmpty()) {
             loseData(nowNanos);
         }
+        lacksData = false;
         losses.reset();
         coverage = coverage.afterTransfer(view);
         phase = new Phase.Complete();

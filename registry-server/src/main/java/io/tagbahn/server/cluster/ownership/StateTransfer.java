@@ -25,6 +25,7 @@ import io.tagbahn.text.Plural;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,7 +59,8 @@ import org.slf4j.LoggerFactory;
  * <p>Last, it asks the homes about every local copy that the transfer has not confirmed. If this node may have missed
  * deletions, or has read the postings of nodes that may have, it drops those that a quorum of their homes does not know.
  *
- * <p>A failed page is retried with jittered backoff until the transfer is cancelled.
+ * <p>A failed page is retried with jittered backoff until the transfer is cancelled. The transfer goes on without a member that
+ * stays unreachable, but counts as finished only if each record has another home to copy it from.
  */
 public final class StateTransfer {
 
@@ -160,6 +162,11 @@ public final class StateTransfer {
                         log.error("state transfer failed", error);
                         return;
                     }
+                    if (!run.hasReachedAllData(others)) {
+                        log.warn("some data is only on nodes that this node cannot reach; repeating state transfer");
+                        listener.accept(new OwnershipEvent.TransferIncomplete(order.id()));
+                        return;
+                    }
                     log.info(
                             "state transfer finished; this node is known to {}",
                             Plural.of(others.size(), "other node"));
@@ -202,6 +209,8 @@ public final class StateTransfer {
         private final Set<String> sources = ConcurrentHashMap.newKeySet();
         /** The nodes that had their whole share of the current ring when they first responded. */
         private final Set<String> intact = ConcurrentHashMap.newKeySet();
+        /** The nodes that had finished their own state transfer when they first responded. */
+        private final Set<String> bootstrapped = ConcurrentHashMap.newKeySet();
         /** The sources that have left instances to the second pass. Those of an earlier release never do. */
         private final Set<String> withDigests = ConcurrentHashMap.newKeySet();
         /** For each source, what its pages could confirm, by the complete rings that it reported with them. */
@@ -236,6 +245,9 @@ public final class StateTransfer {
                             if (node.completeRings().contains(ClusterView.hashOf(view.current()))) {
                                 intact.add(other);
                             }
+                            if (node.bootstrapped()) {
+                                bootstrapped.add(other);
+                            }
                             recoveries.accept(other, node.recovery());
                             // Gossip may lag behind the other node's stage, so trust its own report too.
                             // While no member is ready, the joining ones form the current ring and hold its writes.
@@ -245,7 +257,9 @@ public final class StateTransfer {
                                 sources.add(other);
                             }
                             agreed.run();
-                        } else if (error != null && nowNanos - respondedNanos > UNREACHABLE_MAX.toNanos()) {
+                        } else if (error != null
+                                && nowNanos - respondedNanos
+                                        >= patienceWith(other).toNanos()) {
                             // Other nodes can reach it, or it would not be a member. Anti-entropy delivers its writes.
                             log.warn(
                                     "node {} is unreachable from this node; continuing state transfer without it",
@@ -260,6 +274,21 @@ public final class StateTransfer {
                             timer.after(delay, () -> awaitSameRings(other, retries + 1, responded, agreed));
                         }
                     }));
+        }
+
+        /** Results may be marked during the wait, so it is short if the member knows that its links are broken. */
+        private Duration patienceWith(String other) {
+            return latestView.get().isImpaired(other) ? PAGE_DEADLINE : UNREACHABLE_MAX;
+        }
+
+        private boolean hasReachedAllData(List<String> others) {
+            if (others.stream().allMatch(node -> responsive.contains(node) || view.isJoining(node))) {
+                return true;
+            }
+            Set<String> homes = new HashSet<>(intact);
+            homes.addAll(bootstrapped);
+            held.ifPresent(share -> homes.add(view.self()));
+            return new Placement(view.currentRing(), ClusterView.HOMES).coversAll(homes);
         }
 
         private CompletionStage<Void> copyAndVerify(List<String> from) {

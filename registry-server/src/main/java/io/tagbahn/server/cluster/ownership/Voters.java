@@ -159,10 +159,10 @@ public final class Voters {
      * @throws NotReady if this node does not see the sender yet
      */
     public synchronized VoterSet exchange(String sender, VoterOffer offered) {
+        called |= !sender.equals(self); // a withdrawn sender also shows that this node can be reached
         if (!view.reachable().containsKey(sender) || sender.equals(self)) {
             throw new NotReady("node " + sender + " is not a member yet", Optional.empty());
         }
-        called = true;
         contact(sender).release = Release.CURRENT;
         adopt(offered.voters());
         // To have caught up with the voters of another cluster means nothing here.

@@ -98,6 +98,10 @@ final class FirstHomes {
                         .ifPresentOrElse(replica -> asked.put(node, replica), () -> failed.add(node));
             }
         }
+        // An impaired node would make every listing incomplete, although other homes have its records.
+        List<String> impaired = asked.keySet().stream().filter(view::isImpaired).toList();
+        List<String> omitted = impaired.size() < asked.size() ? impaired : List.of();
+        omitted.forEach(asked::remove);
         if (asked.isEmpty()) {
             return CompletableFuture.failedFuture(ReadGap.NO_RESPONSE.error());
         }
@@ -115,7 +119,8 @@ final class FirstHomes {
             });
             return responses.size() < calls.size()
                     ? ask(request, failed)
-                    : CompletableFuture.completedFuture(new Responses<>(view, responses, failed.size()));
+                    : CompletableFuture.completedFuture(
+                            new Responses<>(view, responses, failed.size() + omitted.size()));
         });
     }
 }

@@ -85,6 +85,11 @@ public record ClusterMember(
         return links.filter(LinkReport::withdrawn).isPresent();
     }
 
+    /** Returns true if the member reports that it has broken links, and that others cannot rely on its data. */
+    public boolean isImpaired() {
+        return links.filter(report -> report.state() != LinkReport.State.NORMAL).isPresent();
+    }
+
     RingMember onRing() {
         return new RingMember(id, locality.zone(), weight);
     }

@@ -342,6 +342,12 @@ public final class ClusterView {
         return member != null && member.stage() == NodeStage.LEAVING;
     }
 
+    /** See {@link ClusterMember#isImpaired}. */
+    public boolean isImpaired(String node) {
+        ClusterMember member = reachable.get(node);
+        return member != null && member.isImpaired();
+    }
+
     /** Returns true if this node sees other members, and has not copied their data and tables yet. */
     public boolean isJoiningOthers() {
         return reachable.size() > 1 && isJoining(self);

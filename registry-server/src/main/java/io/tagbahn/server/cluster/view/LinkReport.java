@@ -5,21 +5,39 @@ import io.tagbahn.model.MemberState;
 import io.tagbahn.server.store.ContentHash;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * What a member tells the others about its connections to them.
  *
- * @param withdrawn whether it has stopped serving, because it cannot exchange writes with them
  * @param unreached short hashes of the ids of running members that do not answer its calls
+ * @param earlierRelease whether it runs release 0.4.0, which tells only whether it has withdrawn, and then names nobody
  */
-public record LinkReport(boolean withdrawn, List<String> unreached) {
+public record LinkReport(State state, List<String> unreached, boolean earlierRelease) {
+
+    /** The state of a member at an end of a broken link. Gossip carries the constants by name. */
+    public enum State {
+        NORMAL,
+        /** It is at fault, but cannot withdraw. */
+        AT_FAULT,
+        /** It has yet to copy its data. */
+        INCOMPLETE,
+        /** It has stopped serving. */
+        WITHDRAWN
+    }
 
     /** The most members that a report names, so that it fits into a datagram. */
     static final int UNREACHED_MAX = 8;
 
-    public static final LinkReport HEALTHY = new LinkReport(false, List.of());
-    public static final LinkReport WITHDRAWN = new LinkReport(true, List.of());
+    public static final LinkReport HEALTHY = of(State.NORMAL, List.of());
+
+    /** The key that release 0.4.0 reads. Its nodes withdraw if they are named there, so only a normal member names any. */
+    private static final String LINKS = "links";
+
+    /** The key for the state, followed by the members that the other key omits. */
+    private static final String STATE = "link-state";
 
     private static final String WITHDRAWN_TEXT = "withdrawn";
 
@@ -27,28 +45,50 @@ public record LinkReport(boolean withdrawn, List<String> unreached) {
         unreached = unreached.stream().limit(UNREACHED_MAX).toList();
     }
 
-    public static LinkReport of(Collection<String> unreachedIds) {
-        return new LinkReport(false, unreachedIds.stream().map(LinkReport::hash).toList());
+    public static LinkReport of(State state, Collection<String> unreachedIds) {
+        return new LinkReport(state, unreachedIds.stream().map(LinkReport::hash).toList(), false);
     }
 
     private static String hash(String id) {
         return Integer.toHexString(Long.hashCode(ContentHash.of(id)));
     }
 
-    /** Reads the result of {@link #format}. */
-    public static LinkReport parse(String text) {
-        return text.equals(WITHDRAWN_TEXT)
-                ? WITHDRAWN
-                : new LinkReport(
-                        false,
-                        Stream.of(text.split(","))
-                                .filter(hash -> !hash.isEmpty())
-                                .toList());
+    /** Reads a member's gossip metadata. Returns empty if its release sends no reports. */
+    public static Optional<LinkReport> parse(Map<String, String> metadata) {
+        String links = metadata.get(LINKS);
+        if (links == null) {
+            return Optional.empty();
+        }
+        boolean withdrawn = links.equals(WITHDRAWN_TEXT);
+        List<String> details = split(metadata.getOrDefault(STATE, ""));
+        State state = Stream.of(State.AT_FAULT, State.INCOMPLETE)
+                .filter(known -> details.contains(known.name()))
+                .findFirst()
+                .orElse(State.NORMAL);
+        List<String> unreached =
+                withdrawn || links.isEmpty() ? details.stream().skip(1).toList() : split(links);
+        return Optional.of(
+                new LinkReport(withdrawn ? State.WITHDRAWN : state, unreached, !metadata.containsKey(STATE)));
     }
 
-    /** Returns the report as gossip carries it. */
-    public String format() {
-        return withdrawn ? WITHDRAWN_TEXT : String.join(",", unreached);
+    private static List<String> split(String text) {
+        return Stream.of(text.split(",")).filter(part -> !part.isEmpty()).toList();
+    }
+
+    /** Returns the report as gossip metadata. */
+    public Map<String, String> format() {
+        String hashes = String.join(",", unreached);
+        return state == State.NORMAL
+                ? Map.of(LINKS, hashes, STATE, "")
+                : Map.of(LINKS, withdrawn() ? WITHDRAWN_TEXT : "", STATE, state.name() + "," + hashes);
+    }
+
+    public boolean withdrawn() {
+        return state == State.WITHDRAWN;
+    }
+
+    public boolean isHealthy() {
+        return state == State.NORMAL && unreached.isEmpty();
     }
 
     public boolean names(String id) {

@@ -4,7 +4,9 @@ package io.tagbahn.server.cluster.ownership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.server.cluster.view.LinkReport;
+import io.tagbahn.server.cluster.view.LinkReport.State;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -14,14 +16,51 @@ final class LinkReportTest {
 
     @Test
     void reportOfManyMembersStaysShortAndMayNameAnyOfThem() {
-        String text = LinkReport.of(
+        Map<String, String> metadata = LinkReport.of(
+                        State.NORMAL,
                         IntStream.range(0, 1_000).mapToObj(i -> "n" + i).toList())
                 .format();
+        LinkReport report = LinkReport.parse(metadata).orElseThrow();
 
-        assertThat(text).hasSizeLessThan(80);
-        assertThat(LinkReport.parse(text).names("n0")).isTrue();
-        assertThat(LinkReport.parse(text).mayName("n999")).isTrue();
-        assertThat(LinkReport.of(List.of("n0")).mayName("n999")).isFalse();
+        assertThat(String.join("", metadata.values())).hasSizeLessThan(80);
+        assertThat(report.names("n0")).isTrue();
+        assertThat(report.mayName("n999")).isTrue();
+        assertThat(LinkReport.of(State.NORMAL, List.of("n0")).mayName("n999")).isFalse();
+    }
+
+    @Test
+    void earlierReleaseSeesWithdrawalsAndOnlyTheLinksOfNormalMembers() {
+        for (State state : State.values()) {
+            LinkReport report = LinkReport.of(state, List.of("n0"));
+            String expected = switch (state) {
+                case NORMAL -> report.unreached().get(0);
+                case AT_FAULT, INCOMPLETE -> "";
+                case WITHDRAWN -> "withdrawn";
+            };
+
+            assertThat(report.format()).containsEntry("links", expected);
+            assertThat(LinkReport.parse(report.format())).contains(report);
+        }
+    }
+
+    @Test
+    void withdrawnNodeOfAnEarlierReleaseCountsTowardsTheLimit() {
+        LinkReport earlier = LinkReport.parse(Map.of("links", "withdrawn")).orElseThrow();
+        BrokenLinks.Node receiver = new BrokenLinks.Node("n1", false, LinkReport.of(State.WITHDRAWN, List.of()));
+
+        BrokenLinks links = new BrokenLinks(List.of(
+                new BrokenLinks.Node("n0", false, LinkReport.of(State.NORMAL, List.of("n1"))),
+                receiver,
+                new BrokenLinks.Node("n2", false, earlier)));
+
+        assertThat(links.isAtFault(receiver)).isTrue();
+        assertThat(links.withdraws(receiver)).isFalse();
+    }
+
+    private static String randomText(SplittableRandom random) {
+        return random.ints(random.nextInt(256), 0, 128)
+                .mapToObj(Character::toString)
+                .collect(Collectors.joining());
     }
 
     @Test
@@ -29,14 +68,14 @@ final class LinkReportTest {
         long seed = Long.getLong("cluster.seed", 1);
         SplittableRandom random = new SplittableRandom(seed);
         for (int i = 0; i < 500; i++) {
-            LinkReport report = LinkReport.parse(random.ints(random.nextInt(256), 0, 128)
-                    .mapToObj(Character::toString)
-                    .collect(Collectors.joining()));
+            LinkReport report = LinkReport.parse(
+                            Map.of("links", i % 4 == 0 ? "" : randomText(random), "link-state", randomText(random)))
+                    .orElseThrow();
 
             assertThat(report.withdrawn() || report.names("n0"))
                     .as("seed %d", seed)
                     .isFalse();
-            assertThat(LinkReport.parse(report.format())).as("seed %d", seed).isEqualTo(report);
+            assertThat(LinkReport.parse(report.format())).as("seed %d", seed).contains(report);
         }
     }
 }
