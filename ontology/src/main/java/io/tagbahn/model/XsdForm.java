@@ -104,6 +104,9 @@ final class XsdForm {
     }
 
     private static String integerForm(String lexical, Range range) {
+        if (isPlainNumber(lexical)) {
+            return lexical;
+        }
         Matcher m = INTEGER.matcher(lexical);
         if (!m.matches()) {
             return lexical;
@@ -113,6 +116,16 @@ final class XsdForm {
         // Avoids parsing thousands of digits only to compare them with bounds of at most 20.
         String compared = digits.length() > BOUNDED_DIGITS_MAX ? "1" + "0".repeat(BOUNDED_DIGITS_MAX) : digits;
         return range.contains(new BigInteger(sign + compared)) ? sign + digits : lexical;
+    }
+
+    /** Returns whether a text has only digits and no leading zero. It then keeps its form, even if it is out of range. */
+    private static boolean isPlainNumber(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < (i == 0 ? '1' : '0') || text.charAt(i) > '9') {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static String doubleForm(String lexical) {

@@ -15,7 +15,6 @@ import io.tagbahn.text.TextFile;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -69,7 +68,11 @@ public final class SparqlSelector implements HostQuery {
         this.query = query;
         this.values = values;
         this.hasTies = hasTies;
-        this.hash = Objects.hash(text, List.copyOf(values.values()));
+        int combined = text.hashCode();
+        for (Term value : values.values()) {
+            combined = 31 * combined + value.hashCode();
+        }
+        this.hash = combined;
     }
 
     /**
