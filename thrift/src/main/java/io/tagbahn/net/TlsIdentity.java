@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.net;
 
+import static io.tagbahn.net.CertificationPaths.firstToExpire;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -11,43 +13,46 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 
 /**
- * A private key, its certificate (the leaf) and the other certificates of its file, which may be in any order. Immutable.
+ * A private key, its certificate (the leaf) and its issuers. Their file may be in any order, and may hold other certificates. Immutable.
  *
- * <p>With cross-signed issuers, several certification paths lead up from the leaf (RFC 4158). Peers get all certificates, and
- * choose a path to a root that they trust. The identity's validity is that of the best path at the time of reading.
+ * <p>Peers get the certificates of all {@link CertificationPaths}, and choose a path to a root that they trust. The identity's validity
+ * is that of the best path at the time of reading.
  */
 public final class TlsIdentity {
 
-    private static final int CERTIFICATES_MAX = 32;
+    /** The JDK refuses a longer list from a peer. */
+    private static final int PRESENTED_MAX = 10;
 
-    /** The leaf and its own issuer. */
-    private static final int ESSENTIAL_CERTIFICATES = 2;
+    private record Source(Path file, PrivateKey key, boolean hasAuthorities, Instant readAt) {}
 
-    private final Path file;
-    private final PrivateKey key;
-    private final Instant readAt;
-
-    /** The issuers of each certificate, in the order in which peers get the certificates. */
-    private final Map<X509Certificate, List<X509Certificate>> issuers = new LinkedHashMap<>();
-
+    private final Source source;
+    private final CertificationPaths paths;
+    private final List<X509Certificate> chain;
     private final List<X509Certificate> bestPath;
+    private final Optional<String> rotation;
 
-    private TlsIdentity(Path file, PrivateKey key, X509Certificate leaf, List<X509Certificate> all, Instant now) {
-        this.file = file;
-        this.key = key;
-        this.readAt = now;
-        addWithIssuers(leaf, all);
-        all.forEach(certificate -> addWithIssuers(certificate, all));
-        this.bestPath = bestPathFrom(List.of(leaf));
+    /** @param preferred valid paths that go first, because OpenSSL follows only the first issuer that fits */
+    private TlsIdentity(
+            Source source, CertificationPaths paths, List<List<X509Certificate>> preferred, Optional<String> rotation) {
+        this.source = source;
+        this.paths = paths;
+        this.rotation = rotation;
+        List<X509Certificate> best = paths.best();
+        this.bestPath =
+                paths.isValid(best) ? best : paths.bestOf(preferred.stream()).orElse(best);
+        this.chain = Stream.of(preferred, paths.longestValid(), List.of(paths.certificates()))
+                .flatMap(List::stream)
+                .flatMap(List::stream)
+                .distinct()
+                .limit(Math.max(PRESENTED_MAX, bestPath.size()))
+                .toList();
     }
 
     /**
@@ -57,126 +62,80 @@ public final class TlsIdentity {
      */
     public static TlsIdentity readValid(Path file, Path keyFile, Instant now, String remedy) throws BadPem {
         TlsIdentity identity = of(file, Pem.certificates(file, remedy), keyFile, Pem.bytes(keyFile, remedy), now);
-        identity.checkValid(identity.leaf());
+        identity.refuse(identity.paths.problem(List.of(identity.leaf())));
         return identity;
     }
 
     /** Finds the certificate that belongs to a key. The files only name the content in errors. */
     public static TlsIdentity of(
             Path file, List<X509Certificate> certificates, Path keyFile, byte[] keyContent, Instant now) throws BadPem {
-        // Among valid certificates the file's order stays, because OpenSSL follows only the first issuer that fits.
         List<X509Certificate> all = certificates.stream()
                 .distinct()
                 .sorted(Comparator.comparing((X509Certificate each) -> each.getBasicConstraints() >= 0)
-                        .thenComparing(each -> !isValid(each, now)))
+                        .thenComparing(each -> !CertificationPaths.isCurrent(each, now)))
                 .toList();
-        if (all.size() > CERTIFICATES_MAX) {
-            throw new BadPem(file, "a chain has at most " + CERTIFICATES_MAX + " certificates, got " + all.size());
-        }
         List<BadPem> mismatches = new ArrayList<>();
         for (X509Certificate leaf : all) {
+            PrivateKey key;
             try {
-                return new TlsIdentity(
-                        file, Pem.privateKey(keyFile, keyContent, leaf.getPublicKey(), file), leaf, all, now);
+                key = Pem.privateKey(keyFile, keyContent, leaf.getPublicKey(), file);
             } catch (BadPem e) {
                 mismatches.add(e);
+                continue;
             }
+            boolean hasAuthorities =
+                    all.stream().anyMatch(each -> !each.equals(leaf) && each.getBasicConstraints() >= 0);
+            return new TlsIdentity(
+                    new Source(file, key, hasAuthorities, now),
+                    new CertificationPaths(file, leaf, all, now),
+                    List.of(),
+                    Optional.empty());
         }
         throw mismatches.get(0);
     }
 
-    private void addWithIssuers(X509Certificate certificate, List<X509Certificate> all) {
-        if (!issuers.containsKey(certificate)) {
-            List<X509Certificate> found =
-                    all.stream().filter(each -> hasIssued(each, certificate)).toList();
-            issuers.put(certificate, found);
-            found.forEach(issuer -> addWithIssuers(issuer, all));
-        }
-    }
-
-    private static boolean hasIssued(X509Certificate issuer, X509Certificate certificate) {
-        if (!issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
-            return false;
-        }
-        try {
-            certificate.verify(issuer.getPublicKey());
-            return true;
-        } catch (GeneralSecurityException e) {
-            return false;
-        }
-    }
-
     /**
-     * Extends a path so that it is valid, and stays so for as long as possible. Expired certificates at its top do not count. A CA
-     * appends such a cross-certificate of its root for old peers, and all other peers trust that root itself.
+     * Returns this identity as the successor of the current one, with the paths to the current roots first.
+     *
+     * @throws BadPem if the peers that accept the current chain would refuse this one, unless it is a valid chain to another root
      */
-    private List<X509Certificate> bestPathFrom(List<X509Certificate> start) {
-        return issuers.getOrDefault(start.get(start.size() - 1), List.of()).stream()
-                .filter(issuer ->
-                        start.stream().noneMatch(each -> each.getPublicKey().equals(issuer.getPublicKey())))
-                .map(issuer -> bestPathFrom(
-                        Stream.concat(start.stream(), Stream.of(issuer)).toList()))
-                .filter(path -> path.size() <= ESSENTIAL_CERTIFICATES || !hasExpired(path.get(path.size() - 1), readAt))
-                .max(Comparator.comparing(this::isValidPath)
-                        .thenComparing(path -> firstToExpire(path).getNotAfter()))
-                .orElse(start);
+    public TlsIdentity replacing(Optional<TlsIdentity> current) throws BadPem {
+        if (current.isEmpty()) {
+            return this;
+        }
+        ChainRenewal renewal = new ChainRenewal(
+                new CertificationPaths(source.file(), current.get().leaf(), current.get().chain, source.readAt()),
+                paths);
+        refuse(renewal.problem(source.hasAuthorities()));
+        return new TlsIdentity(source, paths, renewal.preferredPaths(), renewal.rotation());
     }
 
-    private boolean isValidPath(List<X509Certificate> path) {
-        return path.stream().allMatch(certificate -> isValid(certificate, readAt));
-    }
-
-    private static boolean isValid(X509Certificate certificate, Instant now) {
-        return !hasExpired(certificate, now)
-                && !now.isBefore(certificate.getNotBefore().toInstant());
-    }
-
-    private static boolean hasExpired(X509Certificate certificate, Instant now) {
-        return now.isAfter(certificate.getNotAfter().toInstant());
-    }
-
-    private static X509Certificate firstToExpire(List<X509Certificate> path) {
-        return Collections.min(path, Comparator.comparing(X509Certificate::getNotAfter));
-    }
-
-    /** Refuses to replace an identity that is still valid, unless this one is valid too. */
-    public void checkMayReplace(Optional<TlsIdentity> current) throws BadPem {
-        if (current.isPresent() && isValidPath(current.get().bestPath)) {
-            for (X509Certificate certificate : bestPath) {
-                checkValid(certificate);
-            }
+    private void refuse(Optional<String> problem) throws BadPem {
+        if (problem.isPresent()) {
+            throw new BadPem(source.file(), problem.get());
         }
     }
 
-    private void checkValid(X509Certificate certificate) throws BadPem {
-        String name = certificate.equals(leaf())
-                ? "the certificate"
-                : "the certificate of the issuer " + certificate.getSubjectX500Principal();
-        if (hasExpired(certificate, readAt)) {
-            throw new BadPem(
-                    file, name + " expired at " + certificate.getNotAfter().toInstant() + "; replace it");
-        }
-        if (!isValid(certificate, readAt)) {
-            Instant from = certificate.getNotBefore().toInstant();
-            throw new BadPem(file, name + " is not valid before " + from + "; check this machine's clock");
-        }
+    /** Returns a message for the log if this identity does not lead to a root of the one that it has replaced. */
+    public Optional<String> rotation() {
+        return rotation.map(change -> source.file() + ": " + change);
     }
 
     public X509Certificate leaf() {
-        return bestPath.get(0);
+        return paths.leaf();
     }
 
-    /** Returns all certificates, leaf first. */
+    /** Returns the certificates that peers get, leaf first. */
     public List<X509Certificate> chain() {
-        return List.copyOf(issuers.keySet());
+        return chain;
     }
 
     public KeyManager[] keyManagers() throws GeneralSecurityException, IOException {
-        return Pem.keyManagers(key, chain());
+        return Pem.keyManagers(source.key(), chain);
     }
 
     KeyManagerFactory keyManagerFactory() throws GeneralSecurityException, IOException {
-        return Pem.keyManagerFactory(key, chain());
+        return Pem.keyManagerFactory(source.key(), chain);
     }
 
     public Instant expiresAt() {

@@ -46,6 +46,9 @@ final class PemTest {
             openssl crl2pkcs7 -nocrl -certfile ec.crt -certfile ca.crt -out ec.p7b
             cat rsa.pkcs1 ca.crt rsa.crt >combined.pem
             cat rsa.crt ec.crt >unrelated.crt
+            openssl ecparam -name brainpoolP256r1 -genkey -out brainpool.sec1
+            openssl req -x509 -key brainpool.sec1 -subj /CN=brainpool -out brainpool.crt
+            openssl req -x509 -key ec.sec1 -subj /CN=ec -CA brainpool.crt -CAkey brainpool.sec1 | cat - brainpool.crt >brainpool.pem
             : >empty.pem
             head -n 3 rsa.pkcs1 >truncated.pem
             """;
@@ -83,7 +86,8 @@ final class PemTest {
         "text.crt, ec.pkcs8, CN=ec",
         "ed.crt, ed.pkcs8, CN=ed",
         "ec.der, ec.sec1, CN=ec",
-        "unrelated.crt, ec.sec1, CN=ec CN=rsa",
+        "unrelated.crt, ec.sec1, CN=ec",
+        "brainpool.pem, ec.sec1, CN=ec CN=brainpool",
         "ec.p7b, ec.sec1, CN=ec CN=ca",
         "bags.pem, bags.pem, CN=ec CN=ca",
         "combined.pem, combined.pem, CN=rsa CN=ca"

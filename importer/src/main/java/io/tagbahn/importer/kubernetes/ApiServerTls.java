@@ -40,7 +40,10 @@ final class ApiServerTls {
     synchronized SSLSocketFactory sockets(Credentials credentials) {
         Optional<Credentials.KeyPair> keyPair = credentials.keyPair();
         if (built.isPresent() && built.get().keyPair().equals(keyPair)) {
-            built.get().files().refresh();
+            ReloadedFiles<Loaded> files = built.get().files();
+            if (files.refresh()) {
+                files.current().identity().flatMap(TlsIdentity::rotation).ifPresent(config.warnings());
+            }
         } else {
             ReloadedFiles<Loaded> files = new ReloadedFiles<>(
                     "the certificates for Kubernetes",
@@ -69,8 +72,8 @@ final class ApiServerTls {
                 PemSource certificate = keyPair.get().certificate();
                 PemSource key = keyPair.get().key();
                 List<X509Certificate> chain = Pem.certificates(certificate.name(), certificate.bytes());
-                identity = TlsIdentity.of(certificate.name(), chain, key.name(), key.bytes(), Instant.now());
-                identity.checkMayReplace(current.flatMap(Loaded::identity));
+                identity = TlsIdentity.of(certificate.name(), chain, key.name(), key.bytes(), Instant.now())
+                        .replacing(current.flatMap(Loaded::identity));
                 keys = identity.keyManagers();
             }
             SSLContext context = SSLContext.getInstance("TLS");

@@ -79,6 +79,7 @@ public final class ClusterKeys implements AutoCloseable {
             previous.releaseBoringSsl();
             reloads.increment();
             logLoaded("reloaded");
+            identity().rotation().ifPresent(log::warn);
         }
         warnOfExpiry();
     }

@@ -91,8 +91,8 @@ record NodeKeys(
     private static NodeKeys readAll(Path directory, String cluster, String node, Optional<NodeKeys> current)
             throws BadKeys, BadPem {
         Path file = directory.resolve(CERTIFICATE);
-        TlsIdentity own = TlsIdentity.readValid(file, directory.resolve(PRIVATE_KEY), Instant.now(), REMEDY);
-        own.checkMayReplace(current.map(NodeKeys::identity));
+        TlsIdentity own = TlsIdentity.readValid(file, directory.resolve(PRIVATE_KEY), Instant.now(), REMEDY)
+                .replacing(current.map(NodeKeys::identity));
         CertifiedName name = CertifiedName.in(own.leaf())
                 .orElseThrow(() -> new BadKeys(
                         file, "the certificate does not identify a node: it has no URI tagbahn:CLUSTER/NODE"));

@@ -78,8 +78,8 @@ public final class ReloadingTls implements TlsProvider, AutoCloseable {
 
     private Loaded readAll(Optional<Loaded> current, Instant now) throws BadKeys, BadPem {
         Path file = files.certificate();
-        TlsIdentity identity = TlsIdentity.readValid(file, files.key(), now, REMEDY);
-        identity.checkMayReplace(current.map(Loaded::identity));
+        TlsIdentity identity =
+                TlsIdentity.readValid(file, files.key(), now, REMEDY).replacing(current.map(Loaded::identity));
         try {
             List<X509Certificate> authorities = files.clientAuthorities().isPresent()
                     ? Pem.certificates(files.clientAuthorities().get(), REMEDY)
@@ -101,6 +101,7 @@ public final class ReloadingTls implements TlsProvider, AutoCloseable {
         if (loaded.refresh()) {
             previous.context().releaseBoringSsl();
             logLoaded("reloaded");
+            identity().rotation().ifPresent(log::warn);
         }
         warnOfExpiry();
     }

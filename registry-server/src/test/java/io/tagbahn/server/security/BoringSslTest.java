@@ -177,7 +177,7 @@ final class BoringSslTest {
         return part;
     }
 
-    private static boolean usesBoringSsl(TlsProvider tls) {
+    static boolean usesBoringSsl(TlsProvider tls) {
         SSLEngine engine = tls.newEngine();
         ReferenceCountUtil.release(engine);
         return engine instanceof ReferenceCountedOpenSslEngine;

@@ -36,8 +36,8 @@ public record ProxyTls(Optional<Identity> listener, Optional<Path> upstreamAutho
 
         private LoadedIdentity load(Optional<LoadedIdentity> current) {
             try {
-                TlsIdentity identity = TlsIdentity.readValid(certificate, key, Instant.now(), "pass a PEM file");
-                identity.checkMayReplace(current.map(LoadedIdentity::identity));
+                TlsIdentity identity = TlsIdentity.readValid(certificate, key, Instant.now(), "pass a PEM file")
+                        .replacing(current.map(LoadedIdentity::identity));
                 return new LoadedIdentity(KeyCertOptions.wrap((X509KeyManager) identity.keyManagers()[0]), identity);
             } catch (BadPem | GeneralSecurityException | IOException e) {
                 throw new InvalidArgument("TLS", Causes.describe(e));

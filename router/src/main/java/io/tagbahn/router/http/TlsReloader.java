@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -88,6 +89,8 @@ final class TlsReloader implements AutoCloseable {
             previous.listenerContext().ifPresent(TlsContext::releaseBoringSsl);
             listener.accept(current());
             log.info("reloaded the TLS files {}", files);
+            Stream.concat(current().listener().stream(), current().upstream().stream())
+                    .forEach(own -> own.identity().rotation().ifPresent(log::warn));
             logImplementation();
         }
     }

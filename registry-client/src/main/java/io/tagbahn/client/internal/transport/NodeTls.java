@@ -92,8 +92,8 @@ public final class NodeTls {
         reading = "tls.certificate";
         List<X509Certificate> chain = Pem.certificates(file, REMEDY);
         reading = "tls.key";
-        TlsIdentity identity = TlsIdentity.of(file, chain, key, Pem.bytes(key, REMEDY), Instant.now());
-        identity.checkMayReplace(current.flatMap(Loaded::identity));
+        TlsIdentity identity = TlsIdentity.of(file, chain, key, Pem.bytes(key, REMEDY), Instant.now())
+                .replacing(current.flatMap(Loaded::identity));
         return Optional.of(identity);
     }
 
@@ -101,7 +101,9 @@ public final class NodeTls {
         long nowNanos = nanos.getAsLong();
         if (nowNanos - nextNanos >= 0) {
             nextNanos = nowNanos + RELOAD_CHECK_NANOS;
-            loaded.refresh();
+            if (loaded.refresh()) {
+                loaded.current().identity().flatMap(TlsIdentity::rotation).ifPresent(log::warn);
+            }
         }
         return loaded.current().context();
     }
