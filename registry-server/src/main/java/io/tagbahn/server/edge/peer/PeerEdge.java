@@ -5,16 +5,11 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.rpc.RpcService;
 import io.tagbahn.server.changes.ChangeLogs;
-import io.tagbahn.server.cluster.table.TableRow;
-import io.tagbahn.server.edge.ThriftMethods;
-import io.tagbahn.server.health.CheckKey;
-import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.DigestScope;
 import io.tagbahn.server.protocol.EntryList;
 import io.tagbahn.server.protocol.Grouping;
 import io.tagbahn.server.protocol.VoterOffer;
 import io.tagbahn.server.protocol.WriteRequest;
-import io.tagbahn.thrift.peer.Caller;
 import io.tagbahn.thrift.peer.Looked;
 import io.tagbahn.thrift.peer.Peer;
 import io.tagbahn.wire.WireInventory;
@@ -25,12 +20,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.apache.thrift.TBase;
-import org.apache.thrift.TFieldIdEnum;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,15 +36,10 @@ public final class PeerEdge {
     /** Maximum changes in one response, so that it fits into a frame. */
     private static final int CHANGES_MAX = 10_000;
 
-    private final ThriftMethods methods = new ThriftMethods();
-    private final Supplier<LocalPeers> roles;
-    private final PeerCaller here;
-    private final LongSupplier ticker;
+    private final PeerMethods methods;
 
-    private PeerEdge(Supplier<LocalPeers> roles, PeerCaller here, LongSupplier ticker) {
-        this.roles = roles;
-        this.here = here;
-        this.ticker = ticker;
+    private PeerEdge(PeerMethods methods) {
+        this.methods = methods;
     }
 
     /**
@@ -63,48 +49,26 @@ public final class PeerEdge {
      * @param cluster the cluster name; calls from other clusters are rejected
      */
     public static RpcService serviceOf(Supplier<LocalPeers> roles, String cluster, String id, LongSupplier ticker) {
-        PeerEdge edge = new PeerEdge(roles, new PeerCaller(cluster, id), ticker);
+        PeerMethods methods = new PeerMethods(roles, new PeerCaller(cluster, id), ticker);
+        PeerEdge edge = new PeerEdge(methods);
         edge.addWrites();
         edge.addReads();
         edge.addRepair();
         edge.addOverrides();
         edge.addPersistent();
-        edge.addTables();
-        edge.addSemantics();
-        edge.addWatches();
-        edge.addTokensAndQuotas();
-        edge.addChecks();
-        return edge.methods.build();
-    }
-
-    private interface Handler<A, V> {
-        CompletionStage<V> handle(LocalPeers local, A arguments, long deadlineNanos);
-    }
-
-    /** Adds a method whose handler runs only after the caller's cluster, identity and protocol version are checked. */
-    private <A extends TBase<?, ?>, V, F extends TFieldIdEnum, R extends TBase<R, F>> void method(
-            String name,
-            Supplier<A> newArguments,
-            Function<A, Caller> callerOf,
-            Supplier<R> newResult,
-            BiConsumer<R, V> success,
-            Handler<A, V> handler) {
-        methods.method(name, newArguments, newResult, success, (arguments, call) -> {
-            Caller caller = callerOf.apply(arguments);
-            here.check(caller, call);
-            return handler.handle(roles.get(), arguments, PeerCaller.deadlineNanos(caller, ticker));
-        });
+        FeatureEdge.addTo(methods);
+        return methods.build();
     }
 
     private void addWrites() {
-        method(
+        methods.add(
                 "hello",
                 Peer.hello_args::new,
                 Peer.hello_args::getCaller,
                 Peer.hello_result::new,
                 Peer.hello_result::setSuccess,
                 (local, arguments, deadline) -> local.replica().hello(deadline).thenApply(WirePeer::toWire));
-        method(
+        methods.add(
                 "decide",
                 Peer.decide_args::new,
                 Peer.decide_args::getCaller,
@@ -116,7 +80,7 @@ public final class PeerEdge {
                             .applyAsPrimary(request, deadline)
                             .thenApply(response -> WirePeer.toWire(response, request, arguments.isBrief()));
                 });
-        method(
+        methods.add(
                 "apply",
                 Peer.apply_args::new,
                 Peer.apply_args::getCaller,
@@ -126,7 +90,7 @@ public final class PeerEdge {
                         .applyFrom(
                                 arguments.getCaller().getNode(), WireChange.fromWire(arguments.getChanges()), deadline)
                         .thenApply(WirePeer::toWire));
-        method(
+        methods.add(
                 "renew",
                 Peer.renew_args::new,
                 Peer.renew_args::getCaller,
@@ -135,7 +99,7 @@ public final class PeerEdge {
                 (local, arguments, deadline) -> local.replica()
                         .renew(WireLease.leases("leases", arguments.getLeases()), deadline)
                         .thenApply(WirePeer::toWire));
-        method(
+        methods.add(
                 "announceHeld",
                 Peer.announceHeld_args::new,
                 Peer.announceHeld_args::getCaller,
@@ -144,7 +108,7 @@ public final class PeerEdge {
                 (local, arguments, deadline) -> local.replica()
                         .announceHeld(
                                 arguments.getIds().stream().map(InstanceId::new).toList(), deadline));
-        method(
+        methods.add(
                 "leases",
                 Peer.leases_args::new,
                 Peer.leases_args::getCaller,
@@ -156,7 +120,7 @@ public final class PeerEdge {
     }
 
     private void addReads() {
-        method(
+        methods.add(
                 "lookup",
                 Peer.lookup_args::new,
                 Peer.lookup_args::getCaller,
@@ -170,7 +134,7 @@ public final class PeerEdge {
                                     ? wire.setKnowsNamespaces(true)
                                     : wire;
                         }));
-        method(
+        methods.add(
                 "entries",
                 Peer.entries_args::new,
                 Peer.entries_args::getCaller,
@@ -184,7 +148,7 @@ public final class PeerEdge {
                     return listed.thenApply(WirePeer::toWire);
                 });
         addListings();
-        method(
+        methods.add(
                 "changes",
                 Peer.changes_args::new,
                 Peer.changes_args::getCaller,
@@ -202,7 +166,7 @@ public final class PeerEdge {
                                 changesWait(arguments.getWaitMillis()),
                                 deadline)
                         .thenApply(WireLog::toWire));
-        method(
+        methods.add(
                 "recordChanges",
                 Peer.recordChanges_args::new,
                 Peer.recordChanges_args::getCaller,
@@ -227,7 +191,7 @@ public final class PeerEdge {
     }
 
     private void addListings() {
-        method(
+        methods.add(
                 "registrations",
                 Peer.registrations_args::new,
                 Peer.registrations_args::getCaller,
@@ -240,7 +204,7 @@ public final class PeerEdge {
                                 arguments.getLimit(),
                                 deadline)
                         .thenApply(WirePeer::toWire));
-        method(
+        methods.add(
                 "selectRegistrations",
                 Peer.selectRegistrations_args::new,
                 Peer.selectRegistrations_args::getCaller,
@@ -257,7 +221,7 @@ public final class PeerEdge {
                                 deadline)
                         .thenApply(page -> WirePeer.toWire(page)
                                 .setNs(arguments.getCaller().getNs())));
-        method(
+        methods.add(
                 "countServices",
                 Peer.countServices_args::new,
                 Peer.countServices_args::getCaller,
@@ -275,7 +239,7 @@ public final class PeerEdge {
                                     deadline)
                             .thenApply(page -> WireScans.toWire(page, grouping).setNs(name));
                 });
-        method(
+        methods.add(
                 "leaseEvents",
                 Peer.leaseEvents_args::new,
                 Peer.leaseEvents_args::getCaller,
@@ -288,7 +252,7 @@ public final class PeerEdge {
                                 arguments.getAfter(),
                                 deadline)
                         .thenApply(WireLeaseEvents::toWire));
-        method(
+        methods.add(
                 "storeLeaseEvents",
                 Peer.storeLeaseEvents_args::new,
                 Peer.storeLeaseEvents_args::getCaller,
@@ -297,7 +261,7 @@ public final class PeerEdge {
                 (local, arguments, deadline) -> local.replica()
                         .storeLeaseEvents(
                                 WireLeaseEvents.fromWire(arguments.getEvents()).events(), deadline));
-        method(
+        methods.add(
                 "countNamespaces",
                 Peer.countNamespaces_args::new,
                 Peer.countNamespaces_args::getCaller,
@@ -313,7 +277,7 @@ public final class PeerEdge {
     }
 
     private void addRepair() {
-        method(
+        methods.add(
                 "copies",
                 Peer.copies_args::new,
                 Peer.copies_args::getCaller,
@@ -326,7 +290,7 @@ public final class PeerEdge {
                                 WirePeer.scope(arguments.getPlace()),
                                 deadline)
                         .thenApply(WirePeer::toWire));
-        method(
+        methods.add(
                 "offer",
                 Peer.offer_args::new,
                 Peer.offer_args::getCaller,
@@ -335,7 +299,7 @@ public final class PeerEdge {
                 (local, arguments, deadline) -> local.replica()
                         .offer(WirePeer.digests(arguments.getDigests()), deadline)
                         .thenApply(ids -> ids.stream().map(InstanceId::value).toList()));
-        method(
+        methods.add(
                 "copiesOf",
                 Peer.copiesOf_args::new,
                 Peer.copiesOf_args::getCaller,
@@ -344,7 +308,7 @@ public final class PeerEdge {
                 (local, arguments, deadline) -> local.replica()
                         .copiesOf(arguments.getNode(), ids(arguments.getInstanceIds()), deadline)
                         .thenApply(WirePeer::toWire));
-        method(
+        methods.add(
                 "compare",
                 Peer.compare_args::new,
                 Peer.compare_args::getCaller,
@@ -362,7 +326,7 @@ public final class PeerEdge {
     }
 
     private void addOverrides() {
-        method(
+        methods.add(
                 "overrideOf",
                 Peer.overrideOf_args::new,
                 Peer.overrideOf_args::getCaller,
@@ -371,7 +335,7 @@ public final class PeerEdge {
                 (local, arguments, deadline) -> local.replica()
                         .override(new InstanceId(arguments.getInstanceId()), deadline)
                         .thenApply(WireOverride::toWire));
-        method(
+        methods.add(
                 "overrideWithWeight",
                 Peer.overrideWithWeight_args::new,
                 Peer.overrideWithWeight_args::getCaller,
@@ -380,7 +344,7 @@ public final class PeerEdge {
                 (local, arguments, deadline) -> local.replica()
                         .overrideWithWeight(new InstanceId(arguments.getInstanceId()), deadline)
                         .thenApply(WireOverride::toWire));
-        method(
+        methods.add(
                 "storeOverride",
                 Peer.storeOverride_args::new,
                 Peer.storeOverride_args::getCaller,
@@ -391,7 +355,7 @@ public final class PeerEdge {
                                 new InstanceId(arguments.getInstanceId()),
                                 WireOverride.fromWire(arguments.getWord()),
                                 deadline));
-        method(
+        methods.add(
                 "overrides",
                 Peer.overrides_args::new,
                 Peer.overrides_args::getCaller,
@@ -408,7 +372,7 @@ public final class PeerEdge {
     }
 
     private void addPersistent() {
-        method(
+        methods.add(
                 "generations",
                 Peer.generations_args::new,
                 Peer.generations_args::getCaller,
@@ -418,7 +382,7 @@ public final class PeerEdge {
                         .persistent()
                         .generations(new InstanceId(arguments.getInstanceId()), deadline)
                         .thenApply(WirePersistent::toWire));
-        method(
+        methods.add(
                 "claimGeneration",
                 Peer.claimGeneration_args::new,
                 Peer.claimGeneration_args::getCaller,
@@ -426,7 +390,7 @@ public final class PeerEdge {
                 Peer.claimGeneration_result::setSuccess,
                 (local, arguments, deadline) ->
                         local.replica().persistent().claim(WirePersistent.fromWire(arguments), deadline));
-        method(
+        methods.add(
                 "storePersistent",
                 Peer.storePersistent_args::new,
                 Peer.storePersistent_args::getCaller,
@@ -434,7 +398,7 @@ public final class PeerEdge {
                 (result, saved) -> result.setSuccess(saved),
                 (local, arguments, deadline) ->
                         local.replica().persistent().store(WirePersistent.fromWire(arguments.getCopy()), deadline));
-        method(
+        methods.add(
                 "persistentDigests",
                 Peer.persistentDigests_args::new,
                 Peer.persistentDigests_args::getCaller,
@@ -443,7 +407,7 @@ public final class PeerEdge {
                 (local, arguments, deadline) -> local.replica()
                         .persistent()
                         .digests(DigestScope.REGISTRATIONS, arguments.getDigest(), deadline));
-        method(
+        methods.add(
                 "persistentDigestsWithVerdicts",
                 Peer.persistentDigestsWithVerdicts_args::new,
                 Peer.persistentDigestsWithVerdicts_args::getCaller,
@@ -452,7 +416,7 @@ public final class PeerEdge {
                 (local, arguments, deadline) -> local.replica()
                         .persistent()
                         .digests(DigestScope.WITH_VERDICTS, arguments.getDigest(), deadline));
-        method(
+        methods.add(
                 "exchangeVoters",
                 Peer.exchangeVoters_args::new,
                 Peer.exchangeVoters_args::getCaller,
@@ -464,7 +428,7 @@ public final class PeerEdge {
                                 new VoterOffer(WirePersistent.fromWire(arguments.getVoters()), arguments.isCandidate()),
                                 deadline)
                         .thenApply(WirePersistent::toWire));
-        method(
+        methods.add(
                 "persistentPage",
                 Peer.persistentPage_args::new,
                 Peer.persistentPage_args::getCaller,
@@ -477,170 +441,6 @@ public final class PeerEdge {
                                 Optional.ofNullable(arguments.getAfter()).map(InstanceId::new),
                                 deadline)
                         .thenApply(WirePersistent::toWire));
-    }
-
-    private void addSemantics() {
-        method(
-                "match",
-                Peer.match_args::new,
-                Peer.match_args::getCaller,
-                Peer.match_result::new,
-                Peer.match_result::setSuccess,
-                (local, arguments, deadline) -> local.inference()
-                        .match(WireMatch.fromWire(Namespace.DEFAULT, arguments.getQuestion()), deadline)
-                        .thenApply(WireMatch::toWire));
-        method(
-                "matchInNamespace",
-                Peer.matchInNamespace_args::new,
-                Peer.matchInNamespace_args::getCaller,
-                Peer.matchInNamespace_result::new,
-                Peer.matchInNamespace_result::setSuccess,
-                (local, arguments, deadline) -> local.inference()
-                        .match(WireMatch.fromWire(new Namespace(arguments.getNs()), arguments.getQuestion()), deadline)
-                        .thenApply(WireMatch::toWire));
-        method(
-                "ontologies",
-                Peer.ontologies_args::new,
-                Peer.ontologies_args::getCaller,
-                Peer.ontologies_result::new,
-                Peer.ontologies_result::setSuccess,
-                (local, arguments, deadline) -> local.ontologies()
-                        .ontologies(arguments.getDigest(), deadline)
-                        .thenApply(WireOntologyHead::toWire));
-        method(
-                "addConceptHistory",
-                Peer.addConceptHistory_args::new,
-                Peer.addConceptHistory_args::getCaller,
-                Peer.addConceptHistory_result::new,
-                (result, added) -> result.setSuccess(added),
-                (local, arguments, deadline) -> local.ontologies().addHistory(arguments.getHistory(), deadline));
-        method(
-                "ontologyPart",
-                Peer.ontologyPart_args::new,
-                Peer.ontologyPart_args::getCaller,
-                Peer.ontologyPart_result::new,
-                (result, bytes) -> result.setSuccess(bytes),
-                (local, arguments, deadline) -> local.ontologies()
-                        .ontologyPart(WireOntologyHead.fromWire(arguments.getHead()), arguments.getOffset(), deadline));
-        method(
-                "ontologyChanged",
-                Peer.ontologyChanged_args::new,
-                Peer.ontologyChanged_args::getCaller,
-                Peer.ontologyChanged_result::new,
-                (result, active) -> result.setSuccess(active),
-                (local, arguments, deadline) -> local.ontologies()
-                        .ontologyChanged(
-                                arguments.getCaller().getNode(),
-                                WireOntologyHead.fromWire(arguments.getHead()),
-                                deadline));
-    }
-
-    private void addWatches() {
-        method(
-                "openWatches",
-                Peer.openWatches_args::new,
-                Peer.openWatches_args::getCaller,
-                Peer.openWatches_result::new,
-                Peer.openWatches_result::setSuccess,
-                (local, arguments, deadline) ->
-                        local.watches().openWatches(deadline).thenApply(WireWatches::toWire));
-    }
-
-    private void addTables() {
-        method(
-                "tableRows",
-                Peer.tableRows_args::new,
-                Peer.tableRows_args::getCaller,
-                Peer.tableRows_result::new,
-                Peer.tableRows_result::setSuccess,
-                (local, arguments, deadline) -> local.tables()
-                        .tableRows(arguments.getTable(), arguments.getDigest(), arguments.getAfter(), deadline)
-                        .thenApply(rows -> rows.stream().map(TableRow::line).toList()));
-        method(
-                "storeTableRows",
-                Peer.storeTableRows_args::new,
-                Peer.storeTableRows_args::getCaller,
-                Peer.storeTableRows_result::new,
-                Peer.storeTableRows_result::setSuccess,
-                (local, arguments, deadline) -> local.tables()
-                        .storeTableRows(
-                                arguments.getTable(),
-                                arguments.getRows().stream()
-                                        .map(TableRow::parse)
-                                        .toList(),
-                                deadline));
-    }
-
-    private void addTokensAndQuotas() {
-        method(
-                "tokens",
-                Peer.tokens_args::new,
-                Peer.tokens_args::getCaller,
-                Peer.tokens_result::new,
-                Peer.tokens_result::setSuccess,
-                (local, arguments, deadline) -> local.tokens()
-                        .tokens(arguments.getDigest(), arguments.getAfter(), deadline)
-                        .thenApply(WirePeer::toWire));
-        method(
-                "tokenUses",
-                Peer.tokenUses_args::new,
-                Peer.tokenUses_args::getCaller,
-                Peer.tokenUses_result::new,
-                Peer.tokenUses_result::setSuccess,
-                (local, arguments, deadline) ->
-                        local.tokens().tokenUses(deadline).thenApply(WireTokenUses::toWire));
-        method(
-                "tokensChanged",
-                Peer.tokensChanged_args::new,
-                Peer.tokensChanged_args::getCaller,
-                Peer.tokensChanged_result::new,
-                (result, done) -> {},
-                (local, arguments, deadline) -> local.tokens().tokensChanged(arguments.getTokens(), deadline));
-        method(
-                "draw",
-                Peer.draw_args::new,
-                Peer.draw_args::getCaller,
-                Peer.draw_result::new,
-                Peer.draw_result::setSuccess,
-                (local, arguments, deadline) ->
-                        local.quotas().draw(arguments.getNames(), arguments.getWanted(), deadline));
-    }
-
-    private void addChecks() {
-        method(
-                "check",
-                Peer.check_args::new,
-                Peer.check_args::getCaller,
-                Peer.check_result::new,
-                Peer.check_result::setSuccess,
-                (local, arguments, deadline) -> local.health()
-                        .check(key(arguments.getInstanceId(), CheckKey.OWN), deadline)
-                        .thenApply(WirePeer::toWire));
-        method(
-                "checkNamed",
-                Peer.checkNamed_args::new,
-                Peer.checkNamed_args::getCaller,
-                Peer.checkNamed_result::new,
-                Peer.checkNamed_result::setSuccess,
-                (local, arguments, deadline) -> local.health()
-                        .check(key(arguments.getInstanceId(), arguments.getCheckId()), deadline)
-                        .thenApply(WirePeer::toWire));
-        method(
-                "reportCheck",
-                Peer.reportCheck_args::new,
-                Peer.reportCheck_args::getCaller,
-                Peer.reportCheck_result::new,
-                (result, accepted) -> result.setSuccess(accepted),
-                (local, arguments, deadline) -> local.health()
-                        .report(
-                                key(arguments.getInstanceId(), arguments.getCheckId()),
-                                CheckStatus.parse("status", arguments.getStatus()),
-                                arguments.getOutput(),
-                                deadline));
-    }
-
-    private static CheckKey key(String instanceId, String checkId) {
-        return new CheckKey(new InstanceId(instanceId), checkId);
     }
 
     private static List<InstanceId> ids(List<String> texts) {
