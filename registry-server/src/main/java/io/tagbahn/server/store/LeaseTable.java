@@ -59,7 +59,9 @@ final class LeaseTable {
 
     void add(StoredInstance instance, long expiresNanos, long nowNanos) {
         running.add(instance, expiresNanos);
-        instance.grantedNanos(nowNanos);
+        // A new registration reaches every home with its whole lease. With less, it is a copy of unknown age.
+        boolean isNew = !instance.isRestored() && expiresNanos - nowNanos >= instance.leaseNanos();
+        instance.grantedNanos(isNew ? nowNanos : nowNanos - LeaseTerms.LEASE_LIMIT.toNanos());
         resetHold(instance);
     }
 

@@ -64,7 +64,7 @@ final class StoredInstance implements Posting {
     /** When {@link LeaseHeap} next examines the lease; never later than its expiry. */
     private long dueNanos;
 
-    /** When this node became a home of the instance. */
+    /** When the instance registered; long ago if this node has copied its lease later. */
     private long grantedNanos;
     /** The time until which self-preservation may retain the lease. */
     private long holdEndsNanos;
