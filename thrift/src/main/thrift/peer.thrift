@@ -62,7 +62,7 @@ struct NodeView {
   1: required i64 ring
   /** Whether the node is bootstrapped: it has all the data that it owns on the ring. */
   2: required bool filled
-  /** Whether the node is in self-preservation: expiry is paused because too many leases lapsed together. */
+  /** Whether the node is in self-preservation: expiry is paused because many leases lapsed together or a node was overloaded. */
   3: required bool holding
   /** Hashes of the rings, including earlier ones, for which the node has complete data. */
   4: required list<i64> whole
@@ -640,6 +640,14 @@ service Peer {
    * namespace for two seconds. Returns how many of the instances concern the receiver.
    */
   i32 announceHeld(1: required Caller caller, 2: required list<string> ids)
+    throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
+            4: tagbahn.InvalidArgument invalidArgument)
+
+  /**
+   * Reports that the sender has been keeping heartbeats or handshakes waiting for `lateMillis`, so that the receiver holds its lapsed
+   * leases. Returns false if the receiver has just resumed from a pause, and ignores the report as too old.
+   */
+  bool announceLateness(1: required Caller caller, 2: required i32 lateMillis)
     throws (1: tagbahn.Unauthorized unauthorized, 2: tagbahn.NotReady notReady, 3: tagbahn.Overloaded overloaded,
             4: tagbahn.InvalidArgument invalidArgument)
 

@@ -141,7 +141,7 @@ function judged(now, before) {
     return [pill('not ready'), ' The node is not serving lookups yet.'];
   }
   if (now.value('tagbahn_leases_held') > 0) {
-    return [pill('self-preservation'), ' Lease expiry is paused because too many leases lapsed at once.'];
+    return [pill('self-preservation'), ' Lease expiry is paused because many leases lapsed at once or a node was overloaded.'];
   }
   if (before && away > 0) {
     const signals = [...now.by('tagbahn_signals_total', 'signal')].map(([signal, n]) => [signal, n - (before.by('tagbahn_signals_total', 'signal').get(signal) ?? 0)])

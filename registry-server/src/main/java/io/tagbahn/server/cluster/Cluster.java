@@ -171,6 +171,7 @@ public final class Cluster implements AutoCloseable {
     public void start(List<BooleanSupplier> readiness, BooleanSupplier authenticates) {
         local.acceptsHeartbeatsWhen(() -> isReady() && !isStalled() && authenticates.getAsBoolean());
         LeaseExpiry expiry = new LeaseExpiry(context, hints);
+        local.onLateness(expiry::announceLateness);
         local.onExpiry(expiry::accept, id -> view().isCurrentHome(replica.id(), id));
         List<BooleanSupplier> conditions = new ArrayList<>(readiness);
         conditions.addAll(List.of(

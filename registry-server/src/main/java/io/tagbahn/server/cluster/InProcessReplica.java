@@ -295,6 +295,11 @@ final class InProcessReplica implements Replica {
     }
 
     @Override
+    public CompletionStage<Boolean> announceLateness(Duration duration, long deadlineNanos) {
+        return CompletableFuture.completedFuture(local.lateness().reportedElsewhere(duration, ticker.getAsLong()));
+    }
+
+    @Override
     public CompletionStage<Integer> announceHeld(List<InstanceId> ids, long deadlineNanos) {
         return local.write(deadlineNanos, (store, now) -> store.held().announced(ids, now));
     }

@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -60,6 +61,8 @@ public final class AdmissionController {
     private final LongAdder sentLater = new LongAdder();
     private volatile long shedNanos;
     private volatile boolean hasShed;
+    private volatile LongConsumer heartbeatWaited = nanos -> {};
+    private volatile Runnable heartbeatShed = () -> {};
 
     /**
      * Creates a controller.
@@ -86,17 +89,23 @@ public final class AdmissionController {
     }
 
     /**
-     * Creates the gate of an event loop. Call this once per loop, on the loop's thread.
+     * Sets the listeners for heartbeats. They run on the event loops, also if admission control is off.
      *
-     * @return empty if admission control is off
+     * @param waited receives the nanoseconds for which a heartbeat has waited for its event loop
+     * @param shed runs for each heartbeat that is rejected, unless it was only held up by its client's other requests
      */
-    public Optional<LoopGate> newGate(LoopTimes times) {
-        if (config.mode() == AdmissionMode.OFF) {
-            return Optional.empty();
+    public void onHeartbeat(LongConsumer waited, Runnable shed) {
+        heartbeatWaited = waited;
+        heartbeatShed = shed;
+    }
+
+    /** Creates the gate of an event loop. Call this once per loop, on the loop's thread. */
+    public LoopGate newGate(LoopTimes times) {
+        LoopGate gate = new LoopGate(new LoopAdmission(config, times::idleNanos, randoms.get()), times);
+        if (config.mode() != AdmissionMode.OFF) {
+            gates.put(Thread.currentThread(), gate);
         }
-        LoopGate gate = new LoopGate(new LoopAdmission(config, times::idleNanos, randoms.get()));
-        gates.put(Thread.currentThread(), gate);
-        return Optional.of(gate);
+        return gate;
     }
 
     public AdmissionCounts counts() {
@@ -211,12 +220,14 @@ public final class AdmissionController {
     public final class LoopGate {
 
         private final LoopAdmission loop;
+        private final LoopTimes times;
         private Criticality current = Criticality.NORMAL;
         private long burstBeganNanos;
         private long burstEndsNanos = ticker.getAsLong();
 
-        private LoopGate(LoopAdmission loop) {
+        private LoopGate(LoopAdmission loop, LoopTimes times) {
             this.loop = loop;
+            this.times = times;
         }
 
         /**
@@ -226,6 +237,12 @@ public final class AdmissionController {
          * @param waitedNanos an upper bound on the time the request has been queued
          */
         public Optional<Rejection> reject(Operation operation, long waitedNanos, long nowNanos) {
+            if (operation == Operation.HEARTBEAT) {
+                heartbeatWaited.accept(waitForLoopNanos(waitedNanos, nowNanos));
+            }
+            if (config.mode() == AdmissionMode.OFF) {
+                return Optional.empty();
+            }
             current = operation.criticality().orElseThrow();
             AdmissionDecision decision = operation == Operation.HEARTBEAT
                     ? decideRenewal(waitedNanos, nowNanos)
@@ -238,9 +255,23 @@ public final class AdmissionController {
             if (config.mode() == AdmissionMode.OBSERVE) {
                 return Optional.empty();
             }
+            if (operation == Operation.HEARTBEAT && !isClientsFault(decision, waitedNanos, nowNanos)) {
+                heartbeatShed.run();
+            }
             boolean elsewhere = isBetterElsewhere();
             (elsewhere ? sentElsewhere : sentLater).increment();
             return Optional.of(new Rejection(elsewhere, WAIT_MILLIS * loop.excess()));
+        }
+
+        /** Leaves out the part of a wait that a request has spent behind others on its own connection. */
+        private long waitForLoopNanos(long waitedNanos, long nowNanos) {
+            return Math.min(waitedNanos, nowNanos - times.unreadSince(nowNanos));
+        }
+
+        private boolean isClientsFault(AdmissionDecision decision, long waitedNanos, long nowNanos) {
+            return decision == AdmissionDecision.LATE
+                    && waitForLoopNanos(waitedNanos, nowNanos)
+                            <= config.criticalDelayMax().toNanos();
         }
 
         private AdmissionDecision decide(Operation operation, long waitedNanos, long nowNanos) {

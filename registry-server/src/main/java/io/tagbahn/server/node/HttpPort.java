@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -131,6 +132,10 @@ final class HttpPort implements AutoCloseable {
 
     InetSocketAddress address() {
         return server.address();
+    }
+
+    void onHandshakeWait(LongConsumer waitedNanos) {
+        loops.onHandshakeWait(waitedNanos);
     }
 
     HttpStats stats() {

@@ -55,6 +55,7 @@ import io.tagbahn.server.service.lookup.WatchService;
 import io.tagbahn.server.service.ontology.OntologyService;
 import io.tagbahn.server.service.registration.NodeInfo;
 import io.tagbahn.server.service.registration.RegistryService;
+import io.tagbahn.server.store.Lateness;
 import io.tagbahn.server.swim.SwimCounter;
 import io.tagbahn.server.trace.Tracing;
 import io.tagbahn.server.watch.NodeLoad;
@@ -75,6 +76,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -99,7 +101,7 @@ public final class Node implements AutoCloseable {
     /**
      * The node's sources of time and randomness.
      *
-     * @param timeoutMin raises the default deadlines and the stall limits, for tests that share a busy machine
+     * @param timeoutMin raises the default deadlines and the limits of stalls and lateness, for tests that share a busy machine
      */
     record Sources(LongSupplier ticker, InstantSource clock, RandomGenerator random, Duration timeoutMin) {
 
@@ -165,6 +167,7 @@ public final class Node implements AutoCloseable {
             opened.add(() -> server.close(config.drain()));
             this.advertised = AdvertisedAddress.of(config, server.address().getPort());
             this.http = openHttp(config, sources, meters, connections);
+            reportWaits(storage.store().lateness(), loops, sources.ticker());
 
             storage.restoreLeases(resources);
             join(joining, cancelled, storage, loops, connections);
@@ -213,6 +216,13 @@ public final class Node implements AutoCloseable {
                         !config.quotas().isLimited() || joined.hasQuota(guard.quotaAccount(context, caller)),
                 sources.ticker(),
                 () -> forked(sources.random()));
+    }
+
+    private void reportWaits(Lateness lateness, EventLoops loops, LongSupplier ticker) {
+        LongConsumer waited = nanos -> lateness.waited(nanos, ticker.getAsLong());
+        admission.onHeartbeat(waited, () -> lateness.shed(ticker.getAsLong()));
+        loops.onHandshakeWait(waited);
+        http.ifPresent(port -> port.onHandshakeWait(waited));
     }
 
     private RpcServer openThrift(

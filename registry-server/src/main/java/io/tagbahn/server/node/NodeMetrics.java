@@ -181,7 +181,7 @@ final class NodeMetrics {
                 () -> parts.store().expiredCount());
         metrics.gauge(
                 "tagbahn_leases_held",
-                "1 while self-preservation pauses lease expiry because too many leases lapsed together.",
+                "1 while self-preservation pauses lease expiry because many leases lapsed together or a node was overloaded.",
                 () -> flag(parts.store().isSelfPreserving()));
         metrics.gauge(
                 "tagbahn_writes_waiting",

@@ -47,6 +47,7 @@ record NodeStorage(
                 sources.clock(),
                 statuses.load(),
                 statuses));
+        store.lateness().tolerate(sources.timeoutMin());
         InferenceEngine inference = opened.add(new InferenceEngine(
                 config.ontologies(),
                 new OntologyFolder(directory),

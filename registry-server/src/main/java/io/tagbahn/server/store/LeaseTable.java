@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.store;
 
+import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.InstanceId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,7 +12,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The leases of one namespace on a node, including lapsed ones that {@link SelfPreservation} retains.
+ * The leases of one namespace on a node, including lapsed ones that self-preservation retains. It does so after a
+ * {@linkplain SelfPreservation mass loss} of heartbeats, and for any number of leases after a node's {@link Lateness}.
  *
  * <p>A hold is the time for which self-preservation keeps a lapsed lease. Each heartbeat allows one hold, counted from
  * the lease's expiry. The short extensions that homes give each other during a pause do not move the end of the hold.
@@ -39,6 +41,11 @@ final class LeaseTable {
 
     private final Predicate<InstanceId> isCurrentHome;
 
+    /** The longest duration among the leases that were retained since {@link #retained} was last empty. */
+    private long longestRetainedNanos;
+
+    private Optional<ExpiryPause> latenessPause = Optional.empty();
+
     LeaseTable(SelfPreservationConfig config, ListeningClock listening, Predicate<InstanceId> isCurrentHome) {
         this.listening = listening;
         this.isCurrentHome = isCurrentHome;
@@ -46,11 +53,11 @@ final class LeaseTable {
     }
 
     private boolean isExpiryPaused() {
-        return preservation.isPaused();
+        return preservation.isPaused() || latenessPause.isPresent();
     }
 
     Optional<ExpiryPause> expiryPause() {
-        return preservation.pause();
+        return preservation.pause().or(() -> latenessPause);
     }
 
     int size() {
@@ -84,7 +91,7 @@ final class LeaseTable {
     }
 
     private void resetHold(StoredInstance instance) {
-        long holdNanos = LeaseCensus.isExempt(instance) ? 0 : preservation.holdNanos(instance.leaseNanos());
+        long holdNanos = ImportMetadata.isCopy(instance.instance()) ? 0 : preservation.holdNanos(instance.leaseNanos());
         instance.holdEndsNanos(instance.expiresNanos() + holdNanos);
     }
 
@@ -97,8 +104,21 @@ final class LeaseTable {
     /** Returns the time for which this node promises to keep a lease. During a pause, a lapsed lease gets a short time too. */
     long promisedNanos(StoredInstance instance, long nowNanos) {
         long intervalNanos = Math.min(PROMISE_MAX.toNanos(), instance.leaseNanos() / LeaseCensus.HEARTBEATS_PER_LEASE);
-        long heldNanos = isExpiryPaused() ? Math.min(intervalNanos, instance.holdEndsNanos() - nowNanos) : 0;
-        return Math.max(0, Math.max(heldNanos, instance.expiresNanos() - nowNanos));
+        long heldNanos = Math.max(0, Math.min(intervalNanos, instance.holdEndsNanos() - nowNanos));
+        if (instance.isEnding()) {
+            // A node learns of a wait only at its end, when the lease may have lapsed already.
+            return isExcused(instance, nowNanos) ? heldNanos : 0;
+        }
+        long leftNanos = Math.max(0, instance.expiresNanos() - nowNanos);
+        return leftNanos < heldNanos && isPreserved(instance, nowNanos) ? heldNanos : leftNanos;
+    }
+
+    private boolean isPreserved(StoredInstance instance, long nowNanos) {
+        return (preservation.isPaused() && !LeaseCensus.isExempt(instance)) || isExcused(instance, nowNanos);
+    }
+
+    private boolean isExcused(StoredInstance instance, long nowNanos) {
+        return listening.lateness().excuses(instance.leaseNanos(), nowNanos) && isCurrentHome.test(instance.id());
     }
 
     /**
@@ -110,6 +130,7 @@ final class LeaseTable {
         if (isExpiryPaused() || (retained.size() == 0 && running.hasExpired(nowNanos))) {
             preservation.update(census(nowNanos), nowNanos);
         }
+        updateLatenessPause(nowNanos);
         List<StoredInstance> due = new ArrayList<>();
         release(due, max, nowNanos);
         for (int i = 0; i < RETAINED_PER_EXPIRED * max && due.size() < max; i++) {
@@ -117,7 +138,7 @@ final class LeaseTable {
             if (next.isEmpty()) {
                 break;
             }
-            if (isExpiryPaused() && next.get().holdLeftNanos() > 0) {
+            if (next.get().holdLeftNanos() > 0 && isPreserved(next.get(), nowNanos)) {
                 retain(next.get(), nowNanos);
             } else {
                 if (!listening.countsSilence(next.get())) {
@@ -126,8 +147,19 @@ final class LeaseTable {
                 due.add(next.get());
             }
         }
+        updateLatenessPause(nowNanos);
         lapsed.addAll(due);
         return due;
+    }
+
+    /** Lateness pauses expiry, and so marks results, only while a lapsed lease is retained. */
+    private void updateLatenessPause(long nowNanos) {
+        if (retained.size() == 0 || !listening.lateness().excuses(longestRetainedNanos, nowNanos)) {
+            latenessPause = Optional.empty();
+        } else if (latenessPause.isEmpty()) {
+            Duration limit = Duration.ofNanos(preservation.holdNanos(longestRetainedNanos));
+            latenessPause = Optional.of(new ExpiryPause(ExpiryPause.Cause.LATENESS, retained.size(), size(), limit));
+        }
     }
 
     private LeaseCensus census(long nowNanos) {
@@ -137,7 +169,11 @@ final class LeaseTable {
         retained.sample(stride, sample);
         // An interruption of this node neither starts a pause nor ends one.
         return LeaseCensus.of(
-                sample, size(), isCurrentHome, lease -> isExpiryPaused() || listening.countsSilence(lease), nowNanos);
+                sample,
+                size(),
+                isCurrentHome,
+                lease -> preservation.isPaused() || listening.countsSilence(lease),
+                nowNanos);
     }
 
     /** Returns up to {@code max} of the leases that self-preservation retains. */
@@ -152,8 +188,10 @@ final class LeaseTable {
      * have been paused in between.
      */
     private void retain(StoredInstance instance, long nowNanos) {
+        longestRetainedNanos = Math.max(instance.leaseNanos(), retained.size() == 0 ? 0 : longestRetainedNanos);
         long expiredNanos = instance.expiresNanos();
         instance.holdEndsNanos(nowNanos + instance.holdLeftNanos());
+        instance.clearEnding();
         retained.add(instance, instance.holdEndsNanos());
         instance.expiresNanos(expiredNanos);
     }

@@ -28,6 +28,7 @@ public final class ListeningClock {
     private static final int LEASES_OWED_MAX = 2;
 
     private final LeaseTerms settings;
+    private final Lateness lateness = new Lateness(nowNanos -> backlogNanos(nowNanos) > 0);
 
     @GuardedBy("this")
     private boolean started;
@@ -66,6 +67,11 @@ public final class ListeningClock {
 
     ListeningClock(LeaseTerms settings) {
         this.settings = settings;
+    }
+
+    /** Returns the record of the times at which nodes were listening, but too slow for their clients. */
+    public Lateness lateness() {
+        return lateness;
     }
 
     /**

@@ -357,7 +357,7 @@ public final class RegistrationStore {
      */
     public Optional<InstanceSnapshot> expire(LeaseRef lease, long askedNanos, Now now) {
         return lapsedSince(lease, askedNanos)
-                .filter(state.listening::allowsExpiry)
+                .filter(stored -> state.allowsExpiry(stored, now))
                 .map(stored -> expire(stored, now));
     }
 
@@ -560,7 +560,7 @@ public final class RegistrationStore {
         return state.leaseLimits.leaseDefault();
     }
 
-    /** Returns the namespaces in which self-preservation has paused expiry, because too many heartbeats were lost. */
+    /** Returns the namespaces in which self-preservation has paused expiry. */
     public Map<Namespace, ExpiryPause> expiryPauses() {
         return state.leases().pauses();
     }

@@ -53,7 +53,8 @@ final class SelfPreservation {
                 endsNanos = limitNanos;
                 fewestSilent = Integer.MAX_VALUE;
                 heartbeatIntervalNanos = census.typicalNanos() / LeaseCensus.HEARTBEATS_PER_LEASE;
-                pause = new ExpiryPause(census.silent(), census.total(), Duration.ofNanos(holdNanos));
+                pause = new ExpiryPause(
+                        ExpiryPause.Cause.MASS_LOSS, census.silent(), census.total(), Duration.ofNanos(holdNanos));
             }
         } else if (census.silent() == 0 || nowNanos - endsNanos >= 0) {
             pause = null;

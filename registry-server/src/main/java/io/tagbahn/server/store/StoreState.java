@@ -394,12 +394,17 @@ final class StoreState {
      * during self-preservation.
      */
     long leftMillis(StoredInstance stored, Now now) {
-        if (!stored.isHome() || stored.isEnding()) {
+        if (!stored.isHome()) {
             return 0;
         }
         return stored.isPersistent()
                 ? Change.RecordCopy.NO_LEASE
                 : leases.of(stored).promisedNanos(stored, now.nanos()) / NANOS_PER_MILLI;
+    }
+
+    /** Returns true if this node has no reason to keep a lease that the other homes have been asked about. */
+    boolean allowsExpiry(StoredInstance ending, Now now) {
+        return listening.allowsExpiry(ending) && leftMillis(ending, now) == 0;
     }
 
     /** Drops the record and its lease but keeps the postings. */

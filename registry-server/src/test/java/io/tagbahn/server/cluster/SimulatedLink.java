@@ -294,6 +294,11 @@ final class SimulatedLink implements RemoteReplica {
     }
 
     @Override
+    public CompletionStage<Boolean> announceLateness(Duration duration, long deadlineNanos) {
+        return callNewMethod(deadlineNanos, node -> node.announceLateness(duration, deadlineNanos));
+    }
+
+    @Override
     public CompletionStage<Integer> announceHeld(List<InstanceId> ids, long deadlineNanos) {
         return callNewMethod(deadlineNanos, node -> node.announceHeld(ids, deadlineNanos));
     }

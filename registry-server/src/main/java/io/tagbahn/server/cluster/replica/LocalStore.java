@@ -27,6 +27,7 @@ import io.tagbahn.server.store.HybridClock;
 import io.tagbahn.server.store.ImportedCopies;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.InstanceView;
+import io.tagbahn.server.store.Lateness;
 import io.tagbahn.server.store.LeaseTerms;
 import io.tagbahn.server.store.ListeningClock;
 import io.tagbahn.server.store.NameEntries;
@@ -89,10 +90,14 @@ public final class LocalStore implements AutoCloseable {
     private volatile BooleanSupplier acceptsHeartbeats = () -> false;
 
     private volatile Consumer<Expiry> expiryListener = expiry -> {};
+    private volatile Consumer<Duration> latenessListener = duration -> {};
     private volatile Runnable rejectionListener = () -> {};
 
     // Confined to the writer until it has stopped.
     private volatile Now ticked;
+    /** The time of the last tick, without the interruptions that the {@link ListeningClock} makes up for. */
+    private volatile long listenedNanos;
+
     private final ExpiryLog expiryLog;
     private volatile int leases;
     private volatile boolean hasOverrides;
@@ -124,6 +129,7 @@ public final class LocalStore implements AutoCloseable {
         this.store = store;
         this.writes = writer.apply(this::tick);
         this.ticked = now;
+        this.listenedNanos = now.nanos();
         this.expiryLog = new ExpiryLog(now.nanos());
         store.overrides().restore(persisted, now);
         this.hasOverrides = !persisted.isEmpty();
@@ -188,8 +194,11 @@ public final class LocalStore implements AutoCloseable {
 
     /** Queues {@link RegistrationStore#heartbeat}. */
     public CompletionStage<HeartbeatResult> heartbeat(List<LeaseRef> leases, long deadlineNanos) {
-        return writes.submit(
+        long queuedNanos = listenedNanos;
+        CompletionStage<HeartbeatResult> renewal = writes.submit(
                 deadlineNanos, () -> leases.size() <= SHORT_WRITE_MAX, now -> store.heartbeat(leases, now));
+        renewal.whenComplete((result, error) -> lateness().waited(listenedNanos - queuedNanos, ticked.nanos()));
+        return renewal;
     }
 
     /** Queues {@link RegistrationStore#deregister}. */
@@ -342,6 +351,15 @@ public final class LocalStore implements AutoCloseable {
         return store.listening();
     }
 
+    public Lateness lateness() {
+        return store.listening().lateness();
+    }
+
+    /** Sets the listener that is told, on the writer thread, for how long this node has been late. */
+    public void onLateness(Consumer<Duration> listener) {
+        latenessListener = listener;
+    }
+
     /** Queues {@link RegistrationStore#expire} for each lease. */
     public CompletionStage<Expiry> expire(List<LeaseRef> lapsed, long askedNanos, long deadlineNanos) {
         return writes.submit(deadlineNanos, now -> {
@@ -371,6 +389,8 @@ public final class LocalStore implements AutoCloseable {
     private boolean tick(Now now) {
         progress.advance();
         store.listening().tick(now.nanos(), acceptsHeartbeats.getAsBoolean());
+        listenedNanos = now.nanos() - store.listening().missedNanos(now.nanos());
+        lateness().takeAnnouncement().ifPresent(latenessListener);
         Map<Namespace, ExpiryPause> pausesBefore = store.expiryPauses();
         Expiry expiry = store.tick(now);
         logSelfPreservation(pausesBefore, store.expiryPauses());
@@ -390,11 +410,14 @@ public final class LocalStore implements AutoCloseable {
         after.forEach((namespace, pause) -> {
             if (!before.containsKey(namespace)) {
                 log.warn(
-                        "self-preservation started: {} of {} leases in the namespace {} get no heartbeats; expiry is paused"
+                        "self-preservation started: {} of {} leases in the namespace {} get no heartbeats{}; expiry is paused"
                                 + " there for up to {} s, so results may include dead instances (see lease.self-preservation)",
                         pause.silent(),
                         pause.total(),
                         namespace,
+                        pause.cause() == ExpiryPause.Cause.LATENESS
+                                ? ", and an overloaded node has kept clients waiting"
+                                : "",
                         pause.limit().toMillis() / 1000.0);
             }
         });

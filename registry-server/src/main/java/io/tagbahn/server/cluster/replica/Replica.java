@@ -113,6 +113,9 @@ public interface Replica {
     /** Like {@link #countServices}, but counts all records by namespace. */
     CompletionStage<CountPage> countNamespaces(int bucket, Set<String> among, long deadlineNanos);
 
+    /** Tells the node for how long the sender has been keeping clients waiting. Returns false if it ignores that as too old. */
+    CompletionStage<Boolean> announceLateness(Duration duration, long deadlineNanos);
+
     /** Tells the node that these instances are kept although their leases have lapsed. Returns how many of them concern it. */
     CompletionStage<Integer> announceHeld(List<InstanceId> ids, long deadlineNanos);
 

@@ -14,6 +14,7 @@ import io.tagbahn.server.store.Expiry;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.Now;
 import io.tagbahn.server.store.RegistrationStore;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -25,6 +26,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Decides with the other homes whether a lease that has lapsed on this node expires.
@@ -57,9 +59,16 @@ public final class LeaseExpiry {
     private void announceHeld(ClusterView view, List<InstanceId> held) {
         List<InstanceId> ids =
                 BatchLimits.first(held, held.size(), context.config().copyBytesMax(), BatchLimits::bytesOf);
-        context.replicas(view).stream()
-                .filter(node -> !node.id().equals(view.self()) && !node.isStalled())
-                .forEach(node -> node.announceHeld(ids, context.callDeadline()));
+        otherNodes(view).forEach(node -> node.announceHeld(ids, context.callDeadline()));
+    }
+
+    /** Tells the other nodes for how long this one has been late. The announcements repeat while that lasts. */
+    public void announceLateness(Duration duration) {
+        otherNodes(context.view()).forEach(node -> node.announceLateness(duration, context.callDeadline()));
+    }
+
+    private Stream<Replica> otherNodes(ClusterView view) {
+        return context.replicas(view).stream().filter(node -> !node.id().equals(view.self()) && !node.isStalled());
     }
 
     private void confirmWithHomes(ClusterView view, List<InstanceSnapshot> ending) {

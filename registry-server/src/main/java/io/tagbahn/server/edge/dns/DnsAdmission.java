@@ -8,7 +8,7 @@ import io.tagbahn.net.LoopTimes;
 import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.Operation;
 import java.net.SocketAddress;
-import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Admission control for DNS queries. Every query has the criticality of a lookup and is charged to the quota of its
@@ -21,8 +21,7 @@ final class DnsAdmission {
 
     private final AdmissionController admission;
     private final LoopTimes times;
-    private boolean gateCreated;
-    private Optional<AdmissionController.LoopGate> gate = Optional.empty();
+    private AdmissionController.@Nullable LoopGate gate;
 
     DnsAdmission(AdmissionController admission, LoopTimes times) {
         this.admission = admission;
@@ -30,9 +29,8 @@ final class DnsAdmission {
     }
 
     /** Creates the gate on the first query, so that it is created on the event loop that owns it. */
-    private Optional<AdmissionController.LoopGate> gate() {
-        if (!gateCreated) {
-            gateCreated = true;
+    private AdmissionController.LoopGate gate() {
+        if (gate == null) {
             gate = admission.newGate(times);
         }
         return gate;
@@ -49,8 +47,7 @@ final class DnsAdmission {
      * @param sinceNanos earliest possible arrival time of the query, on the same clock as {@code nowNanos}
      */
     boolean admits(SocketAddress sender, long sinceNanos, long nowNanos) {
-        if (gate().flatMap(loop -> loop.reject(OPERATION, nowNanos - sinceNanos, nowNanos))
-                .isPresent()) {
+        if (gate().reject(OPERATION, nowNanos - sinceNanos, nowNanos).isPresent()) {
             return false;
         }
         try {
@@ -63,11 +60,11 @@ final class DnsAdmission {
 
     /** Records that an admitted query started to wait for other nodes. */
     void waitStarted() {
-        gate().ifPresent(loop -> loop.waitStarted(CRITICALITY));
+        gate().waitStarted(CRITICALITY);
     }
 
     /** Records that a query finished waiting for other nodes. */
     void waitEnded(long tookNanos) {
-        gate().ifPresent(loop -> loop.waitEnded(CRITICALITY, tookNanos));
+        gate().waitEnded(CRITICALITY, tookNanos);
     }
 }

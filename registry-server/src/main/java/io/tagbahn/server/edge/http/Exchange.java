@@ -143,8 +143,8 @@ final class Exchange {
     }
 
     /** Routes and admits the request, using only its request line and headers. */
-    void open(Optional<AdmissionController.LoopGate> loopGate, long waitedNanos, long nowNanos) {
-        gate = loopGate;
+    void open(AdmissionController.LoopGate loopGate, long waitedNanos, long nowNanos) {
+        gate = Optional.of(loopGate);
         try {
             rejection = route(waitedNanos, nowNanos);
         } catch (InvalidArgument e) {

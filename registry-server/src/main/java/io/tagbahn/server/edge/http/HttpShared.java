@@ -52,7 +52,7 @@ final class HttpShared {
     final SharedEvents events = new SharedEvents(ByteBufAllocator.DEFAULT);
     final ResponseCompressor compressor = new ResponseCompressor();
 
-    private final FastThreadLocal<@Nullable Optional<AdmissionController.LoopGate>> gates = new FastThreadLocal<>();
+    private final FastThreadLocal<AdmissionController.@Nullable LoopGate> gates = new FastThreadLocal<>();
     private final FastThreadLocal<@Nullable StreamGroups> streamGroups = new FastThreadLocal<>();
     private final FastThreadLocal<@Nullable FlushBatch> flushes = new FastThreadLocal<>();
     private final InstantSource clock;
@@ -86,8 +86,8 @@ final class HttpShared {
     }
 
     /** Returns the loop's admission gate. Must be called on that loop. */
-    Optional<AdmissionController.LoopGate> gate(EventLoop loop) {
-        Optional<AdmissionController.LoopGate> gate = gates.get();
+    AdmissionController.LoopGate gate(EventLoop loop) {
+        AdmissionController.LoopGate gate = gates.get();
         if (gate == null) {
             gate = admission.newGate(loops.times(loop));
             gates.set(gate);

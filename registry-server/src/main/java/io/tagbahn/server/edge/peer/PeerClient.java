@@ -302,6 +302,16 @@ public final class PeerClient implements RemoteReplica {
     }
 
     @Override
+    public CompletionStage<Boolean> announceLateness(Duration duration, long deadlineNanos) {
+        return call(
+                "announceLateness",
+                deadlineNanos,
+                from -> new Peer.announceLateness_args(from, (int) Math.min(duration.toMillis(), Integer.MAX_VALUE)),
+                Peer.announceLateness_result::new,
+                Peer.announceLateness_result::isSuccess);
+    }
+
+    @Override
     public CompletionStage<Integer> announceHeld(List<InstanceId> ids, long deadlineNanos) {
         return call(
                 "announceHeld",

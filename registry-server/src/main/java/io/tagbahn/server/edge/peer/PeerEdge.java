@@ -100,6 +100,14 @@ public final class PeerEdge {
                         .renew(WireLease.leases("leases", arguments.getLeases()), deadline)
                         .thenApply(WirePeer::toWire));
         methods.add(
+                "announceLateness",
+                Peer.announceLateness_args::new,
+                Peer.announceLateness_args::getCaller,
+                Peer.announceLateness_result::new,
+                (result, counted) -> result.setSuccess(counted),
+                (local, arguments, deadline) ->
+                        local.replica().announceLateness(Duration.ofMillis(arguments.getLateMillis()), deadline));
+        methods.add(
                 "announceHeld",
                 Peer.announceHeld_args::new,
                 Peer.announceHeld_args::getCaller,

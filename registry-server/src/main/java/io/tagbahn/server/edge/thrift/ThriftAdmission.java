@@ -24,7 +24,7 @@ public final class ThriftAdmission implements AdmissionHook {
 
     @Override
     public PerLoop forLoop(LoopTimes times) {
-        return controller.newGate(times).<PerLoop>map(LoopHook::new).orElse(PerLoop.OPEN);
+        return new LoopHook(controller.newGate(times));
     }
 
     /**

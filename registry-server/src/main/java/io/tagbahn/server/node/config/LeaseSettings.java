@@ -58,21 +58,21 @@ public final class LeaseSettings {
     public static final Setting<Boolean> SELF_PRESERVATION = Setting.flag(
             "lease.self-preservation",
             true,
-            "Pause lease expiry in a namespace when many of its instances stop sending heartbeats together.");
+            "Pause lease expiry in a namespace when many of its instances stop sending heartbeats together, or a node has kept heartbeats waiting.");
 
     public static final Setting<Integer> SELF_PRESERVATION_PERCENT = Setting.count(
             "lease.self-preservation-percent",
             SelfPreservationConfig.DEFAULT.percent(),
             0,
             99,
-            "A pause needs more than this share of a namespace's leases on a node to be silent.");
+            "A mass loss needs more than this share of a namespace's leases on a node to be silent.");
 
     public static final Setting<Integer> SELF_PRESERVATION_MIN = Setting.count(
             "lease.self-preservation-min",
             SelfPreservationConfig.DEFAULT.leasesMin(),
             1,
             1_000_000,
-            "A pause needs at least this many silent leases of one namespace on a node.");
+            "A mass loss needs at least this many silent leases of one namespace on a node.");
 
     public static final Setting<Integer> SELF_PRESERVATION_HOLD = Setting.count(
             "lease.self-preservation-hold",
