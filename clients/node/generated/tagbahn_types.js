@@ -12217,6 +12217,7 @@ const NodeStatus = module.exports.NodeStatus = class {
     this.clusterId = null;
     this.voters = null;
     this.pingMillis = null;
+    this.hasMajority = null;
     if (args) {
       if (args.id !== undefined && args.id !== null) {
         this.id = args.id;
@@ -12266,6 +12267,9 @@ const NodeStatus = module.exports.NodeStatus = class {
       }
       if (args.pingMillis !== undefined && args.pingMillis !== null) {
         this.pingMillis = args.pingMillis;
+      }
+      if (args.hasMajority !== undefined && args.hasMajority !== null) {
+        this.hasMajority = args.hasMajority;
       }
     }
   }
@@ -12365,6 +12369,13 @@ const NodeStatus = module.exports.NodeStatus = class {
           input.skip(ftype);
         }
         break;
+        case 12:
+        if (ftype == Thrift.Type.BOOL) {
+          this.hasMajority = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         default:
           input.skip(ftype);
       }
@@ -12436,6 +12447,11 @@ const NodeStatus = module.exports.NodeStatus = class {
     if (this.pingMillis !== null && this.pingMillis !== undefined) {
       output.writeFieldBegin('pingMillis', Thrift.Type.I64, 11);
       output.writeI64(this.pingMillis);
+      output.writeFieldEnd();
+    }
+    if (this.hasMajority !== null && this.hasMajority !== undefined) {
+      output.writeFieldBegin('hasMajority', Thrift.Type.BOOL, 12);
+      output.writeBool(this.hasMajority);
       output.writeFieldEnd();
     }
     output.writeFieldStop();

@@ -11217,12 +11217,13 @@ class NodeStatus(object):
      - clusterId: Absent until the cluster holds data and its nodes have agreed on an id, and for callers without READ.
      - voters: Ids of the nodes of which a durable change needs a majority, even if they are down. Absent without a valid token.
      - pingMillis: The shortest pause between the `status` calls that ping this node during a long poll. It grows with its connections.
+     - hasMajority: Whether the node reaches a majority of the voters. If false, prefer another node. Treat an absent value as true.
 
     """
     thrift_spec = None
 
 
-    def __init__(self, id = None, version = None, ready = None, replicas = None, tags = None, instances = None, ontologyVersion = None, uptimeMillis = None, clusterId = None, voters = None, pingMillis = None,):
+    def __init__(self, id = None, version = None, ready = None, replicas = None, tags = None, instances = None, ontologyVersion = None, uptimeMillis = None, clusterId = None, voters = None, pingMillis = None, hasMajority = None,):
         self.id = id
         self.version = version
         self.ready = ready
@@ -11234,6 +11235,7 @@ class NodeStatus(object):
         self.clusterId = clusterId
         self.voters = voters
         self.pingMillis = pingMillis
+        self.hasMajority = hasMajority
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -11304,6 +11306,11 @@ class NodeStatus(object):
                     self.pingMillis = iprot.readI64()
                 else:
                     iprot.skip(ftype)
+            elif fid == 12:
+                if ftype == TType.BOOL:
+                    self.hasMajority = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
             else:
                 iprot.skip(ftype)
             iprot.readFieldEnd()
@@ -11361,6 +11368,10 @@ class NodeStatus(object):
         if self.pingMillis is not None:
             oprot.writeFieldBegin('pingMillis', TType.I64, 11)
             oprot.writeI64(self.pingMillis)
+            oprot.writeFieldEnd()
+        if self.hasMajority is not None:
+            oprot.writeFieldBegin('hasMajority', TType.BOOL, 12)
+            oprot.writeBool(self.hasMajority)
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
@@ -12395,6 +12406,7 @@ NodeStatus.thrift_spec = (
     (9, TType.STRING, 'clusterId', 'UTF8', None, ),  # 9
     (10, TType.LIST, 'voters', (TType.STRING, 'UTF8', False), None, ),  # 10
     (11, TType.I64, 'pingMillis', None, None, ),  # 11
+    (12, TType.BOOL, 'hasMajority', None, None, ),  # 12
 )
 fix_spec(all_structs)
 del all_structs

@@ -1237,6 +1237,8 @@ struct NodeStatus {
   10: optional list<string> voters
   /** The shortest pause between the `status` calls that ping this node during a long poll. It grows with its connections. */
   11: optional i64 pingMillis
+  /** Whether the node reaches a majority of the voters. If false, prefer another node. Treat an absent value as true. */
+  12: optional bool hasMajority
 }
 
 /**

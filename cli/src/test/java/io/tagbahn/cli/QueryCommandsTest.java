@@ -62,10 +62,19 @@ final class QueryCommandsTest {
         JsonObject status = outcome.json().getAsJsonObject();
         assertThat(status.keySet())
                 .containsExactly(
-                        "id", "version", "ready", "replicas", "tags", "instances", "ontologyVersion", "uptimeMillis");
+                        "id",
+                        "version",
+                        "ready",
+                        "hasMajority",
+                        "replicas",
+                        "tags",
+                        "instances",
+                        "ontologyVersion",
+                        "uptimeMillis");
         assertThat(status.get("id").getAsString()).isEqualTo(node.id());
         assertThat(status.get("ready").getAsBoolean()).isTrue();
-        assertThat(TestingRun.at(node, "node").out()).contains(node.id());
+        assertThat(status.get("hasMajority").getAsBoolean()).isTrue();
+        assertThat(TestingRun.at(node, "node").out()).contains(node.id(), "majority   yes");
     }
 
     @Test

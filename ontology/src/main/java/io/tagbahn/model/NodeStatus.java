@@ -16,6 +16,8 @@ import java.util.Optional;
  *     on an id, and for callers without the read scope
  * @param voters the sorted ids of the nodes of which a durable change needs a majority, even if they are down; empty if
  *     the node does not report them
+ * @param hasMajority whether the node reaches a majority of the voters. A node without one stays ready, but may be cut off from newer
+ *     data. Empty if the node does not report it
  */
 public record NodeStatus(
         String id,
@@ -27,10 +29,37 @@ public record NodeStatus(
         String ontologyVersion,
         Duration uptime,
         Optional<String> clusterId,
-        List<String> voters) {
+        List<String> voters,
+        Optional<Boolean> hasMajority) {
 
     public NodeStatus {
         voters = List.copyOf(voters);
+    }
+
+    /** Creates a status that does not tell whether the node has a majority. */
+    public NodeStatus(
+            String id,
+            String version,
+            boolean ready,
+            int replicas,
+            long tags,
+            long instances,
+            String ontologyVersion,
+            Duration uptime,
+            Optional<String> clusterId,
+            List<String> voters) {
+        this(
+                id,
+                version,
+                ready,
+                replicas,
+                tags,
+                instances,
+                ontologyVersion,
+                uptime,
+                clusterId,
+                voters,
+                Optional.empty());
     }
 
     /** Creates a status without voters. */

@@ -61,6 +61,7 @@ public final class WireCluster {
                 status.ontologyVersion(),
                 status.uptime().toMillis());
         status.clusterId().ifPresent(wire::setClusterId);
+        status.hasMajority().ifPresent(wire::setHasMajority);
         if (!status.voters().isEmpty()) {
             wire.setVoters(status.voters());
         }
@@ -78,7 +79,8 @@ public final class WireCluster {
                 wire.getOntologyVersion(),
                 Duration.ofMillis(wire.getUptimeMillis()),
                 Optional.ofNullable(wire.getClusterId()),
-                wire.isSetVoters() ? wire.getVoters() : List.of());
+                wire.isSetVoters() ? wire.getVoters() : List.of(),
+                wire.isSetHasMajority() ? Optional.of(wire.isHasMajority()) : Optional.empty());
     }
 
     private static io.tagbahn.thrift.MemberState toWire(MemberState state) {

@@ -31,6 +31,7 @@ final class JsonOutput {
         document.addProperty("id", status.id());
         document.addProperty("version", status.version());
         document.addProperty("ready", status.ready());
+        status.hasMajority().ifPresent(has -> document.addProperty("hasMajority", has));
         document.addProperty("replicas", status.replicas());
         document.addProperty("tags", status.tags());
         document.addProperty("instances", status.instances());

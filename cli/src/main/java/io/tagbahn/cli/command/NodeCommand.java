@@ -83,6 +83,7 @@ public final class NodeCommand implements Callable<Integer> {
             out.line("ontology   "
                     + shown(status, status.ontologyVersion().isEmpty() ? "none" : status.ontologyVersion()));
             out.line("uptime     " + Durations.format(status.uptime().truncatedTo(ChronoUnit.SECONDS)));
+            status.hasMajority().ifPresent(has -> out.line("majority   " + (has ? "yes" : "no")));
             status.clusterId().ifPresent(id -> out.line("cluster    " + id));
         }
         if (!status.ready()) {

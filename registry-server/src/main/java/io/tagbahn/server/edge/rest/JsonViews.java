@@ -339,6 +339,9 @@ final class JsonViews {
         json.writeStringField("id", status.id());
         json.writeStringField("version", status.version());
         json.writeBooleanField("ready", status.ready());
+        if (status.hasMajority().isPresent()) {
+            json.writeBooleanField("hasMajority", status.hasMajority().get());
+        }
         json.writeNumberField("replicas", status.replicas());
         json.writeNumberField("tags", status.tags());
         json.writeNumberField("instances", status.instances());

@@ -356,7 +356,8 @@ public final class RegistryService {
                 up ? guard.data().ontologyVersion() : "none",
                 Duration.ofNanos(guard.nanoTime() - node.startedNanos()),
                 node.clusterId().get(),
-                up ? guard.data().voters() : List.of());
+                up ? guard.data().voters() : List.of(),
+                Optional.of(up && guard.data().hasMajority()));
     }
 
     /** Returns the node's status for a remote caller. Counts are -1 if the caller lacks the read scope. */
@@ -382,7 +383,8 @@ public final class RegistryService {
                 "",
                 status.uptime(),
                 Optional.empty(),
-                voters);
+                voters,
+                status.hasMajority());
     }
 
     /** Returns the scopes that the caller has in the request's namespace, whatever their limits; none if its token is invalid. */
