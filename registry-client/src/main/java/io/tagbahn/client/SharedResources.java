@@ -10,6 +10,7 @@ import io.tagbahn.client.internal.transport.PollingContext;
 import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.client.internal.transport.RegistryNode;
 import io.tagbahn.client.internal.transport.RestartDetector;
+import io.tagbahn.client.internal.transport.StatusFeed;
 import io.tagbahn.client.internal.transport.ThriftConnection;
 import io.tagbahn.client.internal.transport.ThriftNode;
 import io.tagbahn.client.internal.transport.ThriftPolls;
@@ -152,7 +153,8 @@ final class SharedResources implements AutoCloseable {
                 loops, socketAddress(address), rpc(config.connection()), tls.map(each -> each.to(address)), random);
         rpc.onConnectionLost(() -> restarts.connectionLost());
         rpc.tolerateSilence(pace::busySilence);
-        return new ThriftConnection(rpc, nanos);
+        return new ThriftConnection(
+                rpc, Optional.of(new StatusFeed(address, rpc, () -> calls.majority(), nanos)), nanos);
     }
 
     private static InetSocketAddress socketAddress(HostPort address) {

@@ -54,7 +54,8 @@ public final class PingPace {
         interval = withinBounds(longer(interval, waited.multipliedBy(2)));
     }
 
-    private static Duration withinBounds(Duration wanted) {
+    /** Returns the allowed interval that is nearest to the wanted one. */
+    public static Duration withinBounds(Duration wanted) {
         return wanted.compareTo(INTERVAL_MAX) > 0 ? INTERVAL_MAX : longer(wanted, INTERVAL_MIN);
     }
 

@@ -43,6 +43,31 @@ public final class Failures {
                 : new RegistryFault("the call failed inside the client: " + Causes.describe(cause), cause);
     }
 
+    /**
+     * Returns the failure of a call from that of its last attempt.
+     *
+     * @param refusal that of an earlier attempt. The reason that a running node gave is more useful than the failure to reach another node
+     * @param outcomeUnknown whether an attempt may have been executed. That still holds if the last node was unavailable
+     */
+    static RegistryException ofAttempts(RegistryException last, Optional<NotReady> refusal, boolean outcomeUnknown) {
+        RegistryException error =
+                refusal.isPresent() && last instanceof Unreachable && !(last.getCause() instanceof LocalLimit)
+                        ? new Unreachable(
+                                last.getMessage() + "; another attempt was refused: "
+                                        + refusal.get().getMessage(),
+                                refusal.get())
+                        : last;
+        boolean elsewhere = error instanceof Unreachable
+                || error instanceof NotReady
+                || (error instanceof Overloaded overloaded && overloaded.signal() == Signal.TRY_ELSEWHERE);
+        return outcomeUnknown && elsewhere
+                ? new OutcomeUnknown(
+                        "an earlier attempt got no response and may have been executed; last error: "
+                                + error.getMessage(),
+                        error)
+                : error;
+    }
+
     /** Returns whether the registry rejected the request itself. A malformed token may be replaced by the next call. */
     public static boolean isInvalidRequest(RegistryException error) {
         return error instanceof InvalidArgument invalid && !invalid.field().equals("token");

@@ -4,9 +4,16 @@ package io.tagbahn.client.internal.transport;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.resilience.PeakEwma;
 import io.tagbahn.model.Backoff;
+import io.tagbahn.model.NodeStatus;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.random.RandomGenerator;
 
 /**
@@ -35,7 +42,27 @@ final class KnownNode {
         BUSY
     }
 
+    /** The node's side of a partition, according to its last status. */
+    enum Side {
+        /** Includes a node of a release that does not tell. */
+        MAJORITY,
+        MINORITY,
+        /** The node has not been asked, is not ready, or has failed since it reported a majority. */
+        UNKNOWN;
+
+        static Side of(NodeStatus status) {
+            if (!status.ready()) {
+                return UNKNOWN;
+            }
+            return status.hasMajority().orElse(true) ? MAJORITY : MINORITY;
+        }
+    }
+
+    /** The long polls that wait on this node, each with the nodes that its call has tried. Cancelling one moves it to another node. */
+    final Map<CompletionStage<?>, List<KnownNode>> polls = new ConcurrentHashMap<>();
+
     private final RegistryNode node;
+    private final AtomicReference<Side> side = new AtomicReference<>(Side.UNKNOWN);
     private volatile int distance;
     private final AtomicInteger pending = new AtomicInteger();
     private volatile Optional<PeakEwma> latency = Optional.empty();
@@ -86,6 +113,25 @@ final class KnownNode {
 
     void place(int newDistance) {
         distance = newDistance;
+    }
+
+    Side side() {
+        return Objects.requireNonNull(side.get());
+    }
+
+    /** Returns the side before the change. */
+    Side changeSide(Side newSide) {
+        return side.getAndSet(newSide);
+    }
+
+    /** After a failure, this node is no longer a reason to avoid others. */
+    void forgetMajority() {
+        side.compareAndSet(Side.MAJORITY, Side.UNKNOWN);
+    }
+
+    void addPoll(CompletionStage<?> poll, List<KnownNode> tried) {
+        polls.put(poll, List.copyOf(tried));
+        poll.whenComplete((value, error) -> polls.remove(poll));
     }
 
     int pending() {

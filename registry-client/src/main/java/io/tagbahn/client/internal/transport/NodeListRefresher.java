@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.transport;
 
+import io.tagbahn.client.CallConfig;
 import io.tagbahn.client.NodesConfig;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.model.CallContext;
@@ -38,6 +39,8 @@ public final class NodeListRefresher {
     private static final Duration TIMEOUT_MIN = Duration.ofSeconds(2);
     private static final Logger log = LoggerFactory.getLogger(NodeListRefresher.class);
 
+    private record Listing(RegistryNode source, List<Member> members) {}
+
     private final PollingContext polling;
     private final NodePicker picker;
     private final List<HostPort> configured;
@@ -45,7 +48,6 @@ public final class NodeListRefresher {
     private final Function<HostPort, RegistryNode> connect;
     private final BooleanSupplier used;
     private final long order;
-    /** Not shorter than a read's: a call that times out closes a silent connection, which fails the other calls on it. */
     private final Duration timeout;
 
     // Accessed by one refresh at a time.
@@ -75,8 +77,12 @@ public final class NodeListRefresher {
         this.connect = connect;
         this.used = used;
         this.order = polling.random().nextLong();
-        Duration readTimeout = config.call().readTimeout();
-        this.timeout = readTimeout.compareTo(TIMEOUT_MIN) > 0 ? readTimeout : TIMEOUT_MIN;
+        this.timeout = timeout(config.call());
+    }
+
+    /** Not shorter than a read's: a call that times out closes a silent connection, which fails the other calls on it. */
+    static Duration timeout(CallConfig config) {
+        return config.readTimeout().compareTo(TIMEOUT_MIN) > 0 ? config.readTimeout() : TIMEOUT_MIN;
     }
 
     public void start() {
@@ -100,8 +106,9 @@ public final class NodeListRefresher {
         CompletionStage<Void> learnt = polling.calls()
                 .housekeeping(timeout, (node, sent) -> {
                     context = sent;
-                    return node.members(sent);
+                    return node.members(sent).thenApply(members -> new Listing(node, members));
                 })
+                .thenCompose(this::candidates)
                 .thenCompose(this::learn);
         learnt.whenComplete((done, error) -> {
             if (error == null) {
@@ -116,11 +123,25 @@ public final class NodeListRefresher {
         });
     }
 
-    private CompletableFuture<Void> learn(List<Member> members) {
-        Map<String, Member> there = members.stream()
+    /** Returns the members to use, by id. Only a node that has a majority can tell that a member is gone. */
+    private CompletionStage<Map<String, Member>> candidates(Listing listing) {
+        Map<String, Member> there = listing.members().stream()
                 .filter(member -> member.state() == MemberState.ALIVE
                         || (member.state() == MemberState.SUSPECT && discovered.containsKey(member.id())))
                 .collect(Collectors.toMap(Member::id, Function.identity(), (one, other) -> one, LinkedHashMap::new));
+        Map<String, Member> possible = new LinkedHashMap<>(discovered);
+        listing.members().stream()
+                .filter(member -> member.state() != MemberState.LEFT && member.state() != MemberState.JOINING)
+                .forEach(member -> possible.put(member.id(), member));
+        if (possible.size() == there.size()) {
+            return CompletableFuture.completedFuture(there);
+        }
+        return listing.source()
+                .status(CallContext.NONE.withDeadline(timeout))
+                .thenApply(status -> KnownNode.Side.of(status) == KnownNode.Side.MAJORITY ? there : possible);
+    }
+
+    private CompletableFuture<Void> learn(Map<String, Member> there) {
         if (there.isEmpty()) {
             return CompletableFuture.completedFuture(null); // cannot be right: a node has just responded
         }

@@ -3,6 +3,7 @@ package io.tagbahn.client.internal.transport;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.internal.transport.KnownNode.Health;
+import io.tagbahn.client.internal.transport.KnownNode.Side;
 import io.tagbahn.model.Backoff;
 import io.tagbahn.model.HostPort;
 import java.time.Duration;
@@ -22,13 +23,14 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Picks the registry node for each attempt.
  *
  * <p>Uses the power of two choices: of two random healthy nodes in the nearest tier, the one with the lower cost wins.
  * A more distant node wins if it costs less than half as much. Ejected and busy nodes come last, and a node whose
- * ejection time is over is probed by a single call.
+ * ejection time is over is probed by a single call. A node without a majority comes after all that have one.
  *
  * <p>Any number of nodes may be ejected for refused connections or {@code NotReady}, but at most half for timeouts: if
  * most nodes seem to hang, the cause is probably this process or the load.
@@ -101,6 +103,7 @@ public final class NodePicker {
         /** The node is unreachable or not ready. */
         void unavailable() {
             if (ended.compareAndSet(false, true)) {
+                known.forgetMajority();
                 eject(this);
                 known.ended();
             }
@@ -109,6 +112,7 @@ public final class NodePicker {
         /** The attempt timed out. */
         void timedOut() {
             if (ended.compareAndSet(false, true)) {
+                known.forgetMajority();
                 if (nanos.getAsLong() - begunNanos >= SILENCE_MIN.toNanos() && mayEject(known)) {
                     eject(this);
                 }
@@ -245,13 +249,35 @@ public final class NodePicker {
         return nodes.stream().anyMatch(known -> isHealthy(known, tried, now));
     }
 
-    private static boolean isHealthy(KnownNode known, Collection<KnownNode> tried, long now) {
-        return !tried.contains(known) && known.health(now) == Health.FINE;
+    private boolean isHealthy(KnownNode known, Collection<KnownNode> tried, long now) {
+        return !tried.contains(known) && known.health(now) == Health.FINE && !isAvoided(known, tried);
+    }
+
+    /** Returns whether a node has no majority, while a node that has not been tried has one. */
+    boolean isAvoided(KnownNode known, Collection<KnownNode> tried) {
+        return known.side() == Side.MINORITY
+                && nodes.stream().anyMatch(other -> other.side() == Side.MAJORITY && !tried.contains(other));
+    }
+
+    /** Moves the long polls that wait on {@linkplain #isAvoided avoided} nodes, including nodes that are no longer listed. */
+    void moveAvoidedPolls() {
+        allNodes()
+                .filter(known -> isAvoided(known, List.of()))
+                .forEach(known -> known.polls.forEach((poll, tried) -> {
+                    if (isAvoided(known, tried)) {
+                        poll.toCompletableFuture().cancel(false);
+                    }
+                }));
+    }
+
+    /** Also returns the nodes that have been removed from the list, but still have calls. */
+    Stream<KnownNode> allNodes() {
+        return Stream.concat(nodes.stream(), retired.stream().filter(known -> known.pending() > 0));
     }
 
     private Optional<KnownNode> claimProbe(Collection<KnownNode> tried, long now) {
         for (KnownNode known : nodes) {
-            if (!tried.contains(known) && known.tryProbe(now, PROBE_LAPSES_AFTER)) {
+            if (!tried.contains(known) && !isAvoided(known, tried) && known.tryProbe(now, PROBE_LAPSES_AFTER)) {
                 return Optional.of(known);
             }
         }
@@ -317,11 +343,12 @@ public final class NodePicker {
     }
 
     /**
-     * Picks a fallback if no healthy node is left: untried first, then busy before ejected, then least recently picked.
+     * Picks a fallback if no healthy node is left: untried first, then not avoided, then busy before ejected, then least recently picked.
      */
     private KnownNode fallback(Collection<KnownNode> tried, long now) {
         return nodes.stream()
                 .min(Comparator.<KnownNode>comparingInt(known -> tried.contains(known) ? 1 : 0)
+                        .thenComparing(known -> isAvoided(known, tried))
                         .thenComparingInt(known -> rank(known.health(now)))
                         .thenComparingLong(KnownNode::pickedAtTurn))
                 .orElseThrow();

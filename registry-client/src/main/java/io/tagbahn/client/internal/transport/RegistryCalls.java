@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,7 +49,7 @@ import java.util.random.RandomGenerator;
  * few busy clients would leave the registry mostly idle.
  *
  * <p>Registry calls are idempotent by key, so a call with an unknown outcome is retried too: a retried registration
- * carries the same generation.
+ * carries the same generation. A call that a node without a majority has answered is repeated on a node that has one.
  */
 public final class RegistryCalls {
 
@@ -102,6 +103,7 @@ public final class RegistryCalls {
     private final CallConfig config;
     private final ContextSource context;
     private final RestartDetector restarts;
+    private final MajorityTracker majority;
     private final SharedLookups sharedLookups;
     private final Scheduler timer;
     private final LongSupplier nanos;
@@ -133,6 +135,7 @@ public final class RegistryCalls {
         this.config = config;
         this.context = context;
         this.restarts = restarts;
+        this.majority = new MajorityTracker(nodes, NodeListRefresher.timeout(config), timer, nanos);
         this.sharedLookups = new SharedLookups(timer);
         this.timer = timer;
         this.nanos = nanos;
@@ -154,6 +157,7 @@ public final class RegistryCalls {
         this.nodes = shared.nodes;
         this.config = shared.config;
         this.restarts = shared.restarts;
+        this.majority = shared.majority;
         this.sharedLookups = shared.sharedLookups;
         this.timer = shared.timer;
         this.nanos = shared.nanos;
@@ -187,6 +191,10 @@ public final class RegistryCalls {
 
     public RestartDetector restarts() {
         return restarts;
+    }
+
+    public MajorityTracker majority() {
+        return majority;
     }
 
     /** Returns when the client last noticed that the registry had restarted. */
@@ -284,6 +292,8 @@ public final class RegistryCalls {
         private boolean outcomeUnknown;
         private Optional<RegistryException> lastError = Optional.empty();
         private Optional<NotReady> refusal = Optional.empty();
+        /** Completes the call with the response of a node without a majority, if no other node responds. */
+        private Optional<Runnable> lastResort = Optional.empty();
 
         Attempts(
                 NodeCall<T> call,
@@ -395,10 +405,14 @@ public final class RegistryCalls {
             }
             if (mode == CallMode.ON_CHANGE) {
                 Futures.cancelling(stage, result);
+                pick.known().addPoll(stage, tried);
             }
             stage.whenComplete((value, error) -> {
                 if (result.isCancelled()) {
                     pick.released();
+                } else if (error instanceof CancellationException) {
+                    pick.released();
+                    next();
                 } else if (error == null) {
                     affinity.node = Optional.of(pick.known());
                     onResponse(pick, () -> result.complete(value));
@@ -433,6 +447,23 @@ public final class RegistryCalls {
             } else {
                 pick.responded();
             }
+            if (pick.known().side() != KnownNode.Side.MINORITY) {
+                accept(complete);
+                return;
+            }
+            Duration patience = Duration.ofNanos(Math.max(0, deadlineNanos - nanos.getAsLong()) / 2);
+            majority.searched(patience).thenRun(() -> {
+                if (nodes.isAvoided(pick.known(), tried)) {
+                    lastResort = Optional.of(complete);
+                    next();
+                } else {
+                    accept(complete);
+                }
+            });
+        }
+
+        private void accept(Runnable complete) {
+            lastResort = Optional.empty();
             counters.succeeded.increment();
             CompletionStage<Void> checked = restarts.responded();
             if (mode == CallMode.AT_ONCE) {
@@ -591,36 +622,11 @@ public final class RegistryCalls {
             }
         }
 
-        /**
-         * Adds an earlier {@link NotReady} refusal to an {@link Unreachable} error. The reason that a running node gave
-         * is more useful than the failure to reach another node.
-         */
-        private RegistryException withRefusal(RegistryException last) {
-            return refusal.isPresent() && last instanceof Unreachable && !(last.getCause() instanceof LocalLimit)
-                    ? new Unreachable(
-                            last.getMessage() + "; another attempt was refused: "
-                                    + refusal.get().getMessage(),
-                            refusal.get())
-                    : last;
-        }
-
-        /**
-         * Fails the call. If an earlier attempt may have been executed, the outcome stays unknown even though the last
-         * node was unavailable.
-         */
         private void fail(RegistryException last) {
-            RegistryException error = withRefusal(last);
-            counters.failed.increment();
-            boolean elsewhere = error instanceof Unreachable
-                    || error instanceof NotReady
-                    || (error instanceof Overloaded overloaded && overloaded.signal() == Signal.TRY_ELSEWHERE);
-            result.completeExceptionally(
-                    outcomeUnknown && elsewhere
-                            ? new OutcomeUnknown(
-                                    "an earlier attempt got no response and may have been executed; last error: "
-                                            + error.getMessage(),
-                                    error)
-                            : error);
+            lastResort.ifPresentOrElse(this::accept, () -> {
+                counters.failed.increment();
+                result.completeExceptionally(Failures.ofAttempts(last, refusal, outcomeUnknown));
+            });
         }
     }
 }

@@ -35,11 +35,13 @@ public final class ThriftConnection {
     private record Probe(long connectionId, long deadlineNanos, CompletableFuture<Boolean> supported) {}
 
     private final RpcClient rpc;
+    private final Optional<StatusFeed> statuses;
     private final LongSupplier nanos;
     private volatile @Nullable Probe newest;
 
-    public ThriftConnection(RpcClient rpc, LongSupplier nanos) {
+    public ThriftConnection(RpcClient rpc, Optional<StatusFeed> statuses, LongSupplier nanos) {
         this.rpc = rpc;
+        this.statuses = statuses;
         this.nanos = nanos;
     }
 
@@ -48,6 +50,15 @@ public final class ThriftConnection {
             String method, TBase<?, ?> arguments, Supplier<R> newResult, CallContext context) {
         Duration timeout =
                 context.deadline().orElseThrow(() -> new IllegalArgumentException("the call has no deadline"));
+        if (statuses.isPresent() && arguments instanceof Discovery.status_args) {
+            return statuses.get().observe(send(method, arguments, newResult, context, timeout));
+        }
+        statuses.ifPresent(feed -> feed.beforeCall(timeout));
+        return send(method, arguments, newResult, context, timeout);
+    }
+
+    private <R extends TBase<?, ?>> CompletionStage<R> send(
+            String method, TBase<?, ?> arguments, Supplier<R> newResult, CallContext context, Duration timeout) {
         Namespace namespace = context.namespace().orElse(Namespace.DEFAULT);
         if (namespace.isDefault()) {
             return sent(rpc.call(method, arguments, newResult, timeout));

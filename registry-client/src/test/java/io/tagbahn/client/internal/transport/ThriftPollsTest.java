@@ -23,6 +23,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -64,7 +65,13 @@ class ThriftPollsTest {
                 .build();
         RpcServer server = RpcServer.start(
                 loops, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), service, RpcLimits.defaults());
-        new ThriftPolls(() -> new ThriftConnection(connect(server.address()), timer), 10, pace, timer, timer, random)
+        new ThriftPolls(
+                        () -> new ThriftConnection(connect(server.address()), Optional.empty(), timer),
+                        10,
+                        pace,
+                        timer,
+                        timer,
+                        random)
                 .call(
                         "members",
                         new Discovery.members_args(),
