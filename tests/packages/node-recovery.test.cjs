@@ -19,6 +19,9 @@ const clients = [];
 /** Grants long leases, and never ends a long poll. While it is busy, it asks for few pings and answers none during a poll. */
 class ScriptedNode {
   isReady = true;
+  /** Earlier releases do not tell. */
+  hasMajority;
+  cluster = cluster;
   isBusy = false;
   isDropping = false;
   connections = 0;
@@ -53,9 +56,9 @@ class ScriptedNode {
   #results = {
     status: () => (this.isBusy && this.count('watch') > 1 ? new Promise(() => {}) : {
       id: this.address, version: '', ready: this.isReady, replicas: 1, tags: 0, instances: 0, ontologyVersion: '',
-      uptimeMillis: Math.floor(performance.now() - this.#startedAt), pingMillis: this.isBusy ? 5000 : 1000,
+      uptimeMillis: Math.floor(performance.now() - this.#startedAt), pingMillis: this.isBusy ? 5000 : 1000, hasMajority: this.hasMajority,
     }),
-    members: () => cluster.map(({ member }) => member),
+    members: () => this.cluster.map(({ member }) => member),
     advertise: ({ instance, generation }) => ({
       instanceId: instance.id, generation, leaseMillis: 3 * HOUR_MILLIS, heartbeatMillis: HOUR_MILLIS, copiesMade: 1, copiesWanted: 1,
     }),
@@ -122,7 +125,7 @@ test('a restart that a watch finds renews the lease at once', async () => {
   const client = open(node);
   await client.register('cards', '127.0.0.1:9001');
   await client.watch('wallet');
-  await until(() => node.count('status') >= 3); // The poll is being pinged, so no other call is in flight.
+  await until(() => node.count('status') >= 4); // The poll is being pinged, so no other call is in flight.
   node.restart();
   await until(() => node.count('advertise') > 0);
 });
@@ -201,4 +204,43 @@ test('new connections back off after failed handshakes', async () => {
   assert.ok(performance.now() - began > 25 + 50 + 100 + 200 + 400);
   node.isDropping = false;
   assert.ok(await getsFreshResult(client));
+});
+
+/** Returns a client that uses its seed, and has learnt another node. */
+async function clientOfNearNode() {
+  const [near, far] = [await ScriptedNode.start('west'), await ScriptedNode.start('east')];
+  const client = open(near, { locality: { zone: 'west' } });
+  await client.register('cards', '127.0.0.1:9001');
+  await until(() => near.count('members') >= 2);
+  return { client, near, far };
+}
+
+test('a watch takes its client to a node with a majority and back', async () => {
+  const { client, near, far } = await clientOfNearNode();
+  await client.watch('wallet');
+  await until(() => near.count('watch') === 2);
+  near.hasMajority = false;
+  await until(() => far.count('heartbeat') > 0 && far.count('watch') > 0);
+  assert.deepEqual(await lookupsPerNode(), [0, 1]);
+  near.hasMajority = true;
+  await until(async () => isDeepStrictEqual(await lookupsPerNode(), [1, 0]));
+});
+
+test('the first lookup avoids a node without a majority', async () => {
+  const [cutOff, other] = [await ScriptedNode.start(), await ScriptedNode.start()];
+  cutOff.hasMajority = false;
+  Array.from({ length: 10 }, () => open(cutOff, { registry: [cutOff.address, other.address] }));
+  assert.deepEqual(await lookupsPerNode(), [0, 10]);
+});
+
+test('a client stays in a minority and forgets no member', async () => {
+  const { near, far } = await clientOfNearNode();
+  far.hasMajority = false;
+  near.hasMajority = false;
+  near.cluster = [near];
+  const refreshes = near.count('members');
+  await until(() => near.count('members') >= refreshes + 2);
+  assert.deepEqual(await lookupsPerNode(), [1, 0]);
+  far.hasMajority = true;
+  await until(async () => isDeepStrictEqual(await lookupsPerNode(), [0, 1]));
 });

@@ -58,6 +58,7 @@ class ScriptedNode(socketserver.ThreadingTCPServer):
         self.cluster = cluster
         self.sockets = []
         self.is_ready = True
+        self.has_majority = None  # Earlier releases do not tell.
         self.is_busy = False
         self.is_dropping = False
         self.running = threading.Event()
@@ -78,6 +79,7 @@ class ScriptedNode(socketserver.ThreadingTCPServer):
                 uptime_millis = int((time.monotonic() - self.started_at) * 1000)
                 status = ttypes.NodeStatus(self.address, "", self.is_ready, 1, 0, 0, "", uptime_millis)
                 status.pingMillis = 5000 if self.is_busy else 1000
+                status.hasMajority = self.has_majority
                 return status
             case "members":
                 return [node.member for node in self.cluster]
@@ -119,9 +121,9 @@ class RecoveryTest(unittest.TestCase):
         self.addCleanup(node.shutdown)
         return node
 
-    def client(self, node, **options):
+    def client(self, *nodes, **options):
         options = {"tls": False, "namespace": "default", "token": "", "timeout_seconds": 30} | options
-        return self.enterContext(Client(node.address, **options))
+        return self.enterContext(Client([node.address for node in nodes], **options))
 
     def lookups_per_node(self, clients):
         before = [node.calls.count("tagDiscover") for node in self.cluster]
@@ -134,7 +136,7 @@ class RecoveryTest(unittest.TestCase):
         client = self.client(node)
         client.register("cards", ADDRESS)
         client.watch("wallet")
-        until(lambda: node.calls.count("status") >= 4)  # The poll is being pinged, so no other call is in flight.
+        until(lambda: node.calls.count("status") >= 5)  # The poll is being pinged, so no other call is in flight.
         node.restart()
         until(lambda: "advertise" in node.calls)
 
@@ -201,3 +203,37 @@ class RecoveryTest(unittest.TestCase):
         self.assertGreater(time.monotonic() - began, 0.025 + 0.05 + 0.1 + 0.2 + 0.4)
         node.is_dropping = False
         self.assertTrue(gets_fresh_result(client))
+
+    def client_of_near_node(self):
+        """Returns a client that uses its seed, and has learnt another node."""
+        near, far = self.node("west"), self.node("east")
+        client = self.client(near, locality=Locality(zone="west"))
+        client.register("cards", ADDRESS)
+        until(lambda: near.calls.count("members") >= 2)
+        return client, near, far
+
+    def test_a_watch_takes_its_client_to_a_node_with_a_majority_and_back(self):
+        client, near, far = self.client_of_near_node()
+        client.watch("wallet")
+        until(lambda: near.calls.count("watch") == 2)
+        near.has_majority = False
+        until(lambda: {"heartbeat", "watch"} <= set(far.calls))
+        self.assertEqual([0, 1], self.lookups_per_node([client]))
+        near.has_majority = True
+        until(lambda: self.lookups_per_node([client]) == [1, 0])
+
+    def test_the_first_lookup_avoids_a_node_without_a_majority(self):
+        cut_off, other = self.node(), self.node()
+        cut_off.has_majority = False
+        clients = [self.client(cut_off, other) for _ in range(10)]
+        self.assertEqual([0, 10], self.lookups_per_node(clients))
+
+    def test_a_client_stays_in_a_minority_and_forgets_no_member(self):
+        client, near, far = self.client_of_near_node()
+        far.has_majority = near.has_majority = False
+        near.cluster = [near]
+        refreshes = near.calls.count("members")
+        until(lambda: near.calls.count("members") >= refreshes + 2)
+        self.assertEqual([1, 0], self.lookups_per_node([client]))
+        far.has_majority = True
+        until(lambda: self.lookups_per_node([client]) == [0, 1])

@@ -63,6 +63,7 @@ class Client {
       caller: checks.optionalText('caller', options.caller),
       timeoutMillis: checks.millis('timeoutMillis', timeoutMillis),
       here,
+      logger,
       onRestart: () => this.#shared.open.forEach((task) => task.restarted()),
     });
     this.#shared = { nodes, here, logger, open: new Set() };

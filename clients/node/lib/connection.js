@@ -27,6 +27,7 @@ class Connection {
   /** Whether the handshake has succeeded. */
   isEstablished = false;
   nodeIsReady = false;
+  nodeHasMajority = true;
   #address;
   #host;
   /** @type {string | undefined} */
@@ -40,6 +41,8 @@ class Connection {
   #failure;
   #statusAt = -Infinity;
   #unansweredSince = Infinity;
+  /** @type {Promise<unknown> | undefined} */
+  #refresh;
   #knowsNamespaces = false;
 
   /**
@@ -135,8 +138,12 @@ class Connection {
    * @param {number} since
    */
   async refreshStatus(deadline, since) {
-    if (this.#statusAt < since) {
-      await this.#ping(deadline);
+    if (this.#statusAt < since && this.isOpen) {
+      // Concurrent calls share one request.
+      const refresh = (this.#refresh ??= this.#ping(deadline).finally(() => {
+        this.#refresh = undefined;
+      }));
+      await this.#within(deadline, () => refresh, () => this.#nodeMayBeBusy());
     }
   }
 
@@ -167,8 +174,12 @@ class Connection {
   call(method, request, deadline) {
     this.#unansweredSince = Math.min(this.#unansweredSince, performance.now());
     const send = () => this.#client[method](request).catch((/** @type {unknown} */ error) => Promise.reject(fromWire(error)));
-    // If the node's load explains a timeout, a new connection would only add to that load.
-    return this.#within(deadline, send, () => Math.max(0, performance.now() - this.#unansweredSince) < this.#host.pace.busySilenceMillis);
+    return this.#within(deadline, send, () => this.#nodeMayBeBusy());
+  }
+
+  /** Whether the node's load explains a timeout. A new connection would then only add to that load. */
+  #nodeMayBeBusy() {
+    return Math.max(0, performance.now() - this.#unansweredSince) < this.#host.pace.busySilenceMillis;
   }
 
   /**
@@ -204,12 +215,16 @@ class Connection {
    * @param {string} method
    * @param {object} request
    * @param {number} deadline
+   * @param {() => Promise<boolean>} hasMoved asked after each ping
    */
-  async poll(method, request, deadline) {
+  async poll(method, request, deadline, hasMoved) {
     const { pace } = this.#host;
     const ping = () => {
       // A ping that times out closes the connection, which fails the poll.
-      this.#ping(performance.now() + pace.timeoutMillis).catch((error) => error instanceof Timeout && this.close('timed out'));
+      this.#ping(performance.now() + pace.timeoutMillis).then(
+        async () => await hasMoved() && this.close('the node reaches no majority of its cluster'),
+        (error) => error instanceof Timeout && this.close('timed out'),
+      );
       timer = setTimeout(ping, pace.intervalMillis).unref();
     };
     let timer = setTimeout(ping, pace.intervalMillis).unref();
@@ -228,6 +243,7 @@ class Connection {
       this.#host.pace.responded(performance.now() - sentAt, Number(status.pingMillis ?? 0));
       this.#statusAt = performance.now();
       this.nodeIsReady = status.ready;
+      this.nodeHasMajority = status.hasMajority ?? true; // Earlier releases do not tell.
       return status;
     } catch (error) {
       this.#host.pace.failed(performance.now() - sentAt);

@@ -3,13 +3,14 @@
 
 const { Timeout } = require('./connection.js');
 const { RegistryError, Unavailable } = require('./errors.js');
+const { MajoritySearch, SEARCH_MILLIS } = require('./majority.js');
 const { Pool } = require('./pool.js');
 const { distance } = require('./result.js');
 const { Wakeup, between, pause } = require('./retries.js');
 const { types } = require('./wire.js');
 
 /** @import { SecureContext } from 'node:tls' */
-/** @import { Locality } from '../api' */
+/** @import { Locality, Logger } from '../api' */
 /** @import { Connection } from './connection.js' */
 
 /**
@@ -21,7 +22,8 @@ const { types } = require('./wire.js');
  * @property {string | undefined} caller
  * @property {number} timeoutMillis
  * @property {Locality} here
- * @property {() => void} onRestart called when a node has started since the last response
+ * @property {Logger} logger
+ * @property {() => void} onRestart called when a node has started since the last response, or may have missed heartbeats
  */
 
 /** @typedef {{id: string, address: string, state: number, locality?: Locality}} Member */
@@ -30,6 +32,7 @@ const ATTEMPTS_MIN = 3;
 const NODES_MAX = 16;
 const REFRESH_MILLIS_MIN = 2000;
 const REFRESH_MILLIS_MAX = 30_000;
+const LIVE_STATES = [types.MemberState.ALIVE, types.MemberState.SUSPECT];
 const LEASE_METHODS = ['advertise', 'heartbeat', 'deregister'];
 
 /** @type {<Item>(items: Item[]) => Item[]} */
@@ -41,7 +44,8 @@ const shuffled = (items) => items
 /**
  * Calls to the registry as a whole: deadlines, failover, and learning the cluster's nodes. All calls go to one node,
  * because another node may lag behind. Each client has its own order of the nodes. It moves on if its node fails, and
- * returns once that node has recovered, so that the clients stay spread over the nodes.
+ * returns once that node has recovered, so that the clients stay spread over the nodes. It also leaves a node without a
+ * majority, if another node has one.
  */
 class Nodes {
   /** The latest start of a node that this client has called. */
@@ -63,6 +67,7 @@ class Nodes {
   #respondedAt = Infinity;
   #follower = new Wakeup();
   #following = false;
+  #search = new MajoritySearch((address) => this.#hasMajority(address, SEARCH_MILLIS), (from, to) => this.#move(from, to));
 
   /** @param {Settings} settings */
   constructor(settings) {
@@ -170,14 +175,16 @@ class Nodes {
    * @param {string} method
    * @param {object | undefined} request
    * @param {{deadlineMillis: number, ns?: string}} context
+   * @returns {Promise<any>}
    */
-  async #attempt(connections, kind, method, request, context) {
+  async #attempt(connections, kind, method, request, context, mayMove = true) {
     this.checkUsable();
     const deadline = performance.now() + context.deadlineMillis;
     const [address] = this.#addresses;
     // No ping reveals a frozen node before a long poll has begun, so the calls before it get the usual time.
     const readyMillis = Math.max(this.timeoutMillis / 2, this.#pool(address).host.pace.busySilenceMillis);
     const readyBy = kind === 'poll' ? performance.now() + readyMillis : deadline;
+    /** @type {Connection | undefined} */
     let connection;
     try {
       const current = connections.get(address);
@@ -195,7 +202,17 @@ class Nodes {
         this.#following = true;
         this.#followMembers();
       }
-      const response = await connection[kind](method, request ? { ...request, context } : context, deadline);
+      const hasMoved = this.#leaves.bind(this, address, connection);
+      if (mayMove && this.#addresses.length > 1) {
+        await connection.refreshStatus(readyBy, performance.now() - this.#pool(address).host.pace.intervalMillis);
+        // A watch that was closed meanwhile must open no other connection.
+        if (await hasMoved((readyBy - performance.now()) / 2) && connection.isOpen) {
+          const deadlineMillis = Math.max(1, Math.floor(deadline - performance.now()));
+          // Without `await`, because a failure of that attempt is not this node's.
+          return this.#attempt(connections, kind, method, request, { ...context, deadlineMillis }, false);
+        }
+      }
+      const response = await connection[kind](method, request ? { ...request, context } : context, deadline, hasMoved);
       this.#responded();
       return response;
     } catch (error) {
@@ -218,6 +235,41 @@ class Nodes {
     }
   }
 
+  /**
+   * Returns true if the connection's node has no majority, and the client has moved to another one.
+   *
+   * @param {string} address
+   * @param {Connection} connection
+   */
+  async #leaves(address, connection, waitMillis = SEARCH_MILLIS) {
+    const [first, ...others] = this.#addresses;
+    if (first === address && connection.nodeHasMajority) {
+      this.#search.end();
+    } else if (first === address && others.length > 0) {
+      await this.#search.lookForReplacement(address, others, waitMillis);
+    }
+    return !connection.nodeHasMajority && this.#addresses[0] !== address;
+  }
+
+  /** @param {string} address */
+  async #hasMajority(address, millis = this.timeoutMillis) {
+    const probed = await this.#probe(address, millis);
+    return probed !== undefined && probed.nodeIsReady && probed.nodeHasMajority;
+  }
+
+  /**
+   * @param {string} address
+   * @param {string} replacement
+   */
+  #move(address, replacement) {
+    const [first, ...others] = this.#addresses;
+    if (first === address) {
+      this.#settings.logger.info(`registry node ${address} reaches no majority of its cluster; moving to ${replacement}`);
+      this.#addresses = [replacement, ...others.filter((other) => other !== replacement), address];
+      this.#settings.onRestart();
+    }
+  }
+
   /** @param {string} address */
   #pool(address) {
     const pool = this.#pools.get(address) ?? new Pool(address, this.#settings.tls);
@@ -236,7 +288,8 @@ class Nodes {
     let pauseMillis;
     do {
       try {
-        await this.#learn(await this.call('members', undefined));
+        const [source] = this.#addresses;
+        await this.#learn(await this.call('members', undefined), source);
         // A node that has just started may not have met the others yet.
         pauseMillis = Math.min(REFRESH_MILLIS_MAX, Math.max(REFRESH_MILLIS_MIN, performance.now() - this.nodeStartedAt));
       } catch {
@@ -245,13 +298,19 @@ class Nodes {
     } while (await this.#follower.wait(between(pauseMillis / 2, pauseMillis)));
   }
 
-  /** @param {Member[]} members */
-  async #learn(members) {
-    const wanted = new Set(this.#settings.seeds);
+  /**
+   * Only a node that has a majority can tell that a member is gone. After a failover, the source is unknown.
+   *
+   * @param {Member[]} members
+   * @param {string} source
+   */
+  async #learn(members, source) {
+    const isTrusted = source === this.#addresses[0] && await this.#hasMajority(source);
+    const wanted = new Set(isTrusted ? this.#settings.seeds : this.#addresses);
+    const states = isTrusted ? LIVE_STATES : [...LIVE_STATES, types.MemberState.DEAD];
     const seedIds = this.#settings.seeds.map((seed) => this.#nodeIds.get(seed));
     for (const { id, address, state } of shuffled(members)) {
-      const isLive = state === types.MemberState.ALIVE || state === types.MemberState.SUSPECT;
-      if (isLive && !seedIds.includes(id) && wanted.size < NODES_MAX && (await this.#leadsTo(address, id))) {
+      if (states.includes(state) && !seedIds.includes(id) && wanted.size < NODES_MAX && (await this.#leadsTo(address, id))) {
         wanted.add(address);
       }
     }
@@ -270,7 +329,7 @@ class Nodes {
   }
 
   /**
-   * Moves to the nearest node that is ready, and among those to the first in this client's order.
+   * Moves to the nearest node that is ready and has a majority, and among those to the first in this client's order.
    *
    * @param {Member[]} alive
    */
@@ -282,7 +341,7 @@ class Nodes {
     const order = (address) => distance(this.#settings.here, member(this.#nodeIds.get(address))?.locality ?? {}) + this.#pool(address).host.rank;
     const ordered = [...this.#addresses].sort((one, other) => order(one) - order(other));
     for (const address of ordered) {
-      if (address === this.#addresses[0] || await this.#identify(address).then((node) => node?.isReady && member(node.id))) {
+      if (address === this.#addresses[0] || (await this.#hasMajority(address) && member(this.#nodeIds.get(address)))) {
         this.#addresses = [address, ...ordered.filter((other) => other !== address)];
         return;
       }
@@ -297,32 +356,34 @@ class Nodes {
    */
   async #leadsTo(address, nodeId) {
     if (this.#nodeIds.get(address) !== nodeId) {
-      await this.#identify(address);
+      await this.#probe(address, this.timeoutMillis);
     }
     return this.#nodeIds.get(address) === nodeId;
   }
 
   /**
-   * Asks for the node's status on a connection that no call uses. Returns undefined if it does not respond.
+   * Returns a connection from which to read the node's current status, or undefined if the node does not respond.
    *
    * @param {string} address
+   * @param {number} millis
    */
-  async #identify(address) {
+  async #probe(address, millis) {
     const began = performance.now();
-    const deadline = began + this.#settings.timeoutMillis;
+    const deadline = began + millis;
+    const shared = this.#connections.get(address);
     const pool = this.#pool(address);
     let connection;
     try {
       this.checkUsable();
-      connection = pool.acquire(deadline);
+      connection = shared?.isOpen ? shared : pool.acquire(deadline);
       const { id } = await connection.identify(deadline);
       await connection.refreshStatus(deadline, began);
       this.#nodeIds.set(address, id);
-      return { id, isReady: connection.nodeIsReady };
+      return connection;
     } catch {
       return undefined;
     } finally {
-      if (connection) {
+      if (connection && connection !== shared) {
         pool.release(connection);
       }
     }

@@ -6,6 +6,7 @@ import socket
 import ssl
 import struct
 import time
+from collections.abc import Callable
 from typing import Any
 
 from thrift.protocol.TBinaryProtocol import TBinaryProtocol
@@ -36,6 +37,7 @@ class Connection:
     def __init__(self, host: Host, endpoint: Endpoint, tls: ssl.SSLContext | None, connect_seconds: float) -> None:
         self.endpoint = endpoint
         self.node_is_ready = False
+        self.node_has_majority = True
         self._status_at = -math.inf
         self._host = host
         self._tls = tls
@@ -89,7 +91,7 @@ class Connection:
             self._pinged_at = time.monotonic()
             self._ping_answered(self.call("status", ttypes.CallContext(), deadline))
 
-    def poll(self, method: str, request: Any, deadline: float, stop: Wakeup) -> Any:
+    def poll(self, method: str, request: Any, deadline: float, stop: Wakeup, has_moved: Callable[[], bool]) -> Any:
         """Makes a long poll. A frozen node looks like one with nothing to report, so the node is pinged meanwhile."""
         sequence = self._send(method, request, deadline)
         self._pinged_at = time.monotonic()
@@ -102,6 +104,8 @@ class Connection:
                     now = time.monotonic()
                     if stop.is_stopped or now >= deadline:
                         raise
+                    if has_moved():
+                        raise ConnectionError("the node reaches no majority of its cluster") from None
                     if self._ping is None and now - self._pinged_at >= pace.interval_seconds:
                         self._ping, self._pinged_at = self._send("status", ttypes.CallContext(), deadline), now
                     elif self._ping is not None and now - max(self._pinged_at, self._heard_at) >= pace.timeout_seconds:
@@ -121,6 +125,7 @@ class Connection:
         self._ping = None
         if status:
             self._status_at, self.node_is_ready = time.monotonic(), status.ready
+            self.node_has_majority = status.hasMajority is not False  # Earlier releases do not tell.
         requested_millis = getattr(status, "pingMillis", None) or 0
         self._host.pace.responded(time.monotonic() - self._pinged_at, requested_millis / 1000)
 

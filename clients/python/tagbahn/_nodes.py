@@ -3,6 +3,7 @@
 
 import contextlib
 import copy
+import functools
 import math
 import os
 import random
@@ -16,6 +17,7 @@ from . import _checks, ttypes
 from ._checks import Address
 from ._connection import CannotRun, Connection
 from ._errors import InvalidArgument, RegistryError, Unavailable, log
+from ._majority import SEARCH_SECONDS, MajoritySearch
 from ._pool import Pool
 from ._result import Locality
 from ._wakeup import Wakeup
@@ -24,6 +26,7 @@ ATTEMPTS_MIN = 3
 NODES_MAX = 16
 REFRESH_SECONDS_MIN = 2.0
 REFRESH_SECONDS_MAX = 30.0
+LIVE_STATES = (ttypes.MemberState.ALIVE, ttypes.MemberState.SUSPECT)
 LEASE_METHODS = ("advertise", "heartbeat", "deregister")
 
 
@@ -31,7 +34,7 @@ class Nodes:
     """Sends all calls to one node, because another node may lag behind.
 
     Each client has its own order of the nodes. It moves on if its node fails, and returns once that node has recovered,
-    so that the clients stay spread over the nodes.
+    so that the clients stay spread over the nodes. It also leaves a node without a majority, if another node has one.
 
     It is thread-safe without locks; see `_wakeup`. A race on the order of the addresses costs at most one attempt.
     """
@@ -67,6 +70,7 @@ class Nodes:
         self._follower = Wakeup()
         self._follower_started = threading.Lock()  # The first thread that acquires it keeps it; none waits for it.
         self._addresses = list(self._seeds)  # The first one is in use.
+        self._search = MajoritySearch(lambda address: self._has_majority(address, SEARCH_SECONDS), self._move)
 
     def call(self, method: str, request: Any, timeout_seconds: float = math.inf, namespace: str | None = None) -> Any:
         """Calls a method, and retries within one deadline while another attempt can help."""
@@ -148,11 +152,13 @@ class Nodes:
             argument = copy.copy(request)
             argument.context = context
         try:
+            address = self._prefer_majority(address, ready_by, stop)
             with self._connection(address, ready_by, stop) as connection:
                 check_namespaces(connection, context, ready_by)
                 self._connected(connection)
                 if stop:
-                    response = connection.poll(method, argument, deadline, stop)
+                    has_moved = functools.partial(self._leaves, address, connection)
+                    response = connection.poll(method, argument, deadline, stop, has_moved)
                 else:
                     response = connection.call(method, argument, deadline)
         except RegistryError as error:
@@ -168,6 +174,34 @@ class Nodes:
             raise Unavailable(f"{address}: {error}") from None
         self._responded()
         return response
+
+    def _prefer_majority(self, address: Address, deadline: float, stop: Wakeup | None) -> Address:
+        """Returns the address to call, which is another one if this node turns out to have no majority."""
+        if len(self._addresses) == 1:
+            return address
+        with self._connection(address, deadline, stop) as connection:
+            connection.refresh_status(deadline, since=time.monotonic() - self._pool(address).host.pace.interval_seconds)
+        return self._addresses[0] if self._leaves(address, connection, (time.monotonic() + deadline) / 2) else address
+
+    def _leaves(self, address: Address, connection: Connection, wait_until: float = -math.inf) -> bool:
+        """Returns True if the connection's node has no majority, and the client has moved to another one."""
+        first, *others = self._addresses
+        if first == address and connection.node_has_majority:
+            self._search.end()
+        elif first == address and others:
+            self._search.look_for_replacement(address, others, wait_until)
+        return not connection.node_has_majority and self._addresses[0] != address
+
+    def _has_majority(self, address: Address, seconds: float | None = None) -> bool:
+        probed = self._probe(address, seconds or self.timeout_seconds / 2)
+        return probed is not None and probed.node_is_ready and probed.node_has_majority
+
+    def _move(self, address: Address, replacement: Address) -> None:
+        first, *others = self._addresses
+        if first == address:
+            log.info("registry node %s reaches no majority of its cluster; moving to %s", address, replacement)
+            self._addresses = [replacement, *(other for other in others if other != replacement), address]
+            self._on_restart()  # The majority has missed the latest heartbeats.
 
     @contextlib.contextmanager
     def _connection(self, address: Address, deadline: float, stop: Wakeup | None = None) -> Iterator[Connection]:
@@ -223,19 +257,23 @@ class Nodes:
         pause = 0.0
         while self._follower.wait(random.uniform(pause / 2, pause)):
             try:
-                self._learn(self.call("members", None))
+                source = self._addresses[0]
+                self._learn(self.call("members", None), source)
                 # A node that has just started may not have met the others yet.
                 pause = min(REFRESH_SECONDS_MAX, max(REFRESH_SECONDS_MIN, time.monotonic() - self.node_started_at))
             except RegistryError as error:
                 log.debug("cannot list the registry's nodes: %s", error)
                 pause = REFRESH_SECONDS_MIN if self.is_silent else 2 * REFRESH_SECONDS_MIN
 
-    def _learn(self, members: list[Any]) -> None:
-        wanted = list(self._seeds)
+    def _learn(self, members: list[Any], source: Address) -> None:
+        """Only a node that has a majority can tell that a member is gone. After a failover, the source is unknown."""
+        is_trusted = source == self._addresses[0] and self._has_majority(source)
+        wanted = list(self._seeds if is_trusted else self._addresses)
+        states = LIVE_STATES if is_trusted else (*LIVE_STATES, ttypes.MemberState.DEAD)
         listed = set()
         seed_ids = {self._pool(seed).node_id for seed in self._seeds}
         for member in random.sample(members, len(members)):
-            if member.state in (ttypes.MemberState.ALIVE, ttypes.MemberState.SUSPECT) and member.id not in seed_ids:
+            if member.state in states and member.id not in seed_ids:
                 with contextlib.suppress(InvalidArgument):
                     address = _checks.address("address", member.address)
                     listed.add(address)
@@ -251,7 +289,7 @@ class Nodes:
         self._return_to_favourite({member.id: member for member in members if member.state == ttypes.MemberState.ALIVE})
 
     def _return_to_favourite(self, alive: dict[str, Any]) -> None:
-        """Moves to the nearest node that is ready, and among those to the first in this client's order."""
+        """Moves to the nearest node that is ready and has a majority, and among those to the client's favourite."""
 
         def order(address: Address) -> tuple[int, float]:
             place = getattr(alive.get(self._pool(address).node_id), "locality", None)
@@ -260,15 +298,11 @@ class Nodes:
 
         ordered = sorted(self._addresses, key=order)
         for address in ordered:
-            if address == self._addresses[0] or self._is_ready(address, alive):
+            if address == self._addresses[0] or (self._has_majority(address) and self._pool(address).node_id in alive):
                 self._addresses = [address, *(other for other in ordered if other != address)]
                 for other in self._addresses[1:]:
                     self._pool(other).close_idle()
                 return
-
-    def _is_ready(self, address: Address, alive: dict[str, Any]) -> bool:
-        probed = self._probe(address, self.timeout_seconds / 2)
-        return probed is not None and probed.node_is_ready and probed.node_id in alive
 
     def _leads_to(self, address: Address, node_id: str) -> bool:
         """An advertised address may be unreachable from here, or lead to another host. The check sends no token."""
