@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Nodes behind firewall rules give no wrong result without a mark, and their logs name the cause."""
 
+import functools
 import itertools
 import json
 import signal
@@ -16,6 +17,13 @@ NUMBERS = itertools.count(1)
 
 def ip(*commands, prefix=()):
     subprocess.run([*prefix, "ip", "-batch", "-"], input="\n".join(commands), text=True, check=True)
+
+
+@functools.cache
+def create_network():
+    addresses = json.loads(subprocess.check_output(["ip", "-json", "address"]))
+    assert not any(each["addr_info"] for each in addresses), "use tests/firewall/run, for a private network"
+    ip("link set lo up", "link add hub type bridge", "address add 10.99.0.254/24 dev hub", "link set hub up")
 
 
 class Host(Node):
@@ -38,15 +46,19 @@ class Host(Node):
         script = f"flush ruleset\ntable ip test {{ chain input {{ type filter hook input priority 0; {rules}}}; }}\n"
         subprocess.run([*self.inside, "nft", "-f", "-"], input=script, text=True, check=True)
 
-    def join(self, *seeds):
+    def join(self, *seeds, extra_settings=()):
         settings = [f"http.listen={self.ip}:8500", "cluster.plain=true", "access.mode=open", "admission.mode=observe"]
         settings.append("cluster.seeds=" + ",".join(f"{seed.ip}:21300" for seed in seeds))
-        options = [f"--listen={self.ip}:21300", *(f"--set={each}" for each in settings)]
+        options = [f"--listen={self.ip}:21300", *(f"--set={each}" for each in [*settings, *extra_settings])]
         command = [*self.inside, LAUNCHER, "serve", "--id", self.name, "--data-dir", self.data, *options]
         self.process = self._workspace.start(self.name, command)
 
     def log(self):
         return (self._workspace.path / f"{self.name}.log").read_text()
+
+    def metrics(self):
+        with self._opener.open(f"{self.url}/metrics", timeout=BOUND_SECONDS) as response:
+            return response.read().decode()
 
     def expect_log(self, text):
         assert text in self.log(), f"{self.name} has not logged: {text}"
@@ -62,9 +74,7 @@ class Host(Node):
 class FirewallTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        addresses = json.loads(subprocess.check_output(["ip", "-json", "address"]))
-        assert not any(each["addr_info"] for each in addresses), "use tests/firewall/run, for a private network"
-        ip("link set lo up", "link add hub type bridge", "address add 10.99.0.254/24 dev hub", "link set hub up")
+        create_network()
 
     def expect_refusal(self, host):
         for path in ("/health/ready", "/v1/services/cards/instances"):
@@ -139,7 +149,3 @@ class FirewallTest(unittest.TestCase):
             for host in hosts:
                 self.assertFalse("-> DEAD" in host.log(), f"{host.name} has declared a member dead")
             first.expect_log(f"{paused.ip}:21301 answers over TCP but not over UDP")
-
-
-if __name__ == "__main__":
-    unittest.main(warnings="ignore")  # the workspace leaves the pipes of killed processes open

@@ -3,6 +3,7 @@
 import static java.util.stream.Collectors.joining;
 
 import io.tagbahn.client.LeaseConfig;
+import io.tagbahn.client.NodesConfig;
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistrationListener;
 import io.tagbahn.client.RegistryClient;
@@ -13,10 +14,12 @@ import io.tagbahn.client.calls.InstanceWatch;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.Locality;
 import io.tagbahn.model.ServiceName;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Scanner;
 
 /** The conformance scenario's service on the Java client. */
@@ -25,10 +28,12 @@ public final class Service {
     private Service() {}
 
     public static void main(String[] args) {
+        Locality here = new Locality(Optional.empty(), Optional.ofNullable(System.getenv("ZONE")), Optional.empty());
         RegistryClientConfig config = RegistryClientConfig.defaults()
                 .withRegistries(System.getenv("TAGBAHN_REGISTRY"))
                 .withNamespace(System.getenv("TAGBAHN_NAMESPACE"))
                 .withToken(TokenSource.file(Path.of(System.getenv("TAGBAHN_TOKEN_FILE"))))
+                .withNodes(NodesConfig.defaults().withHere(here))
                 .withLease(LeaseConfig.defaults()
                         .withDuration(Duration.ofSeconds(Long.parseLong(args[1])))
                         .withStandby(true));

@@ -7,7 +7,7 @@ import { Client } from 'tagbahn';
 const report = (kind, { instances }) => console.log(kind, ...instances.map(({ id }) => id));
 
 const [name, leaseSeconds] = process.argv.slice(2);
-const registry = new Client();
+const registry = new Client({ locality: { zone: process.env.ZONE } });
 await registry.register(name, '127.0.0.1:9001', { id: name, concepts: ['card-payment'], leaseMillis: 1000 * Number(leaseSeconds) });
 await registry.watch({ concept: 'payment' }, (result) => report('watch', result));
 createInterface(process.stdin)

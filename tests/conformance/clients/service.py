@@ -2,6 +2,7 @@
 """The conformance scenario's service on the Python package."""
 
 import logging
+import os
 import sys
 
 import tagbahn
@@ -14,7 +15,7 @@ def report(kind: str, result: tagbahn.Result) -> None:
 
 name, lease_seconds = sys.argv[1:]
 logging.basicConfig(level=logging.INFO, format="%(asctime)s %(levelname)s %(message)s")
-with tagbahn.Client() as registry:
+with tagbahn.Client(locality=tagbahn.Locality(zone=os.environ.get("ZONE"))) as registry:
     registry.register(name, "127.0.0.1:9001", id=name, concepts=["card-payment"], lease_seconds=int(lease_seconds))
     registry.watch(concept="payment", on_change=lambda result: report("watch", result))
     for _ in sys.stdin:
