@@ -193,6 +193,32 @@ class LeaseExpirySimulationTest {
         assertThat(expired()).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void clientOfAWithdrawnHomeGetsOneLeaseToMove(boolean moves) {
+        start(1, 4, 1);
+        List<SimulatedNode> homes = homes(leases.get(0));
+        SimulatedNode faulty = homes.get(0);
+        SimulatedNode healthy = homes.get(1);
+        for (SimulatedNode other : homes.subList(1, 3)) {
+            cluster.members.network().cut(SwimCluster.address(faulty.number), SwimCluster.address(other.number));
+        }
+        for (int step = 0; !healthy.cluster.view().isDead(faulty.cluster.view().self()); step++) {
+            assertThat(step).as("steps until the node withdraws").isLessThan(100);
+            faulty.store.heartbeat(leases, cluster.now());
+            cluster.run(Duration.ofMillis(200));
+        }
+
+        cluster.run(LEASE.minusSeconds(1));
+        assertThat(expired()).isZero();
+        if (moves) {
+            repeat(Duration.ofSeconds(1), () -> healthy.cluster.coordinator().heartbeat(leases, cluster.deadline()));
+        }
+        cluster.run(LEASE.multipliedBy(2));
+
+        assertThat(healthy.store.instanceCount()).isEqualTo(moves ? 1 : 0);
+    }
+
     @Test
     void leaseExpiresOnAllNodesAsSoonAsEveryHomeHasSeenItLapse() {
         start(1, 5, 1);

@@ -74,6 +74,7 @@ public final class Ownership {
     private volatile OwnershipState state;
     private volatile boolean closed;
     private volatile boolean missingWrites;
+    private volatile OptionalLong lastWithdrawalNanos = OptionalLong.empty();
 
     /** Whether requests from before the end of a pause may still be in {@link CatchUpTracker#hold}. */
     private volatile boolean backlogHeld;
@@ -303,6 +304,11 @@ public final class Ownership {
         return recovery.isIncomplete();
     }
 
+    /** Returns when another member last left the ring because it withdrew. */
+    public OptionalLong lastWithdrawalNanos() {
+        return lastWithdrawalNanos;
+    }
+
     /** Returns true for one default lease after too many nodes were lost at once. */
     public boolean hasLostData() {
         return state.dataLost();
@@ -473,6 +479,9 @@ public final class Ownership {
         }
 
         private void viewChanged(ClusterView before, ClusterView view) {
+            if (before.all().stream().anyMatch(member -> member.isServing() && view.hasWithdrawn(member.id()))) {
+                lastWithdrawalNanos = OptionalLong.of(ticker.getAsLong());
+            }
             recovery.viewChanged(before, view);
             peers.keepOnly(view.reachable());
             voters.viewChanged(view);

@@ -342,6 +342,12 @@ public final class ClusterView {
         return member != null && member.stage() == NodeStage.LEAVING;
     }
 
+    /** Returns true if a member is off the ring because it has withdrawn. */
+    public boolean hasWithdrawn(String node) {
+        return !reachable.containsKey(node)
+                && all().stream().anyMatch(member -> member.id().equals(node) && member.isWithdrawn());
+    }
+
     /** See {@link ClusterMember#isImpaired}. */
     public boolean isImpaired(String node) {
         ClusterMember member = reachable.get(node);

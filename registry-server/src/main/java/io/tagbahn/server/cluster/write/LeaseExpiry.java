@@ -21,6 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +37,9 @@ import java.util.stream.Stream;
  * keeps the lease and reports it again, until that node responds or is declared dead.
  */
 public final class LeaseExpiry {
+
+    /** A node withdraws within about 15 seconds, so it cannot have hidden all heartbeats of a much longer lease. */
+    private static final Duration WITHDRAWAL_GRACE_MAX = Duration.ofSeconds(30);
 
     private final ClusterContext context;
     private final Hints hints;
@@ -73,17 +77,17 @@ public final class LeaseExpiry {
 
     private void confirmWithHomes(ClusterView view, List<InstanceSnapshot> ending) {
         // Leases are grouped by their homes, so that a silent node delays only its own.
-        Map<Set<String>, List<LeaseRef>> byHomes = new LinkedHashMap<>();
+        Map<Set<String>, List<InstanceSnapshot>> byHomes = new LinkedHashMap<>();
         for (InstanceSnapshot stored : ending) {
             Set<String> others = new TreeSet<>(view.homes(stored.id()));
             others.remove(view.self());
-            byHomes.computeIfAbsent(others, homes -> new ArrayList<>())
-                    .add(new LeaseRef(stored.id(), stored.generation()));
+            byHomes.computeIfAbsent(others, homes -> new ArrayList<>()).add(stored);
         }
         byHomes.forEach((homes, leases) -> ask(view, homes, leases));
     }
 
-    private void ask(ClusterView view, Set<String> homes, List<LeaseRef> leases) {
+    private void ask(ClusterView view, Set<String> homes, List<InstanceSnapshot> ending) {
+        List<LeaseRef> leases = ending.stream().map(LeaseExpiry::leaseOf).toList();
         long askedNanos = context.nowNanos();
         long untilNanos = context.callDeadline();
         List<CompletableFuture<LeaseTtlResponse>> calls = new ArrayList<>();
@@ -102,14 +106,14 @@ public final class LeaseExpiry {
         if (calls.size() == homes.size()) {
             CompletionStage<Void> allResponded = CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new));
             allResponded.thenRun(() -> decide(
-                    view, leases, calls.stream().map(CompletableFuture::join).toList(), askedNanos, untilNanos));
+                    view, ending, calls.stream().map(CompletableFuture::join).toList(), askedNanos, untilNanos));
         }
     }
 
     /** @param untilNanos after this time, the responses are too old to act on */
     private void decide(
             ClusterView view,
-            List<LeaseRef> leases,
+            List<InstanceSnapshot> ending,
             List<LeaseTtlResponse> responses,
             long askedNanos,
             long untilNanos) {
@@ -119,26 +123,30 @@ public final class LeaseExpiry {
                 && context.view().layout() == view.layout()
                 && responses.stream()
                         .allMatch(left -> left.node().ring() == view.hash()
-                                && left.leftMillis().size() == leases.size());
+                                && left.leftMillis().size() == ending.size());
         if (!isConclusive) {
             return;
         }
         List<LeaseRef> expired = new ArrayList<>();
         List<LeaseRef> outlived = new ArrayList<>();
-        for (int i = 0; i < leases.size(); i++) {
+        for (int i = 0; i < ending.size(); i++) {
+            InstanceSnapshot stored = ending.get(i);
+            if (mayBeMovingFromWithdrawnNode(stored)) {
+                continue;
+            }
             long leftMillis = LeaseTtlResponse.UNKNOWN;
             for (LeaseTtlResponse response : responses) {
                 leftMillis = Math.max(leftMillis, response.leftMillis().get(i));
             }
-            if (view.isHome(leases.get(i).instanceId()) && leftMillis <= 0) {
-                expired.add(leases.get(i));
+            if (view.isHome(stored.id()) && leftMillis <= 0) {
+                expired.add(leaseOf(stored));
             }
             // A home that was paused delays its own expiries. Anti-entropy would meanwhile revive what the others have
             // expired.
             if (leftMillis == LeaseTtlResponse.UNKNOWN
                     && !responses.isEmpty()
                     && responses.stream().allMatch(left -> left.node().bootstrapped())) {
-                outlived.add(leases.get(i));
+                outlived.add(leaseOf(stored));
             }
         }
         if (!expired.isEmpty()) {
@@ -150,6 +158,17 @@ public final class LeaseExpiry {
                 return outlived;
             });
         }
+    }
+
+    /** A node that has withdrawn may have acknowledged heartbeats that no other node has seen, so its clients get one lease to move. */
+    private boolean mayBeMovingFromWithdrawnNode(InstanceSnapshot stored) {
+        long graceNanos = Math.min(TimeUnit.MILLISECONDS.toNanos(stored.leaseMillis()), WITHDRAWAL_GRACE_MAX.toNanos());
+        OptionalLong withdrawalNanos = context.ownership().lastWithdrawalNanos();
+        return withdrawalNanos.isPresent() && context.nowNanos() - withdrawalNanos.getAsLong() < graceNanos;
+    }
+
+    private static LeaseRef leaseOf(InstanceSnapshot stored) {
+        return new LeaseRef(stored.id(), stored.generation());
     }
 
     private static void prolong(
