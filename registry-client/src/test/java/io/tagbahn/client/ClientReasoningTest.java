@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.semantics.RdfFormat;
@@ -170,7 +171,7 @@ class ClientReasoningTest {
     /** Frameworks such as Spring reflect on every class that they are given. */
     @Test
     void clientClassesLoadAndReflectWithoutJena() throws Exception {
-        URL[] withoutJena = Stream.of(SemanticIndex.class, Reasoning.class, Logger.class)
+        URL[] withoutJena = Stream.of(SemanticIndex.class, Reasoning.class, Scheduler.class, Logger.class)
                 .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
                 .toArray(URL[]::new);
         try (URLClassLoader loader = new URLClassLoader(withoutJena, ClassLoader.getPlatformClassLoader())) {
