@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One caller whose calls bring their own values, against a real node. */
+@SuppressWarnings("NullAway.Init") // each test connects before it uses the client
 class ValuesPerCallTest {
 
     private static final Reasoning REASONING = TestShop.rules("").withTags();
