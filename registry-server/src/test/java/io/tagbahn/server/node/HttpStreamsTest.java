@@ -38,7 +38,8 @@ final class HttpStreamsTest {
                 folder,
                 Map.of(
                         "node.drain", "3s",
-                        "http.stalled-timeout", "2s"));
+                        // A whole round of large changes must fit between a reader's stall and its close.
+                        "http.stalled-timeout", "10s"));
         web = new TestingWeb(node.httpAddress().orElseThrow());
     }
 
