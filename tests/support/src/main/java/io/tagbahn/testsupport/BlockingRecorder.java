@@ -27,7 +27,7 @@ public final class BlockingRecorder implements AutoCloseable {
             "ThreadPoolExecutor.getTask",
             "ArrayBlockingQueue.poll\\n\\S+WriteQueue.run",
             // Locks.
-            "Lock.lock(Interruptibly)?\\n",
+            "Lock.(lock|readLock|writeLock)(Interruptibly)?\\n",
             // Code is loaded once.
             "ClassLoader.(loadClass|getResource)",
             "ServiceLoader",
