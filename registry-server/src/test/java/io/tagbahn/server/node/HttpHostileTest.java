@@ -63,11 +63,19 @@ final class HttpHostileTest {
     }
 
     private static long counted(String name) {
-        return node.counters().join().getOrDefault(name, 0L);
+        return counted(node, name);
+    }
+
+    private static long counted(Node target, String name) {
+        return target.counters().join().getOrDefault(name, 0L);
     }
 
     private Socket connected() throws IOException {
-        InetSocketAddress address = node.httpAddress().orElseThrow();
+        return connected(node);
+    }
+
+    private static Socket connected(Node target) throws IOException {
+        InetSocketAddress address = target.httpAddress().orElseThrow();
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), address.getPort());
         socket.setSoTimeout(10_000);
         return socket;
@@ -268,33 +276,39 @@ final class HttpHostileTest {
         assertHealthy();
     }
 
+    /** The shared node's short timeouts would close some of these connections if this JVM paused. */
     @Test
-    void connectionsAboveTheLimitAreClosedOnAccept() throws IOException {
-        await().until(() -> counted("http.connections-open") == 0);
-        List<Socket> open = new ArrayList<>();
-        try {
-            for (int i = 0; i < 20; i++) {
-                Socket socket = connected();
-                open.add(socket);
-                send(
-                        socket,
-                        "GET /v1/watch?tag=s&waitMillis=5000&token=x HTTP/1.1\r\n" + HOST
-                                + "accept: text/event-stream\r\n\r\n");
+    void connectionsAboveTheLimitAreClosedOnAccept(@TempDir Path data) throws IOException {
+        try (Node limited = TestNodes.start(
+                data, Map.of("http.connections", "20", "http.head-timeout", "60s", "node.drain", "0s"))) {
+            List<Socket> open = new ArrayList<>();
+            try {
+                for (int i = 0; i < 20; i++) {
+                    Socket socket = connected(limited);
+                    open.add(socket);
+                    send(
+                            socket,
+                            "GET /v1/watch?tag=s&waitMillis=5000&token=x HTTP/1.1\r\n" + HOST
+                                    + "accept: text/event-stream\r\n\r\n");
+                }
+                await().until(() -> counted(limited, "http.streams-open") == 20);
+                try (Socket more = connected(limited)) {
+                    assertThat(rest(more)).isEmpty();
+                }
+            } finally {
+                for (Socket socket : open) {
+                    socket.close();
+                }
             }
-            await().until(() -> counted("http.streams-open") == 20);
-            try (Socket more = connected()) {
-                assertThat(rest(more)).isEmpty();
-            }
-        } finally {
-            for (Socket socket : open) {
-                socket.close();
-            }
+            await().untilAsserted(() -> {
+                assertThat(counted(limited, "http.connections-open")).isZero();
+                assertThat(counted(limited, "http.streams-open")).isZero();
+            });
+            assertThat(new TestingWeb(limited.httpAddress().orElseThrow())
+                            .get("/health/ready")
+                            .status())
+                    .isEqualTo(200);
         }
-        await().untilAsserted(() -> {
-            assertThat(counted("http.connections-open")).isZero();
-            assertThat(counted("http.streams-open")).isZero();
-        });
-        assertHealthy();
     }
 
     @Test
