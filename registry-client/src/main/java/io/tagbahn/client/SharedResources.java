@@ -10,10 +10,10 @@ import io.tagbahn.client.internal.transport.PollingContext;
 import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.client.internal.transport.RegistryNode;
 import io.tagbahn.client.internal.transport.RestartDetector;
-import io.tagbahn.client.internal.transport.StatusFeed;
 import io.tagbahn.client.internal.transport.ThriftConnection;
 import io.tagbahn.client.internal.transport.ThriftNode;
 import io.tagbahn.client.internal.transport.ThriftPolls;
+import io.tagbahn.client.internal.transport.ThriftStatusFeed;
 import io.tagbahn.client.internal.transport.ThriftWarmUp;
 import io.tagbahn.concurrent.ElasticExecutor;
 import io.tagbahn.concurrent.ThreadScheduler;
@@ -154,7 +154,7 @@ final class SharedResources implements AutoCloseable {
         rpc.onConnectionLost(() -> restarts.connectionLost());
         rpc.tolerateSilence(pace::busySilence);
         return new ThriftConnection(
-                rpc, Optional.of(new StatusFeed(address, rpc, () -> calls.majority(), nanos)), nanos);
+                rpc, Optional.of(new ThriftStatusFeed(address, rpc, () -> calls.majority(), nanos)), nanos);
     }
 
     private static InetSocketAddress socketAddress(HostPort address) {

@@ -35,11 +35,11 @@ public final class ThriftConnection {
     private record Probe(long connectionId, long deadlineNanos, CompletableFuture<Boolean> supported) {}
 
     private final RpcClient rpc;
-    private final Optional<StatusFeed> statuses;
+    private final Optional<ThriftStatusFeed> statuses;
     private final LongSupplier nanos;
     private volatile @Nullable Probe newest;
 
-    public ThriftConnection(RpcClient rpc, Optional<StatusFeed> statuses, LongSupplier nanos) {
+    public ThriftConnection(RpcClient rpc, Optional<ThriftStatusFeed> statuses, LongSupplier nanos) {
         this.rpc = rpc;
         this.statuses = statuses;
         this.nanos = nanos;

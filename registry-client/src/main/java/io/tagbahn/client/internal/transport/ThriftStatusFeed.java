@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  *
  * <p>A node answers that request at once, so the status is known when the call's response arrives, without another round trip.
  */
-public final class StatusFeed {
+public final class ThriftStatusFeed {
 
     private static final long NO_CONNECTION = -1;
 
@@ -34,7 +34,7 @@ public final class StatusFeed {
     private volatile long askedNanos;
     private volatile Duration interval = PingPace.INTERVAL_MIN;
 
-    public StatusFeed(HostPort address, RpcClient rpc, Supplier<MajorityTracker> tracker, LongSupplier nanos) {
+    public ThriftStatusFeed(HostPort address, RpcClient rpc, Supplier<MajorityTracker> tracker, LongSupplier nanos) {
         this.address = address;
         this.rpc = rpc;
         this.tracker = tracker;
