@@ -5,6 +5,7 @@ import io.tagbahn.concurrent.Jitter;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
+import io.tagbahn.model.MemberState;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.changes.ChangeLogs;
@@ -260,6 +261,18 @@ public final class Cluster implements AutoCloseable {
     /** Returns the sorted ids of the nodes of which a durable change needs a majority. */
     public List<String> voters() {
         return ownership.quorum().voters().stream().sorted().toList();
+    }
+
+    /**
+     * Returns true if this node reaches a majority of the voters. A suspected member does not count, because a node that is cut off has nobody to
+     * confirm its suspicions, and so takes longer than a short lease to declare the others dead.
+     */
+    public boolean hasMajority() {
+        List<String> reached = view().reachable().values().stream()
+                .filter(member -> member.state() != MemberState.SUSPECT)
+                .map(member -> member.id())
+                .toList();
+        return context.quorum().isMajority(reached);
     }
 
     /** See {@link CatchUpTracker#epoch}. */

@@ -3,7 +3,6 @@ package io.tagbahn.server.service.gateway;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Member;
-import io.tagbahn.model.MemberState;
 import io.tagbahn.server.cache.ReadCache;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.replica.LocalStore;
@@ -112,16 +111,9 @@ public final class NodeData {
         return cluster().voters();
     }
 
-    /**
-     * Returns true if this node reaches a majority of the voters. A suspected member does not count, because a node that is cut off has nobody to
-     * confirm its suspicions, and so takes longer than a short lease to declare the others dead.
-     */
+    /** See {@link Cluster#hasMajority}. */
     public boolean hasMajority() {
-        List<String> reached = cluster().view().reachable().values().stream()
-                .filter(member -> member.state() != MemberState.SUSPECT)
-                .map(member -> member.id())
-                .toList();
-        return cluster().context().quorum().isMajority(reached);
+        return cluster().hasMajority();
     }
 
     /** Returns the number of entries on this node. */
