@@ -109,6 +109,7 @@ final class ChainRenewal {
         return Optional.of("the root CA has changed from "
                 + abandonedRoots.stream().distinct().collect(Collectors.joining(" and ")) + " to "
                 + top(renewed.best()).getIssuerX500Principal()
-                + "; peers that trust only the former will refuse new connections");
+                + "; peers that trust only the former will refuse new connections."
+                + " If the new issuer is an intermediate CA, add its certificate to the file");
     }
 }
