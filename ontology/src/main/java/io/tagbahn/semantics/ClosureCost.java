@@ -26,8 +26,8 @@ final class ClosureCost {
 
     private ClosureCost() {}
 
-    static long bytes(StatedAxioms stated, ConceptNotes notes, MemoryBudget memory) {
-        long bytes = hierarchyBytes(stated.axioms(), memory);
+    static long bytes(StatedAxioms stated, ConceptNotes notes, ParseMeter meter) {
+        long bytes = hierarchyBytes(stated.axioms(), meter);
         for (String subject : stated.subjects()) {
             bytes += ENTRY_BYTES
                     + (PlainNames.isTerm(subject) ? 0L : (long) Long.BYTES * TermSuggester.entries(subject));
@@ -51,7 +51,7 @@ final class ClosureCost {
                         * (2L * notes.prefixes().size() + notes.deprecated().size());
     }
 
-    private static long hierarchyBytes(List<Axiom> axioms, MemoryBudget memory) {
+    private static long hierarchyBytes(List<Axiom> axioms, ParseMeter meter) {
         long bytes = 0;
         Set<String> terms = new HashSet<>();
         for (Axiom axiom : axioms) {
@@ -60,7 +60,7 @@ final class ClosureCost {
             bytes += Axiom.isBlank(axiom.subject()) || Axiom.isBlank(axiom.object()) ? BLANK_AXIOM_BYTES : 0;
             for (String term : List.of(axiom.subject(), axiom.object())) {
                 if (terms.add(term)) {
-                    memory.require(ENTRY_BYTES * terms.size());
+                    meter.require(ENTRY_BYTES * terms.size());
                     bytes += TERM_BYTES + (PlainNames.isTerm(term) ? NAME_BYTES + term.length() : 0);
                 }
             }

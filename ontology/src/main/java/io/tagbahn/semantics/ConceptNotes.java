@@ -48,7 +48,7 @@ record ConceptNotes(
     /** A concept's entries in the maps here. */
     private static final long CONCEPT_BYTES = 200;
 
-    static ConceptNotes of(Graph graph, Map<String, String> prefixes, Set<String> concepts, MemoryBudget memory) {
+    static ConceptNotes of(Graph graph, Map<String, String> prefixes, Set<String> concepts, ParseMeter meter) {
         Map<String, String> labels = new HashMap<>();
         Map<String, List<String>> synonyms = new HashMap<>();
         Map<String, List<String>> otherLabels = new HashMap<>();
@@ -58,11 +58,11 @@ record ConceptNotes(
             if (texts(graph, concept, Vocabulary.OWL + "deprecated").anyMatch(TRUE::contains)) {
                 List<String> equivalents = equivalents(graph, Vocabulary.node(concept));
                 deprecated.put(concept, equivalents);
-                memory.charge(CONCEPT_BYTES * (1L + equivalents.size()));
+                meter.charge(CONCEPT_BYTES * (1L + equivalents.size()));
             }
             if (graph.contains(Vocabulary.node(concept), Vocabulary.node(CONCEPT_TAG), Node.ANY)) {
                 conceptTags.add(concept);
-                memory.charge(CONCEPT_BYTES);
+                meter.charge(CONCEPT_BYTES);
             }
             List<String> names = Stream.concat(
                             texts(graph, concept, Vocabulary.SKOS + "prefLabel"),
@@ -86,7 +86,7 @@ record ConceptNotes(
             if (!others.isEmpty()) {
                 otherLabels.put(concept, others);
             }
-            memory.charge(names.isEmpty() && alternatives.isEmpty() && others.isEmpty() ? 0 : CONCEPT_BYTES);
+            meter.charge(names.isEmpty() && alternatives.isEmpty() && others.isEmpty() ? 0 : CONCEPT_BYTES);
         }
         return new ConceptNotes(Map.copyOf(prefixes), concepts, labels, synonyms, otherLabels, conceptTags, deprecated);
     }

@@ -116,7 +116,7 @@ final class Conversion {
     }
 
     private Result xml() {
-        XmlPrecheck.Expanded expanded = XmlPrecheck.expand(text, base, limits, meter);
+        XmlPrecheck.Expanded expanded = XmlPrecheck.expand(text, base, limits.bytesMax(), limits.nestingMax(), meter);
         Optional<Result> kept = format == SourceFormat.RDF_XML ? kept(bytes) : Optional.empty();
         return kept.orElseGet(() -> convert(
                 lenient(format, XmlRepair.repaired(expanded.text(), warnings, meter), expanded.datatypes()), format));
@@ -125,11 +125,12 @@ final class Conversion {
     /** A strict parse of JSON-LD drops triples in silence, so its result is compared with a lenient one. */
     private Result json() {
         meter.limitWork(bytes.length);
-        JsonPrecheck.check(text, limits.nestingMax(), format, base, meter);
+        JsonPrecheck.check(text, limits.nestingMax(), RdfDocument.lang(format), base, meter);
         if (format == SourceFormat.RDF_JSON) {
             return convert(lenient(format, text, UnaryOperator.identity()), format);
         }
-        RdfDocument whole = lenient(format, JsonRepair.repaired(text, warnings, meter), UnaryOperator.identity());
+        String repaired = JsonRepair.repaired(text, VocabularyLint::isAxiomName, warnings, meter);
+        RdfDocument whole = lenient(format, repaired, UnaryOperator.identity());
         // The processor resolves a reference that it cannot parse, such as ":Card", to the base IRI itself.
         if (whole.graph().stream().anyMatch(this::isAxiomAboutBase)) {
             warnings.add(
@@ -188,7 +189,8 @@ final class Conversion {
     }
 
     private Result convert(RdfDocument document, SourceFormat actual) {
-        return new Result(
-                RdfFormat.TURTLE, TurtleWriter.write(document, actual, new TurtleOutput(limits.bytesMax(), meter)));
+        TurtleOutput out = new TurtleOutput(limits.bytesMax(), meter);
+        byte[] turtle = TurtleWriter.write(document.inOrder().iterator(), document.prefixes(), actual.toString(), out);
+        return new Result(RdfFormat.TURTLE, turtle);
     }
 }

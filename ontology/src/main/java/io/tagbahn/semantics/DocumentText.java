@@ -15,7 +15,7 @@ final class DocumentText {
     private DocumentText() {}
 
     /** Returns the text without a byte order mark. It is validated in blocks, and only then charged and built. */
-    static String decode(byte[] document, Charset charset, MemoryBudget memory) {
+    static String decode(byte[] document, Charset charset, ParseMeter meter) {
         CharsetDecoder decoder = charset.newDecoder();
         ByteBuffer in = ByteBuffer.wrap(document);
         CharBuffer block = CharBuffer.allocate(BLOCK_CHARS);
@@ -28,8 +28,8 @@ final class DocumentText {
             }
         } while (result.isOverflow());
         // Only ASCII is decoded without a second buffer.
-        memory.require((bits < 0x80 ? 1L : 4L) * in.position());
-        memory.charge((bits <= 0xFF ? 1L : 2L) * in.position());
+        meter.require((bits < 0x80 ? 1L : 4L) * in.position());
+        meter.charge((bits <= 0xFF ? 1L : 2L) * in.position());
         String text = new String(document, 0, in.position(), charset);
         if (result.isError()) {
             throw BadDocument.at(

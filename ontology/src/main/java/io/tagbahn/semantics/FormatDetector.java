@@ -8,10 +8,6 @@ import java.util.regex.Pattern;
 /** Recognises a document's format from its first token, and names the common formats that are not RDF. */
 final class FormatDetector {
 
-    private static final String CONVERT =
-            "convert it with 'robot convert --input FILE --output FILE.ttl', or open it in"
-                    + " Protege and save it as Turtle";
-
     private static final Pattern FUNCTIONAL = Pattern.compile("(Prefix|Ontology)\\s*+\\(");
     private static final Pattern MANCHESTER = Pattern.compile("(Prefix|Ontology|Class|ObjectProperty):(\\s|$)");
     private static final Pattern OBO =
@@ -82,32 +78,20 @@ final class FormatDetector {
         return detector.startsWith(RDF_START) || (detector.startsWith(JSON) && text.contains("\"@context\""));
     }
 
-    /** Returns the error for JSON that has no JSON-LD meaning. */
-    static BadDocument notJsonLd(String text) {
-        if (text.contains("\"graphs\"") && (text.contains("\"edges\"") || text.contains("\"nodes\""))) {
-            return unsupported("OBO Graphs JSON, not JSON-LD", CONVERT);
-        }
-        if (text.contains("\"classAttribute\"")) {
-            return unsupported("WebVOWL JSON, not JSON-LD", "use the ontology that it was made from, or export Turtle");
-        }
-        return unsupported(
-                "plain JSON, not JSON-LD", "add an @context that maps its keys to IRIs, or use an RDF version of it");
-    }
-
     private Optional<SourceFormat> format() {
         if (startsWith(FUNCTIONAL)) {
-            throw unsupported("OWL Functional Syntax", CONVERT);
+            throw UnsupportedFormat.error("OWL Functional Syntax", UnsupportedFormat.CONVERT);
         } else if (startsWith(MANCHESTER)) {
-            throw unsupported("OWL Manchester Syntax", CONVERT);
+            throw UnsupportedFormat.error("OWL Manchester Syntax", UnsupportedFormat.CONVERT);
         } else if (startsWith(OBO)) {
-            throw unsupported("the OBO flat file format", CONVERT);
+            throw UnsupportedFormat.error("the OBO flat file format", UnsupportedFormat.CONVERT);
         } else if (text.startsWith("version https://git-lfs.")) {
-            throw unsupported("a Git LFS pointer", "fetch the real file with 'git lfs pull'");
+            throw UnsupportedFormat.error("a Git LFS pointer", "fetch the real file with 'git lfs pull'");
         } else if (isMarkup()) {
             return Optional.of(markup());
         } else if (startsWith(JSON)) {
             if (text.contains("\"dtmi:dtdl:context;")) {
-                throw unsupported(
+                throw UnsupportedFormat.error(
                         "DTDL (Digital Twins Definition Language)",
                         "use the model's OWL or SHACL version, or restate 'extends' as rdfs:subClassOf in Turtle");
             }
@@ -129,7 +113,7 @@ final class FormatDetector {
         int at = start;
         while (at >= 0) {
             if (at(HTML, at).lookingAt()) {
-                throw unsupported(
+                throw UnsupportedFormat.error(
                         "a web page (HTML)", "download the ontology itself, from the page's Raw or Turtle link");
             }
             Matcher root = at(START_TAG, at);
@@ -147,10 +131,10 @@ final class FormatDetector {
             return SourceFormat.TRIX;
         }
         if (name.equals("Ontology") && !ABOUT.matcher(attributes).find()) {
-            throw unsupported("OWL/XML, not RDF/XML", CONVERT);
+            throw UnsupportedFormat.error("OWL/XML, not RDF/XML", UnsupportedFormat.CONVERT);
         }
         if (!name.equals("RDF") && !text.contains(Vocabulary.RDF)) {
-            throw unsupported("XML with the root element <" + name + ">, not RDF/XML", "use an RDF version of it");
+            throw UnsupportedFormat.error("XML with the root element <" + name + ">, not RDF/XML", "use an RDF version of it");
         }
         return SourceFormat.RDF_XML;
     }
@@ -173,9 +157,5 @@ final class FormatDetector {
             }
         }
         return text.length();
-    }
-
-    private static BadDocument unsupported(String format, String fix) {
-        return BadDocument.anywhere("unsupported format: this is " + format + "; " + fix);
     }
 }

@@ -61,7 +61,7 @@ final class IriMask {
      * Returns where a document has a malformed IRI, or -1. The IRI may be relative or prefixed there, so the search
      * falls back to the path segment that has the defect.
      */
-    static int find(String iri, String document, SourceFormat format) {
+    static int find(String iri, String document, boolean isXmlOrJson) {
         int whole = document.indexOf(iri);
         int fragment = iri.indexOf('#');
         int defect = 0;
@@ -79,10 +79,7 @@ final class IriMask {
         while (end < iri.length() && SEPARATORS.indexOf(iri.charAt(end)) < 0) {
             end++;
         }
-        String edge = switch (format) {
-            case TURTLE, N_TRIPLES, N3, TRIG, N_QUADS -> "[" + SEPARATORS + "<>]";
-            case RDF_XML, TRIX, JSON_LD, RDF_JSON -> "[" + SEPARATORS + "<>;\"']";
-        };
+        String edge = "[" + SEPARATORS + (isXmlOrJson ? "<>;\"']" : "<>]");
         Matcher segment = Pattern.compile(edge + "(" + Pattern.quote(iri.substring(start, end)) + ")" + edge)
                 .matcher(document);
         return segment.find() ? segment.start(1) : -1;

@@ -4,6 +4,7 @@ package io.tagbahn.semantics;
 import io.tagbahn.model.Iri;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.apache.jena.riot.Lang;
 
 /**
  * Checks JSON before the JSON-LD parser reads it. Rejects nesting that would overflow the stack, strings that are not
@@ -26,7 +27,7 @@ final class JsonPrecheck {
     private JsonPrecheck() {}
 
     /** Also charges the memory that the JSON-LD processor takes, because it cannot be stopped once it has started. */
-    static void check(String text, int nestingMax, SourceFormat format, Iri base, ParseMeter meter) {
+    static void check(String text, int nestingMax, Lang lang, Iri base, ParseMeter meter) {
         long treeBytes = 0;
         int deepest = 0;
         int nesting = 0;
@@ -45,12 +46,12 @@ final class JsonPrecheck {
                     meter.charge(DEFINITION_BYTES + 4L * (end - at));
                     note(contexts, keys, text, at, end);
                     longestOfContexts = Math.max(longestOfContexts, end - at - 2);
-                    if (longestOfContexts > OntologyLimits.IRI_CHARS_MAX) {
+                    if (longestOfContexts > IriLimits.CHARS_MAX) {
                         throw BadDocument.at(
                                 text,
                                 at,
                                 "a string of " + longestOfContexts + " characters in a context exceeds the limit of "
-                                        + OntologyLimits.IRI_CHARS_MAX);
+                                        + IriLimits.CHARS_MAX);
                     }
                 } else {
                     isContextNext = isContextKey(text, at, end);
@@ -86,14 +87,14 @@ final class JsonPrecheck {
             at++;
         }
         longestOfContexts = Math.max(longestOfContexts, contexts.longestExpansion());
-        long charsMax = OntologyLimits.iriCharsMax(text.length());
+        long charsMax = IriLimits.totalCharsMax(text.length());
         if (longestOfContexts * strings > charsMax && longestOfContexts > CONTEXT_CHARS_USUAL) {
             throw BadDocument.anywhere(
                     "a context term expands to " + longestOfContexts + " characters, and the document has " + strings
                             + " strings that may use it; expanded, they could have more than " + charsMax
                             + " characters, the limit for a document of this size");
         }
-        if (format == SourceFormat.JSON_LD) {
+        if (lang.equals(Lang.JSONLD11)) {
             long expandedChars =
                     strings * Math.max(longestOfContexts, base.value().length() + contexts.baseChars());
             // Each level may have its own copy of the terms.

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -28,6 +29,7 @@ final class JsonRepair {
     private static final Pattern KEYWORD = Pattern.compile("@(base|container|context|direction|graph|id|import|included"
             + "|index|json|language|list|nest|none|prefix|propagate|protected|reverse|set|type|value|version|vocab)");
 
+    private final Predicate<String> isAxiomName;
     private final Warnings warnings;
     private final ParseMeter meter;
     private long maskedChars;
@@ -43,15 +45,19 @@ final class JsonRepair {
     private boolean hasContext;
     private boolean hasPlainKey;
 
-    private JsonRepair(Warnings warnings, ParseMeter meter, int chars) {
+    private JsonRepair(Predicate<String> isAxiomName, Warnings warnings, ParseMeter meter, int chars) {
+        this.isAxiomName = isAxiomName;
         this.meter = meter;
         this.maskedChars = chars;
         this.warnings = warnings;
     }
 
-    /** @param text JSON that has passed {@link JsonPrecheck} */
-    static String repaired(String text, Warnings warnings, ParseMeter meter) {
-        JsonRepair repair = new JsonRepair(warnings, meter, text.length());
+    /**
+     * @param text JSON that has passed {@link JsonPrecheck}
+     * @param isAxiomName selects the keys that get a warning if no context defines them
+     */
+    static String repaired(String text, Predicate<String> isAxiomName, Warnings warnings, ParseMeter meter) {
+        JsonRepair repair = new JsonRepair(isAxiomName, warnings, meter, text.length());
         StringWriter masked = new StringWriter(text.length());
         try (JsonParser parser = JsonProvider.instance().createParser(new StringReader(text))) {
             JsonGenerator out = JsonProvider.instance().createGenerator(masked);
@@ -68,7 +74,7 @@ final class JsonRepair {
             throw BadDocument.anywhere("not valid JSON");
         }
         if (!repair.hasContext && repair.hasPlainKey) {
-            throw FormatDetector.notJsonLd(text);
+            throw UnsupportedFormat.notJsonLd(text);
         }
         repair.warnOfUndefinedKeys();
         meter.charge(2 * repair.maskedChars);
@@ -138,7 +144,7 @@ final class JsonRepair {
         contextDepth = key.equals("@context") ? open.size() : NO_CONTEXT;
         hasContext |= key.equals("@context");
         hasPlainKey |= !key.startsWith("@") && key.indexOf(':') < 0;
-        if (VocabularyLint.isAxiomName(key)) {
+        if (isAxiomName.test(key)) {
             axiomKeys.add(key);
         }
     }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.jena.riot.Lang;
 
 /**
  * Hands a document to a parser, and meters what the parser builds between two triples: a long token, the tree of an
@@ -40,12 +41,12 @@ final class MeteredText extends StringReader {
     private long word;
     private long longestWord;
 
-    MeteredText(String text, SourceFormat format, ParseMeter meter) {
+    MeteredText(String text, Lang lang, ParseMeter meter) {
         super(text);
         this.meter = meter;
-        this.isJson = format == SourceFormat.JSON_LD;
+        this.isJson = lang.equals(Lang.JSONLD11);
         this.namespaceBytes =
-                format == SourceFormat.RDF_XML ? ParseMeter.BUFFER_BYTES_PER_CHAR * longestNamespace(text) : 0;
+                lang.equals(Lang.RDFXML) ? ParseMeter.BUFFER_BYTES_PER_CHAR * longestNamespace(text) : 0;
     }
 
     private static int longestNamespace(String text) {

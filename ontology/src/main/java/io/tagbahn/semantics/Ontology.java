@@ -117,7 +117,7 @@ public final class Ontology {
         return terms.size();
     }
 
-    private Set<String> usedConcepts(Graph source, MemoryBudget memory) {
+    private Set<String> usedConcepts(Graph source, ParseMeter meter) {
         Stream<String> declared = CONCEPT_TYPES.stream().flatMap(type -> named(source, type).stream());
         Stream<String> used = stated.axioms().stream()
                 .flatMap(axiom -> CONCEPT_AXIOMS.contains(axiom.kind())
@@ -127,12 +127,12 @@ public final class Ontology {
                 Stream.concat(used, declared)
                         .filter(term ->
                                 !Axiom.isBlank(term) && !Vocabulary.isReserved(term) && !PlainNames.isTerm(term)),
-                memory);
+                meter);
     }
 
-    private static Set<String> charged(Stream<String> terms, MemoryBudget memory) {
+    private static Set<String> charged(Stream<String> terms, ParseMeter meter) {
         Set<String> distinct = new HashSet<>();
-        terms.forEach(term -> memory.charge(distinct.add(term) ? ENTRY_BYTES + term.length() : 0));
+        terms.forEach(term -> meter.charge(distinct.add(term) ? ENTRY_BYTES + term.length() : 0));
         return distinct;
     }
 

@@ -15,13 +15,7 @@ public record OntologyLimits(int bytesMax, int triplesMax, int nestingMax) {
     public static final int NESTING_CEILING = 500;
 
     /** Maximum length of an IRI after prefix expansion. A longer one would not fit in a tag. */
-    public static final int IRI_CHARS_MAX = 8_192;
-
-    /** The expanded IRIs of a document may total this many times its length. */
-    private static final long IRI_CHARS_PER_CHAR = 8;
-
-    /** The minimum allowance, because a short document may consist mostly of prefixed names. */
-    private static final long IRI_CHARS_LEAST = 1 << 20;
+    public static final int IRI_CHARS_MAX = IriLimits.CHARS_MAX;
 
     public static final OntologyLimits DEFAULT = new OntologyLimits(64 << 20, 5_000_000, 250);
 
@@ -36,10 +30,5 @@ public record OntologyLimits(int bytesMax, int triplesMax, int nestingMax) {
             throw new IllegalArgumentException(
                     "nestingMax must be between 1 and " + NESTING_CEILING + ", got " + nestingMax);
         }
-    }
-
-    /** Returns the maximum total length of a document's expanded IRIs. A few letters can stand for a long prefix. */
-    static long iriCharsMax(int documentChars) {
-        return Math.max(IRI_CHARS_LEAST, IRI_CHARS_PER_CHAR * documentChars);
     }
 }

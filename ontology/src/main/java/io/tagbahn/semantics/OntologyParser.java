@@ -48,11 +48,11 @@ public final class OntologyParser {
 
     /** Like {@link #parse(Iri, RdfFormat, byte[])}, but charges the memory to a budget before it is allocated. */
     public Ontology parse(Iri iri, RdfFormat format, byte[] document, MemoryBudget memory) {
-        return parse(iri, format, document, List.of(), memory);
+        return parse(iri, format, document, List.of(), new ParseMeter(memory::charge, memory::require));
     }
 
     /** @param warnings those about the file that the document was compiled from */
-    Ontology parse(Iri iri, RdfFormat format, byte[] document, List<String> warnings, MemoryBudget memory) {
+    Ontology parse(Iri iri, RdfFormat format, byte[] document, List<String> warnings, ParseMeter meter) {
         if (document.length > limits.bytesMax()) {
             throw tooLarge();
         }
@@ -60,7 +60,7 @@ public final class OntologyParser {
         try {
             return ParserStack.run(
                     limits,
-                    () -> RdfDocument.strict(iri, format, document, limits, new ParseMeter(memory))
+                    () -> RdfDocument.strict(iri, format, document, limits, meter)
                             .toOntology(iri, document, warnings));
         } catch (BadDocument e) {
             throw e.asInvalidArgument();

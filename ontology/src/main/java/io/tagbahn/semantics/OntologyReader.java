@@ -113,10 +113,10 @@ public final class OntologyReader {
             try {
                 String text = SavedBytes.text(
                         SavedBytes.uncompressed(bytes, limits.bytesMax(), MemoryBudget.UNLIMITED),
-                        MemoryBudget.UNLIMITED);
+                        ParseMeter.unlimited());
                 return reader.isTaxonomy(text)
                         ? Optional.of(iri.orElse(
-                                reader.taxonomy(text, MemoryBudget.UNLIMITED).iri()))
+                                reader.taxonomy(text, ParseMeter.unlimited()).iri()))
                         : Optional.empty();
             } catch (BadDocument e) {
                 throw e.asInvalidArgument();
@@ -167,10 +167,10 @@ public final class OntologyReader {
      */
     @Internal
     public StorableOntology read(byte[] file, MemoryBudget memory) {
-        ParseMeter meter = new ParseMeter(memory);
+        ParseMeter meter = new ParseMeter(memory::charge, memory::require);
         Jena.start();
         try {
-            byte[] bytes = SavedBytes.uncompressed(file, limits.bytesMax(), meter);
+            byte[] bytes = SavedBytes.uncompressed(file, limits.bytesMax(), memory);
             String text = SavedBytes.text(bytes, meter);
             if (text.isBlank()) {
                 throw BadDocument.anywhere("is empty");
@@ -196,9 +196,9 @@ public final class OntologyReader {
         return forced.isEmpty() && (expectsYaml ? !FormatDetector.isPlainlyRdf(text) : FormatDetector.isTaxonomy(text));
     }
 
-    private Taxonomy taxonomy(String text, MemoryBudget memory) throws BadTextFile {
+    private Taxonomy taxonomy(String text, ParseMeter meter) throws BadTextFile {
         try {
-            return new Taxonomy(text, iri, limits.bytesMax(), memory);
+            return new Taxonomy(text, iri, limits.bytesMax(), meter);
         } catch (LinkageError e) {
             throw new IllegalStateException(
                     "reading a taxonomy needs SnakeYAML 2: add the dependency org.yaml:snakeyaml, or upload the file with OntologyFile, so that the registry compiles it",
@@ -206,16 +206,16 @@ public final class OntologyReader {
         }
     }
 
-    private StorableOntology compile(String text, String source, MemoryBudget memory) throws BadTextFile {
+    private StorableOntology compile(String text, String source, ParseMeter meter) throws BadTextFile {
         // The YAML tree is garbage by the time that the Turtle is parsed.
-        Taxonomy.Compiled compiled = taxonomy(text, memory).compile(loaded.orElseGet(Closure::empty), source);
+        Taxonomy.Compiled compiled = taxonomy(text, meter).compile(loaded.orElseGet(Closure::empty), source);
         Ontology ontology = new OntologyParser(limits)
                 .parse(
                         iri.orElse(compiled.iri()),
                         RdfFormat.TURTLE,
                         compiled.turtle().array(),
                         compiled.warnings(),
-                        memory);
+                        meter);
         return new StorableOntology(
                 ontology, RdfFormat.TURTLE, compiled.turtle().array(), false);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Work is counted in steps, where a step is about the time that resolving one character of an IRI takes.
  */
-final class ParseMeter implements MemoryBudget {
+final class ParseMeter {
 
     /** A growing buffer holds its old array and one of twice the size, with up to two bytes for each character. */
     static final long BUFFER_BYTES_PER_CHAR = 6;
@@ -17,16 +18,19 @@ final class ParseMeter implements MemoryBudget {
     private static final long STEPS_LEAST = 64_000_000;
     private static final long STEPS_PER_BYTE = 16;
 
-    private final MemoryBudget memory;
+    private final LongConsumer chargeMemory;
+    private final LongConsumer requireMemory;
     private long stepsLeft = Long.MAX_VALUE;
     private @Nullable RuntimeException exhausted;
 
-    ParseMeter(MemoryBudget memory) {
-        this.memory = memory;
+    /** Takes the two operations of a memory budget, each of which throws if the given bytes do not fit. */
+    ParseMeter(LongConsumer chargeMemory, LongConsumer requireMemory) {
+        this.chargeMemory = chargeMemory;
+        this.requireMemory = requireMemory;
     }
 
     static ParseMeter unlimited() {
-        return new ParseMeter(UNLIMITED);
+        return new ParseMeter(bytes -> {}, bytes -> {});
     }
 
     /** Allows further work in proportion to a document's size. Stored documents are parsed without this limit. */
@@ -51,22 +55,22 @@ final class ParseMeter implements MemoryBudget {
         return exhausted;
     }
 
-    @Override
-    public void charge(long bytes) {
+    /** Counts memory that is about to be allocated and kept. */
+    void charge(long bytes) {
         throwIfExhausted();
         try {
-            memory.charge(bytes);
+            chargeMemory.accept(bytes);
         } catch (RuntimeException e) {
             exhausted = e;
             throw e;
         }
     }
 
-    @Override
-    public void require(long bytes) {
+    /** Checks that there is room for memory that is needed briefly, or is charged later. It is not counted. */
+    void require(long bytes) {
         throwIfExhausted();
         try {
-            memory.require(bytes);
+            requireMemory.accept(bytes);
         } catch (RuntimeException e) {
             exhausted = e;
             throw e;

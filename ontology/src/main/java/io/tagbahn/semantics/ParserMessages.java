@@ -50,19 +50,25 @@ final class ParserMessages {
 
     private ParserMessages() {}
 
-    /**
-     * @param raw the parser's message, in English
-     * @param text the document, to quote from; may be empty
-     */
-    static BadDocument error(SourceFormat format, String raw, String text, long line, long column) {
+    /** Like {@link #error}, but also knows the errors of the JSON-LD processor. */
+    static BadDocument jsonLdError(String raw, String text, long line, long column) {
         Matcher code = JSON_LD_CODE.matcher(raw);
-        if (format == SourceFormat.JSON_LD && code.find()) {
+        if (code.find()) {
             // These are the error codes of the JSON-LD API specification.
             String cause = code.group(1).equals("LOADING_DOCUMENT_FAILED")
                     ? "expected a JSON object or array"
                     : code.group(1).toLowerCase(Locale.ROOT).replace('_', ' ');
             return BadDocument.at(line, column, "not valid JSON-LD: " + cause);
         }
+        return error("JSON-LD", raw, text, line, column);
+    }
+
+    /**
+     * @param format the name of the document's format
+     * @param raw the parser's message, in English
+     * @param text the document, to quote from; may be empty
+     */
+    static BadDocument error(String format, String raw, String text, long line, long column) {
         String reason = "not valid " + format;
         for (Rule rule : RULES) {
             Matcher match = rule.raw().matcher(raw);

@@ -76,7 +76,7 @@ final class RdfDocument {
         this.text = text;
         this.strictness = strictness;
         this.triplesMax = limits.triplesMax();
-        this.terms = new RdfTerms(OntologyLimits.iriCharsMax(text.length()), strictness, datatypes, meter);
+        this.terms = new RdfTerms(IriLimits.totalCharsMax(text.length()), strictness, datatypes, meter);
         this.meter = meter;
         this.triples = new TripleTable(meter);
         this.warnings = warnings;
@@ -90,7 +90,7 @@ final class RdfDocument {
         } else {
             text = DocumentText.decode(document, StandardCharsets.UTF_8, meter);
             if (format == RdfFormat.JSON_LD) {
-                JsonPrecheck.check(text, limits.nestingMax(), SourceFormat.JSON_LD, base, meter);
+                JsonPrecheck.check(text, limits.nestingMax(), Lang.JSONLD11, base, meter);
             } else {
                 TurtlePrecheck.check(text, limits.nestingMax(), meter);
             }
@@ -125,7 +125,7 @@ final class RdfDocument {
         RdfDocument document = new RdfDocument(format, text, Strictness.LENIENT, limits, datatypes, warnings, meter);
         if (format == SourceFormat.JSON_LD) {
             meter.charge(ParseMeter.BUFFER_BYTES_PER_CHAR * Math.max(0, repaired.length() - text.length()));
-            JsonPrecheck.check(text, limits.nestingMax(), format, base, meter);
+            JsonPrecheck.check(text, limits.nestingMax(), Lang.JSONLD11, base, meter);
             JsonLdCost.spend(repaired, base, document.jsonLdOptions(), meter);
         }
         return document.parse(base, repaired);
@@ -161,11 +161,11 @@ final class RdfDocument {
     }
 
     private RdfDocument parse(Iri base, String source) {
-        MeteredText metered = new MeteredText(source, format, meter);
+        MeteredText metered = new MeteredText(source, lang(format), meter);
         try {
             RDFParser.create()
                     .source(metered)
-                    .forceLang(lang())
+                    .forceLang(lang(format))
                     .base(base.value())
                     .resolveURIs(true)
                     .checking(true)
@@ -183,7 +183,7 @@ final class RdfDocument {
         return this;
     }
 
-    private Lang lang() {
+    static Lang lang(SourceFormat format) {
         return switch (format) {
             case TURTLE, N3 -> Lang.TURTLE;
             case N_TRIPLES -> Lang.NTRIPLES;
@@ -221,11 +221,18 @@ final class RdfDocument {
         }
         return failure != null
                 ? failure
-                : ParserMessages.error(format, String.valueOf(e.getMessage()), source, lastLine, lastColumn);
+                : syntaxError(String.valueOf(e.getMessage()), source, lastLine, lastColumn);
+    }
+
+    private BadDocument syntaxError(String message, String source, long line, long column) {
+        return format == SourceFormat.JSON_LD
+                ? ParserMessages.jsonLdError(message, source, line, column)
+                : ParserMessages.error(format.toString(), message, source, line, column);
     }
 
     private BadDocument atFirstUse(RdfTerms.BadIri iri) {
-        int written = IriMask.find(iri.iri(), text, format);
+        boolean isXmlOrJson = format.nearest() == RdfFormat.RDF_XML || format.nearest() == RdfFormat.JSON_LD;
+        int written = IriMask.find(iri.iri(), text, isXmlOrJson);
         return written < 0 ? BadDocument.anywhere(iri.toString()) : BadDocument.at(text, written, iri.toString());
     }
 
@@ -328,7 +335,7 @@ final class RdfDocument {
         @Override
         public void error(String message, long line, long column) {
             warning(message, line, column);
-            throw fail(ParserMessages.error(format, lastMessage, source, line, column));
+            throw fail(syntaxError(lastMessage, source, line, column));
         }
 
         @Override

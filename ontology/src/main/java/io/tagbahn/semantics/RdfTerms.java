@@ -97,11 +97,11 @@ final class RdfTerms extends FactoryRDFStd {
 
     /** Returns why an IRI is not allowed in a document, if it is not. */
     static Optional<BadIri> problem(String iri) {
-        if (iri.length() > OntologyLimits.IRI_CHARS_MAX) {
+        if (iri.length() > IriLimits.CHARS_MAX) {
             return Optional.of(new BadIri(
                     iri.substring(0, SHOWN_CHARS),
                     "begins an IRI of " + iri.length() + " characters, which exceeds the limit of "
-                            + OntologyLimits.IRI_CHARS_MAX));
+                            + IriLimits.CHARS_MAX));
         }
         try {
             new Iri(iri);

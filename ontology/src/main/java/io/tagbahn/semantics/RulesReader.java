@@ -76,7 +76,7 @@ final class RulesReader {
         }
         try {
             RulesReader reader = new RulesReader();
-            DocumentText.decode(document, TextFile.charset(document), MemoryBudget.UNLIMITED)
+            DocumentText.decode(document, TextFile.charset(document), ParseMeter.unlimited())
                     .lines()
                     .forEach(reader::scanLine);
             reader.checkEnd();

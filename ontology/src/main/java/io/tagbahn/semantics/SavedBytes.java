@@ -72,15 +72,15 @@ final class SavedBytes {
      * Decodes Unicode text, or XML in the encoding that it declares. Editors change the encoding without the
      * declaration, so a byte order mark wins over it.
      */
-    static String text(byte[] bytes, MemoryBudget memory) {
+    static String text(byte[] bytes, ParseMeter meter) {
         Matcher declared = XML_ENCODING.matcher(head(bytes));
         if (declared.lookingAt() && !declared.group(1).regionMatches(true, 0, "UTF", 0, 3)) {
             if (!Charset.isSupported(declared.group(1))) {
                 throw BadDocument.at(1, 0, "unknown encoding '" + declared.group(1) + "'; save the file as UTF-8");
             }
-            return DocumentText.decode(bytes, Charset.forName(declared.group(1)), memory);
+            return DocumentText.decode(bytes, Charset.forName(declared.group(1)), meter);
         }
-        String text = DocumentText.decode(bytes, TextFile.charset(bytes), memory);
+        String text = DocumentText.decode(bytes, TextFile.charset(bytes), meter);
         int start = 0;
         while (text.startsWith("\uFEFF", start)) {
             start++;

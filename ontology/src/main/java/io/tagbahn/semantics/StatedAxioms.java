@@ -142,11 +142,11 @@ record StatedAxioms(
     }
 
     /** Returns the pairs of IRIs that a predicate connects. */
-    private static Map<String, Set<String>> pairs(Graph graph, Node predicate, MemoryBudget memory) {
+    private static Map<String, Set<String>> pairs(Graph graph, Node predicate, ParseMeter meter) {
         Map<String, Set<String>> pairs = new TreeMap<>();
         graph.find(Node.ANY, predicate, Node.ANY).forEach(triple -> {
             if (triple.getSubject().isURI() && triple.getObject().isURI()) {
-                memory.charge(PAIR_BYTES);
+                meter.charge(PAIR_BYTES);
                 pairs.computeIfAbsent(triple.getSubject().getURI(), fresh -> new TreeSet<>())
                         .add(triple.getObject().getURI());
             }

@@ -71,7 +71,7 @@ final class Taxonomy {
     /** The concept that claims each former name, by the IRI of that name. */
     private final Map<String, String> claims = new HashMap<>();
 
-    private final MemoryBudget memory;
+    private final ParseMeter meter;
     private final TurtleOutput turtle;
 
     /** The Turtle of a taxonomy, the IRI that its terms start with, and its likely mistakes. */
@@ -83,13 +83,13 @@ final class Taxonomy {
      * @param given the IRI to use if the file declares none
      * @param bytesMax aliases can repeat a long list many times, so the Turtle has its own limit
      */
-    Taxonomy(String text, Optional<Iri> given, int bytesMax, MemoryBudget memory) throws BadTextFile {
+    Taxonomy(String text, Optional<Iri> given, int bytesMax, ParseMeter meter) throws BadTextFile {
         if (text.length() > CHARS_MAX) {
             throw BadDocument.anywhere(TaxonomyLength.TOO_LONG);
         }
-        this.memory = memory;
-        this.turtle = new TurtleOutput(bytesMax, memory);
-        memory.charge(YamlCost.treeBytes(text));
+        this.meter = meter;
+        this.turtle = new TurtleOutput(bytesMax, meter);
+        meter.charge(YamlCost.treeBytes(text));
         TextFile file = TextFile.decode("document", text.getBytes(StandardCharsets.UTF_8));
         document = YamlValue.parse(file, YamlFormat.TAXONOMY);
         root = document.fields("ontology", "prefix", "prefixes", "concept-tags", "concepts");
@@ -208,7 +208,7 @@ final class Taxonomy {
             String other = reference(parent, loaded);
             turtle.append(" ;\n  rdfs:subClassOf <").append(other).append(">");
             if (other.startsWith(namespace)) {
-                memory.charge(PARENT_BYTES + other.length());
+                meter.charge(PARENT_BYTES + other.length());
                 parents.computeIfAbsent(name, fresh -> new LinkedHashMap<>())
                         .put(other.substring(namespace.length()), parent);
             }
@@ -257,7 +257,7 @@ final class Taxonomy {
         if (local.map(concepts::containsKey).orElseGet(() -> loaded.defines(former.value()) && renamedTo.isEmpty())) {
             throw value.error(shown + " is still a concept; remove that concept, or use 'same-as' to keep both");
         }
-        memory.charge(PARENT_BYTES + former.value().length());
+        meter.charge(PARENT_BYTES + former.value().length());
         Optional<String> rival = Optional.ofNullable(claims.put(former.value(), concept))
                 .or(() -> renamedTo
                         .map(Iri::value)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.semantics.description.Facts;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -30,7 +31,7 @@ final class TripleTable {
     /** What a literal takes in addition, for its label and value. */
     private static final long LITERAL_BYTES = 100;
 
-    private final MemoryBudget memory;
+    private final ParseMeter meter;
     private Node[] terms = new Node[16];
     private int termCount;
     /** An open-addressing hash table of term numbers plus one, at most half full. */
@@ -40,14 +41,14 @@ final class TripleTable {
 
     private int rows;
 
-    TripleTable(MemoryBudget memory) {
-        this.memory = memory;
+    TripleTable(ParseMeter meter) {
+        this.meter = meter;
     }
 
     void add(Triple triple) {
         if (rows * POSITIONS == cells.length) {
             int grown = (rows + rows / 2) * POSITIONS;
-            memory.charge((long) Integer.BYTES * grown);
+            meter.charge((long) Integer.BYTES * grown);
             cells = Arrays.copyOf(cells, grown);
         }
         cells[rows * POSITIONS] = numberAt(0, triple.getSubject());
@@ -66,11 +67,11 @@ final class TripleTable {
         if (slots[slot] > 0) {
             return slots[slot] - 1;
         }
-        memory.charge(TERM_BYTES + ParseMeter.bytesOf(text(term)) + (term.isLiteral() ? literalBytes(term) : 0));
+        meter.charge(TERM_BYTES + ParseMeter.bytesOf(text(term)) + (term.isLiteral() ? literalBytes(term) : 0));
         terms[termCount++] = term;
         slots[slot] = termCount;
         if (termCount == terms.length) {
-            memory.require(6L * Integer.BYTES * termCount);
+            meter.require(6L * Integer.BYTES * termCount);
             terms = Arrays.copyOf(terms, 2 * termCount);
             slots = new int[4 * termCount];
             for (int i = 0; i < termCount; i++) {
@@ -82,7 +83,7 @@ final class TripleTable {
 
     private static long literalBytes(Node literal) {
         // The value of an XML literal is a tree.
-        boolean isTree = literal.getLiteralDatatypeURI().equals(Vocabulary.RDF + "XMLLiteral");
+        boolean isTree = literal.getLiteralDatatypeURI().equals(Facts.RDF + "XMLLiteral");
         return LITERAL_BYTES
                 + literal.getLiteralLanguage().length()
                 + (isTree ? 2_000 + 30L * text(literal).length() : 0);
@@ -135,7 +136,7 @@ final class TripleTable {
 
     /** Returns the distinct triples as a thread-safe graph that compares terms, not values. Add nothing afterwards. */
     Graph toGraph() {
-        memory.charge((long) Integer.BYTES * (4L * rows + termCount));
+        meter.charge((long) Integer.BYTES * (4L * rows + termCount));
         int[] all = sorted(sorted(sorted(IntStream.range(0, rows).toArray(), 2), 1), 0);
         int distinct = 0;
         for (int row : all) {

@@ -13,18 +13,18 @@ final class TurtleOutput {
     private static final int BLOCK_CHARS = 32_768;
 
     private final int bytesMax;
-    private final MemoryBudget memory;
+    private final ParseMeter meter;
     private final List<byte[]> blocks = new ArrayList<>();
     private final StringBuilder block = new StringBuilder();
     private long bytes;
 
-    TurtleOutput(int bytesMax, MemoryBudget memory) {
+    TurtleOutput(int bytesMax, ParseMeter meter) {
         this.bytesMax = bytesMax;
-        this.memory = memory;
+        this.meter = meter;
     }
 
     TurtleOutput append(String text) {
-        memory.require(ParseMeter.BUFFER_BYTES_PER_CHAR * text.length());
+        meter.require(ParseMeter.BUFFER_BYTES_PER_CHAR * text.length());
         if (block.append(text).length() >= BLOCK_CHARS) {
             endBlock();
         }
@@ -34,7 +34,7 @@ final class TurtleOutput {
     /** Checks beforehand that this many bytes can still be appended. */
     void expect(long more) {
         checkSize(bytes + more);
-        memory.require(2 * more);
+        meter.require(2 * more);
     }
 
     private void checkSize(long size) {
@@ -48,7 +48,7 @@ final class TurtleOutput {
         block.setLength(0);
         bytes += encoded.length;
         checkSize(bytes);
-        memory.charge(encoded.length);
+        meter.charge(encoded.length);
         blocks.add(encoded);
     }
 
@@ -64,7 +64,7 @@ final class TurtleOutput {
     byte[] toBytes() {
         endBlock();
         // The blocks have been charged, and the copy replaces them.
-        memory.require(bytes);
+        meter.require(bytes);
         ByteBuffer whole = ByteBuffer.allocate((int) bytes);
         blocks.forEach(whole::put);
         blocks.clear();

@@ -202,7 +202,7 @@ final class TurtlePrecheck {
         if (iri.indexOf('\\') >= 0 && UNICODE_ESCAPE.matcher(iri).find()) {
             return false;
         }
-        if (iri.length() > OntologyLimits.IRI_CHARS_MAX) {
+        if (iri.length() > IriLimits.CHARS_MAX) {
             meter.requireBuffer(IriMask.maskedLength(iri));
         }
         String masked = IriMask.mask(iri);

@@ -4,6 +4,7 @@ package io.tagbahn.semantics;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.apache.jena.atlas.io.AWriter;
 import org.apache.jena.atlas.io.StringWriterI;
@@ -22,10 +23,10 @@ final class TurtleWriter {
 
     private TurtleWriter() {}
 
-    static byte[] write(RdfDocument document, SourceFormat source, TurtleOutput out) {
-        out.append("# Converted from " + source + " by Tagbahn.\n");
+    static byte[] write(Iterator<Triple> triples, Map<String, String> declaredPrefixes, String sourceFormat, TurtleOutput out) {
+        out.append("# Converted from " + sourceFormat + " by Tagbahn.\n");
         PrefixMap prefixes = PrefixMapFactory.createForOutput();
-        document.prefixes().forEach((prefix, iri) -> {
+        declaredPrefixes.forEach((prefix, iri) -> {
             if (PREFIX.matcher(prefix).matches() && isNamespace(iri)) {
                 prefixes.add(prefix, iri);
                 out.append("@prefix ").append(prefix).append(": <").append(iri).append("> .\n");
@@ -33,7 +34,7 @@ final class TurtleWriter {
         });
         NodeFormatter formatter = new NodeFormatterTTL(null, prefixes, NodeToLabel.createScopeByDocument());
         Node subject = null;
-        for (Iterator<Triple> triples = document.inOrder().iterator(); triples.hasNext(); ) {
+        while (triples.hasNext()) {
             Triple triple = triples.next();
             // A literal is copied before it is appended.
             out.expect(

@@ -2,6 +2,7 @@
 package io.tagbahn.semantics;
 
 import io.tagbahn.model.Iri;
+import io.tagbahn.semantics.description.Facts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;
@@ -98,13 +99,13 @@ final class XmlPrecheck {
     }
 
     /** Checks a user's file, with entity limits that grow with its size. Malformed IRIs are left to the caller. */
-    static Expanded expand(String file, Iri base, OntologyLimits limits, ParseMeter meter) {
+    static Expanded expand(String file, Iri base, int bytesMax, int nestingMax, ParseMeter meter) {
         meter.requireBuffer(file.length());
         // XML allows nothing before its declaration. Moving the space keeps the line numbers.
         String text = LEADING_SPACE.matcher(file).replaceFirst("$2$1");
         int charactersMax = (int)
-                Math.max(ENTITY_CHARACTERS_MAX, Math.min(limits.bytesMax(), FILE_EXPANSION_FACTOR * text.length()));
-        Handler handler = new Handler(limits.nestingMax(), base, referencesInOneTag(text), charactersMax, meter);
+                Math.max(ENTITY_CHARACTERS_MAX, Math.min(bytesMax, FILE_EXPANSION_FACTOR * text.length()));
+        Handler handler = new Handler(nestingMax, base, referencesInOneTag(text), charactersMax, meter);
         parse(
                 new InputSource(new StringReader(text)),
                 text,
@@ -138,7 +139,7 @@ final class XmlPrecheck {
     }
 
     private static BadDocument error(Exception e, String text, long line, long column) {
-        return ParserMessages.error(SourceFormat.RDF_XML, String.valueOf(e.getMessage()), text, line, column);
+        return ParserMessages.error("RDF/XML", String.valueOf(e.getMessage()), text, line, column);
     }
 
     private static XMLReader reader(Handler handler, String referencesMax, String charactersMax) throws SAXException {
@@ -355,15 +356,15 @@ final class XmlPrecheck {
         private void resolveDatatype(Attributes attributes) {
             String base = attributes.getValue("xml:base");
             bases.push(base == null ? bases.element() : resolved(base));
-            String datatype = attributes.getValue(Vocabulary.RDF, "datatype");
+            String datatype = attributes.getValue(Facts.RDF, "datatype");
             if (datatype != null && datatype.indexOf(':') < 0) {
                 datatypes.computeIfAbsent(datatype, fresh -> new ArrayDeque<>()).add(resolved(datatype));
             }
         }
 
         private String resolved(String reference) {
-            if (bases.element().length() > OntologyLimits.IRI_CHARS_MAX) {
-                throw invalid("a base IRI exceeds the limit of " + OntologyLimits.IRI_CHARS_MAX + " characters");
+            if (bases.element().length() > IriLimits.CHARS_MAX) {
+                throw invalid("a base IRI exceeds the limit of " + IriLimits.CHARS_MAX + " characters");
             }
             try {
                 String resolved =

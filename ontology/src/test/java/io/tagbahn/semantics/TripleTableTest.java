@@ -21,7 +21,7 @@ class TripleTableTest {
         long seed = System.nanoTime();
         Random random = new Random(seed);
         for (int size : List.of(0, 1, 16, 17, 400)) {
-            TripleTable table = new TripleTable(MemoryBudget.UNLIMITED);
+            TripleTable table = new TripleTable(ParseMeter.unlimited());
             Graph expected = GraphFactory.createDefaultGraph();
             for (int i = 0; i < size; i++) {
                 Triple triple = Triple.create(term(random, 2), term(random, 1), term(random, 6));
