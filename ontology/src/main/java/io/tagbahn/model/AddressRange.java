@@ -11,7 +11,6 @@ import java.util.Optional;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class AddressRange {
 
     private final byte[] first;

@@ -14,7 +14,6 @@ import java.util.stream.Stream;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public enum Availability {
     /** There is no instance. */
     NONE,

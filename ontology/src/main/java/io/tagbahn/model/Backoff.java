@@ -16,7 +16,6 @@ import java.util.random.RandomGenerator;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record Backoff(Duration min, Duration max) {
 
     private static final int DOUBLINGS_MAX = 30;

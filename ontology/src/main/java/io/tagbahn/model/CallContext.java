@@ -21,7 +21,6 @@ import java.util.Optional;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record CallContext(
         Optional<Duration> deadline,
         Criticality criticality,

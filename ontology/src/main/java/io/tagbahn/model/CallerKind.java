@@ -9,7 +9,6 @@ import io.tagbahn.annotation.Internal;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public enum CallerKind {
     /** A program that was given its name, if it has one. Calls with the same name share a quota. */
     CONFIGURED,

@@ -14,7 +14,6 @@ import java.util.List;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record CallerList(List<CallerRow> callers, int total, long knownSinceMillis, List<String> incomplete) {
 
     public CallerList {

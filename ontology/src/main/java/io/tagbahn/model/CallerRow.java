@@ -21,7 +21,6 @@ import java.util.List;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record CallerRow(
         String caller,
         Namespace namespace,

@@ -18,7 +18,6 @@ import java.util.OptionalLong;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record CallersQuery(
         Optional<String> service,
         Optional<String> concept,

@@ -14,7 +14,6 @@ import java.util.List;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record CatalogPage(
         List<String> added, List<String> removed, String token, boolean more, boolean reset, boolean incomplete) {
 

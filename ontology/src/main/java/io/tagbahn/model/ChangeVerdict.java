@@ -15,7 +15,6 @@ import java.util.Optional;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record ChangeVerdict(
         List<CallerRow> strandedCallers, List<Doubt> doubts, int omitted, List<InstanceId> changed) {
     public static final ChangeVerdict SAFE = new ChangeVerdict(List.of(), List.of(), 0, List.of());

@@ -9,7 +9,6 @@ import io.tagbahn.annotation.Internal;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public enum Criticality {
     SHEDDABLE,
     NORMAL,

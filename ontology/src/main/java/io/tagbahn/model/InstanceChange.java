@@ -12,7 +12,6 @@ import java.util.OptionalInt;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record InstanceChange(List<InstanceId> ids, Action action, ChangeOptions options) {
     public static final int IDS_MAX = 100_000;
 

@@ -14,7 +14,6 @@ import java.util.OptionalInt;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record ListedOverride(
         InstanceId id,
         Optional<String> service,

@@ -15,7 +15,6 @@ import java.util.List;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record Match(String tag, Degree degree, int distance, List<String> explanation) {
 
     /** Orders by degree, then distance, then tag (by code point, which is also UTF-8 byte order). */

@@ -19,7 +19,6 @@ import java.util.concurrent.CompletionStage;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record Origin(
         Api api, Optional<InetAddress> address, Optional<CompletionStage<?>> stream, String port, Family family) {
 

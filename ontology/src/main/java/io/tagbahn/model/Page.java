@@ -11,5 +11,4 @@ import java.util.Optional;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record Page<T>(T content, Optional<String> nextCursor) {}

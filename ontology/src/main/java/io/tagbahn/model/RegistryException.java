@@ -45,7 +45,6 @@ public abstract sealed class RegistryException extends RuntimeException implemen
      * @hidden
      */
     @Internal
-    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
     public final RegistryException withCurrentStack() {
         try {
             RegistryException copy = (RegistryException) clone();

@@ -12,7 +12,6 @@ import java.util.stream.Stream;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record Selector(Where where, List<Tag> tags) {
 
     public static final Selector NONE = new Selector(Where.NONE, List.of());

@@ -16,7 +16,6 @@ import java.util.Optional;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class StoreKeys {
 
     /** Sorts after the keys of all other namespaces, and before those of the default namespace. */

@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Axioms that place an rdf, rdfs, owl or xsd term under another term are ignored with a warning, because
  * {@code owl:Thing rdfs:subClassOf X} would make everything match.
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class Closure {
 
     private static final int NO_NODE = IntMap.ABSENT;

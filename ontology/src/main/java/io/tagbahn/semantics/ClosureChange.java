@@ -25,7 +25,6 @@ import java.util.stream.Stream;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record ClosureChange(int tagsGaining, int tagsLosing, List<String> examples) {
 
     public ClosureChange {

@@ -35,7 +35,6 @@ import java.util.zip.GZIPOutputStream;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class ConceptHistory {
 
     /** The size of the facts as text above which unused ones are dropped. */

@@ -39,7 +39,6 @@ import java.util.stream.Stream;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class Concepts {
 
     private static final int CANDIDATES_SHOWN_MAX = 10;

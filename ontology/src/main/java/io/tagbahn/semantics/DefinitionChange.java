@@ -34,7 +34,6 @@ import org.apache.jena.vocabulary.SKOS;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class DefinitionChange {
 
     private static final Set<Node> HIERARCHY =

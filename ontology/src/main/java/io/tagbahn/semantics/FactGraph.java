@@ -36,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class FactGraph {
 
     /** The stack that {@link #select} needs. ARQ follows a path by recursion, and a description may be one long chain. */

@@ -14,7 +14,6 @@ import java.util.zip.GZIPInputStream;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class Gzip {
 
     private static final int BUFFER_BYTES = 16_384;

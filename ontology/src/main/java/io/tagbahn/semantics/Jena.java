@@ -20,7 +20,6 @@ import org.apache.jena.sys.JenaSystem;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class Jena {
 
     private static final String SUPPORTED = "Apache Jena 5.4 to 6.2 (Jena 6 on Java 21 or newer)";

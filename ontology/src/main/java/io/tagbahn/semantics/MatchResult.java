@@ -17,7 +17,6 @@ import java.util.Set;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record MatchResult(
         List<Match> matches, List<String> diagnostics, List<String> nearMisses, Set<String> serviceNames) {
 

@@ -12,7 +12,6 @@ import io.tagbahn.annotation.Internal;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public interface MemoryBudget {
 
     /** Allows everything. */

@@ -24,7 +24,6 @@ import java.util.function.BiFunction;
  * <p>Named graphs are merged. A malformed term is an error in an axiom, and a warning in any other triple. Truncated
  * documents and documents without triples are rejected. Nothing that a document refers to is fetched or opened.
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class OntologyReader {
 
     /** The media type of a taxonomy. */

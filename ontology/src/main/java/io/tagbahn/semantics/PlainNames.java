@@ -24,7 +24,6 @@ import java.util.Map;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class PlainNames {
 
     private static final String SERVICE = "urn:tagbahn:service:";

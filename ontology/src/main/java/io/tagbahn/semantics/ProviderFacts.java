@@ -29,7 +29,6 @@ import org.apache.jena.riot.out.NodeFmtLib;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class ProviderFacts {
 
     /** The most lines of each kind. */

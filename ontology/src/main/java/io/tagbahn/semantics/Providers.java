@@ -15,7 +15,6 @@ import java.util.Map;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record Providers(
         List<String> iris, List<Integer> ranks, Map<String, String> unknownTerms, List<String> diagnostics) {
 

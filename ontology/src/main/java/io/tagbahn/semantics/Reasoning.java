@@ -64,7 +64,6 @@ import org.slf4j.LoggerFactory;
  * <p>A run is stopped at its {@link ReasoningLimits}, except in your own builtins, and in a {@code regex} pattern that
  * backtracks without reading its text. The caller then gets the error up to 10 s late, but the daemon thread runs on.
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class Reasoning {
 
     /** The maximum size of a file of rules. */

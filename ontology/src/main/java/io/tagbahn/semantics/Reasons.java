@@ -21,7 +21,6 @@ import java.util.stream.Stream;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class Reasons {
 
     private static final String IS_A = "is a";

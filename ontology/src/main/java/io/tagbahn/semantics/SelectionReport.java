@@ -22,7 +22,6 @@ import java.util.stream.Stream;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record SelectionReport(Question question, List<String> tags, List<String> terms, JudgedDescriptions judged) {
 
     /** Stands for more terms than a report can hold. */

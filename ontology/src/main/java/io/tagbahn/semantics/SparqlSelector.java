@@ -42,7 +42,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The query is a {@code SELECT} of SPARQL 1.1 without {@code SERVICE}, {@code FROM}, {@code GRAPH}, {@code NOW()}, an outer
  * {@code OFFSET} or extension functions.
  */
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class SparqlSelector implements HostQuery {
 
     /** The maximum size of a query. */

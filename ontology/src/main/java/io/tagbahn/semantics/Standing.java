@@ -15,7 +15,6 @@ import java.util.List;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record Standing(int rank, String provider) {
 
     static Standing of(Providers providers, int position) {

@@ -22,7 +22,6 @@ import java.util.stream.Collectors;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class TagIndex {
 
     private final Closure closure;

@@ -21,7 +21,6 @@ import org.apache.jena.rdf.model.ModelFactory;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class TagReasoner {
 
     /**

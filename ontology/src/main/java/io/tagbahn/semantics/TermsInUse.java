@@ -15,7 +15,6 @@ import java.util.Set;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record TermsInUse(Set<String> entries, Set<Iri> limits, Set<String> watched, boolean isComplete) {
     public static final TermsInUse UNKNOWN = new TermsInUse(Set.of(), Set.of(), Set.of(), false);
 }

@@ -13,7 +13,6 @@ import java.util.function.Supplier;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class UnknownName extends RuntimeException {
 
     private final transient Supplier<List<String>> suggestions;

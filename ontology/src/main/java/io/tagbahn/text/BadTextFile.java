@@ -10,7 +10,6 @@ import java.io.IOException;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class BadTextFile extends IOException {
 
     private final String location;

@@ -27,7 +27,6 @@ import java.util.regex.Pattern;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class Causes {
 
     /** Bounds the walk along a chain of causes, which may be a cycle. */

@@ -25,7 +25,6 @@ import java.util.Set;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class DurableFiles {
 
     /** What a file system answers if it has no way to sync a directory: EINVAL and ENOTSUP. */

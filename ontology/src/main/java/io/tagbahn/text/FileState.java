@@ -15,7 +15,6 @@ import java.nio.file.attribute.FileTime;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record FileState(String identity, long bytes, FileTime modified) {
 
     /** The state of a file that does not exist or cannot be reached. */

@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class JoinedNames {
 
     private static final Pattern SEPARATOR = Pattern.compile("[,;]");

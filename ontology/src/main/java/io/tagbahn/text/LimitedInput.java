@@ -16,7 +16,6 @@ import java.util.Optional;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class LimitedInput {
 
     private static final int CHUNK_BYTES = 1 << 16;

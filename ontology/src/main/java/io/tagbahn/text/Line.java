@@ -13,7 +13,6 @@ import java.util.Optional;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record Line(String file, int number, String text) {
 
     private static final String OPENING_QUOTES = "\"'“‘";

@@ -19,7 +19,6 @@ import java.util.Optional;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class Suggestions {
 
     private static final int WORD_CHARS_MAX = 256;

@@ -12,7 +12,6 @@ import java.util.List;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class TermWarnings {
 
     /** The problem of a term that means nothing. */

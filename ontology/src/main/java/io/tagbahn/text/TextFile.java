@@ -23,7 +23,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class TextFile {
 
     private static final char BYTE_ORDER_MARK = '\uFEFF';

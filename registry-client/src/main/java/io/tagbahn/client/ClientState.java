@@ -11,7 +11,6 @@ import java.util.List;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class ClientState {
 
     private ClientState() {}

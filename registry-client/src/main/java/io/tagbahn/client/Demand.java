@@ -16,7 +16,6 @@ import java.util.function.LongSupplier;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class Demand {
 
     public static final Duration IDLE_AFTER = Duration.ofMinutes(5);

@@ -17,7 +17,6 @@ import java.util.function.Predicate;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record Ranking(int limit, Map<InstanceId, String> providers, List<List<Instance>> backups) {
 
     /** The ranking of any target without a limit. */

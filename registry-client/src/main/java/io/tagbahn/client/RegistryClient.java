@@ -184,7 +184,6 @@ public final class RegistryClient implements AutoCloseable {
      * @hidden
      */
     @Internal
-    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
     public RegistryClient identifyAs(String name, CallerKind kind) {
         runtime.identifyAs(name, kind);
         return this;
@@ -586,7 +585,6 @@ public final class RegistryClient implements AutoCloseable {
      * @hidden
      */
     @Internal
-    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
     public Map<String, Executor> threads() {
         return runtime.threads();
     }

@@ -154,7 +154,6 @@ public final class RegistryInventory {
      * @hidden
      */
     @Internal
-    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
     public CallerList callers(CallersQuery query) {
         return runtime.awaitRead(
                 runtime.calls().read((node, context) -> node.inventory().callers(query, context)));
@@ -166,7 +165,6 @@ public final class RegistryInventory {
      * @hidden
      */
     @Internal
-    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
     public List<ListedOverride> overrides(Optional<ServiceName> service) {
         return RegistryBackup.pages(
                         runtime, cursor -> (node, context) -> node.inventory().overrides(service, cursor, context))
@@ -200,7 +198,6 @@ public final class RegistryInventory {
      * @hidden
      */
     @Internal
-    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
     public ChangeVerdict change(InstanceChange change, Duration timeout) {
         return Failures.await(
                 runtime.calls()

@@ -188,7 +188,6 @@ public final class SemanticIndex {
      * @hidden
      */
     @Internal
-    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
     public List<String> explain(HostQuery query, Set<InstanceId> selected, List<ListedInstance> hosts) {
         return Failures.await(client.whileOpen(() -> lookups.explain(query, selected, hosts)), LOADING_MAX);
     }

@@ -35,7 +35,6 @@ import java.util.function.Function;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class Watches {
 
     private final ClientRuntime runtime;

@@ -31,7 +31,6 @@ import org.apache.jena.graph.Node;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class DescriptionEncoder {
 
     /** The base IRI with which a description must be parsed. */

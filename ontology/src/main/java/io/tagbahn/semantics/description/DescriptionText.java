@@ -18,7 +18,6 @@ import java.util.regex.Pattern;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class DescriptionText {
 
     /** Also matches literals, so that an IRI within one stays as it is. */

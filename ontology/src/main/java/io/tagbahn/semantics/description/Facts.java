@@ -23,7 +23,6 @@ import org.apache.jena.vocabulary.XSD;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class Facts {
 
     public static final String RDF = "http://www.w3.org/1999/02/22-rdf-syntax-ns#";

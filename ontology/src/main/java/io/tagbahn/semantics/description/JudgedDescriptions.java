@@ -16,7 +16,6 @@ import java.util.stream.IntStream;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record JudgedDescriptions(List<Long> words) {
 
     public static final JudgedDescriptions NOT_READ = new JudgedDescriptions(List.of());

@@ -29,7 +29,6 @@ import java.util.regex.Pattern;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record OwnedIri(String description, int statements, String node) {
 
     /** Stands in for the IRI of a provider that has no absolute one. */

@@ -19,7 +19,6 @@ import java.util.function.Predicate;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class WholeDescriptions {
 
     private static final int DIAGNOSTICS_MAX = 5;

@@ -28,7 +28,6 @@ import org.apache.jena.reasoner.rulesys.builtins.BaseBuiltin;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class RuleTerms {
 
     private static final String TYPE = Statement.RDF_TYPE.value();

@@ -21,7 +21,6 @@ import org.apache.jena.reasoner.rulesys.Rule;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class StandardRules {
 
     /**

@@ -29,7 +29,6 @@ import org.apache.jena.shared.PrefixMapping;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class BoundValues {
 
     private static final Map<Class<?>, String> XSD_TYPES = Map.of(

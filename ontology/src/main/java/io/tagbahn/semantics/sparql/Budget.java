@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class Budget {
 
     /** Maximum length of a computed string, and maximum digits of a computed number. */

@@ -34,7 +34,6 @@ import org.apache.jena.vocabulary.XSD;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class CheckedQuery {
 
     /** The casts of SPARQL 1.1, section 17.5, and casts to types derived from those. */

@@ -15,7 +15,6 @@ import org.apache.jena.sparql.expr.NodeValue;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class ComparableValues {
 
     /** The lists and maps of Jena's composite datatypes throw if their elements cannot be compared. */

@@ -19,7 +19,6 @@ import org.apache.jena.graph.Triple;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record FollowedLink(Node link, Node property, Node value) {
 
     /** The most links of one query that are checked. */

@@ -65,7 +65,6 @@ import org.jspecify.annotations.Nullable;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class ProviderQuery {
 
     private static final Var PROVIDER = Var.alloc("provider");

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * @hidden
  */
 @Internal
-@SuppressWarnings({"ImmutableEnumChecker", "InvalidBlockTag"}) // List.of is immutable, and @hidden is a standard tag
+@SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
 public enum YamlFormat {
     TAXONOMY("a taxonomy", "tagbahn ontology put FILE", 1_000_000, "concepts"),
     INSTANCES("a list of instances", "tagbahn apply -f FILE", 1_000_000, "instances"),

@@ -20,7 +20,6 @@ import java.util.function.Supplier;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class DeclaredSelection {
 
     public static final String REASONER_DEFAULT = "rdfs";

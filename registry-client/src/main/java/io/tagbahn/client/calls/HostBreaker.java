@@ -11,7 +11,6 @@ import java.util.function.LongSupplier;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class HostBreaker {
 
     private final LongSupplier nanos;

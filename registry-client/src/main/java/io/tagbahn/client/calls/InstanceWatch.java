@@ -64,7 +64,6 @@ public final class InstanceWatch implements AutoCloseable {
      * @hidden
      */
     @Internal
-    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
     public interface RankingListener extends Listener {
         /** Called just before {@link #changed}, with the ranking that belongs to its list. */
         void ranking(Ranking ranking);
@@ -321,7 +320,6 @@ public final class InstanceWatch implements AutoCloseable {
      * @hidden
      */
     @Internal
-    @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
     public Ranking ranking() {
         synchronized (guard) {
             return ranking;

@@ -11,7 +11,6 @@ import io.tagbahn.concurrent.Scheduler;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public interface RelayedCall<T> extends AsyncHostCall<T> {
 
     /** Returns the event loop that runs the call's timers and retries, so that the call stays on one thread. */

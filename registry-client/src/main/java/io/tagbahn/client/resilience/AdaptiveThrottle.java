@@ -22,7 +22,6 @@ import java.util.random.RandomGenerator;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class AdaptiveThrottle {
 
     /** Nothing is throttled below this many requests: they are too few to judge by, and no real load. */

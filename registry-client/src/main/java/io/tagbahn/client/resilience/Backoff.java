@@ -11,7 +11,6 @@ import java.util.random.RandomGenerator;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record Backoff(Duration min, Duration max) {
 
     public Backoff {

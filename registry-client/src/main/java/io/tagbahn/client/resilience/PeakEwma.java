@@ -14,7 +14,6 @@ import java.time.Duration;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public record PeakEwma(double averageNanos, long atNanos) {
 
     /** Returns the average after another sample. A sample above the average replaces it. */

@@ -14,7 +14,6 @@ import java.util.function.LongSupplier;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class RetryBudget {
 
     private static final int CALLS = 0;

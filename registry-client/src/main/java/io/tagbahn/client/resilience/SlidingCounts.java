@@ -11,7 +11,6 @@ import java.time.Duration;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class SlidingCounts {
 
     private static final int SLOTS = 20;

@@ -17,7 +17,6 @@ import java.util.function.ToIntFunction;
  * @hidden
  */
 @Internal
-@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the tag @hidden
 public final class WeightedChoice<T> {
 
     /** The fractional part of the golden ratio, in units of 2 to the power of -64. */
