@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.semantics.syntax.ParseMeter;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -2,6 +2,17 @@
 package io.tagbahn.semantics;
 
 import io.tagbahn.model.Iri;
+import io.tagbahn.semantics.syntax.BadDocument;
+import io.tagbahn.semantics.syntax.JsonPrecheck;
+import io.tagbahn.semantics.syntax.JsonRepair;
+import io.tagbahn.semantics.syntax.ParseMeter;
+import io.tagbahn.semantics.syntax.Strictness;
+import io.tagbahn.semantics.syntax.TurtleOutput;
+import io.tagbahn.semantics.syntax.TurtlePrecheck;
+import io.tagbahn.semantics.syntax.TurtleWriter;
+import io.tagbahn.semantics.syntax.Warnings;
+import io.tagbahn.semantics.syntax.XmlPrecheck;
+import io.tagbahn.semantics.syntax.XmlRepair;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Set;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.semantics.syntax.BadDocument;
+import io.tagbahn.semantics.syntax.UnsupportedFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -134,7 +136,8 @@ final class FormatDetector {
             throw UnsupportedFormat.error("OWL/XML, not RDF/XML", UnsupportedFormat.CONVERT);
         }
         if (!name.equals("RDF") && !text.contains(Vocabulary.RDF)) {
-            throw UnsupportedFormat.error("XML with the root element <" + name + ">, not RDF/XML", "use an RDF version of it");
+            throw UnsupportedFormat.error(
+                    "XML with the root element <" + name + ">, not RDF/XML", "use an RDF version of it");
         }
         return SourceFormat.RDF_XML;
     }

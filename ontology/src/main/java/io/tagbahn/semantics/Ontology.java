@@ -2,6 +2,7 @@
 package io.tagbahn.semantics;
 
 import io.tagbahn.model.Iri;
+import io.tagbahn.semantics.syntax.ParseMeter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.semantics.syntax.IriLimits;
+
 /**
  * The limits for parsing one ontology document.
  *

@@ -3,6 +3,7 @@ package io.tagbahn.semantics;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
+import io.tagbahn.semantics.syntax.RdfTerms;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

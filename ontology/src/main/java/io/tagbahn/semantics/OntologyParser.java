@@ -4,6 +4,8 @@ package io.tagbahn.semantics;
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
+import io.tagbahn.semantics.syntax.BadDocument;
+import io.tagbahn.semantics.syntax.ParseMeter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;

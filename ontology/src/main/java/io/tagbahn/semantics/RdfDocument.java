@@ -6,6 +6,21 @@ import com.apicatalog.jsonld.JsonLdErrorCode;
 import com.apicatalog.jsonld.JsonLdOptions;
 import com.apicatalog.jsonld.uri.UriValidationPolicy;
 import io.tagbahn.model.Iri;
+import io.tagbahn.semantics.syntax.BadDocument;
+import io.tagbahn.semantics.syntax.DocumentText;
+import io.tagbahn.semantics.syntax.IriLimits;
+import io.tagbahn.semantics.syntax.IriMask;
+import io.tagbahn.semantics.syntax.JsonLdCost;
+import io.tagbahn.semantics.syntax.JsonPrecheck;
+import io.tagbahn.semantics.syntax.MeteredText;
+import io.tagbahn.semantics.syntax.ParseMeter;
+import io.tagbahn.semantics.syntax.ParserMessages;
+import io.tagbahn.semantics.syntax.RdfTerms;
+import io.tagbahn.semantics.syntax.Strictness;
+import io.tagbahn.semantics.syntax.TripleTable;
+import io.tagbahn.semantics.syntax.TurtlePrecheck;
+import io.tagbahn.semantics.syntax.Warnings;
+import io.tagbahn.semantics.syntax.XmlPrecheck;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -219,9 +234,7 @@ final class RdfDocument {
                     ? BadDocument.at(lastLine, lastColumn, iri.toString())
                     : atFirstUse(iri);
         }
-        return failure != null
-                ? failure
-                : syntaxError(String.valueOf(e.getMessage()), source, lastLine, lastColumn);
+        return failure != null ? failure : syntaxError(String.valueOf(e.getMessage()), source, lastLine, lastColumn);
     }
 
     private BadDocument syntaxError(String message, String source, long line, long column) {

@@ -7,6 +7,7 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.rules.RuleTerms;
 import io.tagbahn.semantics.rules.StandardRules;
+import io.tagbahn.semantics.syntax.ParseMeter;
 import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,6 +3,9 @@ package io.tagbahn.semantics;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.semantics.rules.StandardRules;
+import io.tagbahn.semantics.syntax.BadDocument;
+import io.tagbahn.semantics.syntax.DocumentText;
+import io.tagbahn.semantics.syntax.ParseMeter;
 import io.tagbahn.text.Line;
 import io.tagbahn.text.TextFile;
 import java.io.BufferedReader;

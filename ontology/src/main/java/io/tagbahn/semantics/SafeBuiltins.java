@@ -2,6 +2,7 @@
 package io.tagbahn.semantics;
 
 import io.tagbahn.semantics.description.DescriptionText;
+import io.tagbahn.semantics.syntax.Warnings;
 import io.tagbahn.text.Causes;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.semantics.syntax.BadDocument;
+import io.tagbahn.semantics.syntax.DocumentText;
+import io.tagbahn.semantics.syntax.ParseMeter;
 import io.tagbahn.text.TextFile;
 import java.io.IOException;
 import java.nio.charset.Charset;

@@ -3,6 +3,7 @@ package io.tagbahn.semantics;
 
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.OntologyDocument;
+import io.tagbahn.semantics.syntax.TurtleOutput;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Optional;

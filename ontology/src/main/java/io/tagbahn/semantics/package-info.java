@@ -22,7 +22,7 @@
  * <p>{@link Description} turns a provider's RDF document into tags, with the package {@code description}. The package {@code
  * rules} analyses rules. Neither depends on this package.
  *
- * <p>On a first reading, skip the classes whose names end in {@code Precheck}, {@code Repair}, {@code Cost} or
+ * <p>On a first reading, skip the package {@code syntax} and the classes whose names end in {@code Cost} or
  * {@code Lint}. They deal with malformed, oversized or mistaken documents.
  *
  * <p>Matching reads only the closure and the index, and never calls Jena. Tests compare tags, degrees, distances and

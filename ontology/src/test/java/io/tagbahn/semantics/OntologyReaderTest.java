@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
+import io.tagbahn.semantics.syntax.XmlPrecheck;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

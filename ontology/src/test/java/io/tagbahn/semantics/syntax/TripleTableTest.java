@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.semantics;
+package io.tagbahn.semantics.syntax;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.semantics.Jena;
 import java.util.List;
 import java.util.Random;
 import org.apache.jena.datatypes.xsd.XSDDatatype;

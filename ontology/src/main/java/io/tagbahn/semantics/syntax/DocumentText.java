@@ -1,21 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.semantics;
+package io.tagbahn.semantics.syntax;
 
+import io.tagbahn.annotation.Internal;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 import java.nio.charset.CoderResult;
 
-/** Decodes a document. Invalid bytes are rejected, never replaced. */
-final class DocumentText {
+/**
+ * Decodes a document. Invalid bytes are rejected, never replaced.
+ *
+ * @hidden
+ */
+@Internal
+public final class DocumentText {
 
     private static final int BLOCK_CHARS = 8_192;
 
     private DocumentText() {}
 
     /** Returns the text without a byte order mark. It is validated in blocks, and only then charged and built. */
-    static String decode(byte[] document, Charset charset, ParseMeter meter) {
+    public static String decode(byte[] document, Charset charset, ParseMeter meter) {
         CharsetDecoder decoder = charset.newDecoder();
         ByteBuffer in = ByteBuffer.wrap(document);
         CharBuffer block = CharBuffer.allocate(BLOCK_CHARS);

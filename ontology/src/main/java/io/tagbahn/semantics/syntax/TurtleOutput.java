@@ -1,14 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.semantics;
+package io.tagbahn.semantics.syntax;
 
+import io.tagbahn.annotation.Internal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32;
 
-/** Collects generated Turtle in small blocks, and checks its size and memory as it grows. */
-final class TurtleOutput {
+/**
+ * Collects generated Turtle in small blocks, and checks its size and memory as it grows.
+ *
+ * @hidden
+ */
+@Internal
+public final class TurtleOutput {
 
     private static final int BLOCK_CHARS = 32_768;
 
@@ -18,12 +24,12 @@ final class TurtleOutput {
     private final StringBuilder block = new StringBuilder();
     private long bytes;
 
-    TurtleOutput(int bytesMax, ParseMeter meter) {
+    public TurtleOutput(int bytesMax, ParseMeter meter) {
         this.bytesMax = bytesMax;
         this.meter = meter;
     }
 
-    TurtleOutput append(String text) {
+    public TurtleOutput append(String text) {
         meter.require(ParseMeter.BUFFER_BYTES_PER_CHAR * text.length());
         if (block.append(text).length() >= BLOCK_CHARS) {
             endBlock();
@@ -32,7 +38,7 @@ final class TurtleOutput {
     }
 
     /** Checks beforehand that this many bytes can still be appended. */
-    void expect(long more) {
+    public void expect(long more) {
         checkSize(bytes + more);
         meter.require(2 * more);
     }
@@ -53,7 +59,7 @@ final class TurtleOutput {
     }
 
     /** Returns the CRC-32 of the bytes so far. */
-    long checksum() {
+    public long checksum() {
         endBlock();
         CRC32 checksum = new CRC32();
         blocks.forEach(checksum::update);
@@ -61,7 +67,7 @@ final class TurtleOutput {
     }
 
     /** Returns the whole document. Call it once. */
-    byte[] toBytes() {
+    public byte[] toBytes() {
         endBlock();
         // The blocks have been charged, and the copy replaces them.
         meter.require(bytes);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.semantics;
+package io.tagbahn.semantics.syntax;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.semantics.description.Facts;
 import java.util.Arrays;
 import java.util.List;
@@ -19,8 +20,11 @@ import org.apache.jena.util.iterator.WrappedIterator;
  *
  * <p>Jena's own graphs hash a triple by combining the hashes of its terms with XOR. Numbered names such as {@code
  * concept-17} then collide so often that loading takes quadratic time.
+ *
+ * @hidden
  */
-final class TripleTable {
+@Internal
+public final class TripleTable {
 
     private static final int POSITIONS = 3;
     private static final int ABSENT = -1;
@@ -41,11 +45,11 @@ final class TripleTable {
 
     private int rows;
 
-    TripleTable(ParseMeter meter) {
+    public TripleTable(ParseMeter meter) {
         this.meter = meter;
     }
 
-    void add(Triple triple) {
+    public void add(Triple triple) {
         if (rows * POSITIONS == cells.length) {
             int grown = (rows + rows / 2) * POSITIONS;
             meter.charge((long) Integer.BYTES * grown);
@@ -121,7 +125,7 @@ final class TripleTable {
     }
 
     /** Returns the triples as they were added. */
-    Stream<Triple> inOrder() {
+    public Stream<Triple> inOrder() {
         return IntStream.range(0, rows).mapToObj(this::triple);
     }
 
@@ -135,7 +139,7 @@ final class TripleTable {
     }
 
     /** Returns the distinct triples as a thread-safe graph that compares terms, not values. Add nothing afterwards. */
-    Graph toGraph() {
+    public Graph toGraph() {
         meter.charge((long) Integer.BYTES * (4L * rows + termCount));
         int[] all = sorted(sorted(sorted(IntStream.range(0, rows).toArray(), 2), 1), 0);
         int distinct = 0;

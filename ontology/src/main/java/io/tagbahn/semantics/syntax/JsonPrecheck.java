@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.semantics;
+package io.tagbahn.semantics.syntax;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.Iri;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -9,8 +10,11 @@ import org.apache.jena.riot.Lang;
 /**
  * Checks JSON before the JSON-LD parser reads it. Rejects nesting that would overflow the stack, strings that are not
  * valid Unicode (which that parser accepts), and contexts that would expand a small document into a huge one.
+ *
+ * @hidden
  */
-final class JsonPrecheck {
+@Internal
+public final class JsonPrecheck {
 
     private static final int NONE = -1;
     /** Length of {@code "@context"} with every character escaped. */
@@ -27,7 +31,7 @@ final class JsonPrecheck {
     private JsonPrecheck() {}
 
     /** Also charges the memory that the JSON-LD processor takes, because it cannot be stopped once it has started. */
-    static void check(String text, int nestingMax, Lang lang, Iri base, ParseMeter meter) {
+    public static void check(String text, int nestingMax, Lang lang, Iri base, ParseMeter meter) {
         long treeBytes = 0;
         int deepest = 0;
         int nesting = 0;

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.semantics;
+package io.tagbahn.semantics.syntax;
 
 import com.apicatalog.jsonld.JsonLd;
 import com.apicatalog.jsonld.JsonLdError;
 import com.apicatalog.jsonld.JsonLdErrorCode;
 import com.apicatalog.jsonld.JsonLdOptions;
 import com.apicatalog.jsonld.document.JsonDocument;
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.Iri;
 import jakarta.json.JsonArray;
 import jakarta.json.JsonObject;
@@ -20,8 +21,11 @@ import java.util.Map;
 /**
  * Predicts the time that the JSON-LD processor takes, which cannot be interrupted once it has expanded a document. It
  * compares each value of a node's property with all earlier ones, and copies a list for each of its members.
+ *
+ * @hidden
  */
-final class JsonLdCost {
+@Internal
+public final class JsonLdCost {
 
     /** Expansion is normally linear, but processes a scoped or embedded context again at each use. */
     private static final Duration EXPANSION_LEAST = Duration.ofSeconds(10);
@@ -44,7 +48,7 @@ final class JsonLdCost {
     }
 
     /** Spends the work of converting a document to triples. Errors in the document are left to that conversion. */
-    static void spend(String text, Iri base, JsonLdOptions options, ParseMeter meter) {
+    public static void spend(String text, Iri base, JsonLdOptions options, ParseMeter meter) {
         if (text.indexOf(CONTEXT) != text.lastIndexOf(CONTEXT)) {
             options.setTimeout(EXPANSION_LEAST.plusNanos(EXPANSION_NANOS_PER_CHAR * text.length()));
         }

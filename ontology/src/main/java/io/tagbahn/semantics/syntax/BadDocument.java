@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.semantics;
+package io.tagbahn.semantics.syntax;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.text.BadTextFile;
 
 /**
  * A document error. It has its own type so that it passes through parsers, which catch the exceptions that they know.
+ *
+ * @hidden
  */
-final class BadDocument extends RuntimeException {
+@Internal
+public final class BadDocument extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
@@ -20,7 +24,7 @@ final class BadDocument extends RuntimeException {
         this.line = line;
     }
 
-    static BadDocument at(long line, long column, String reason) {
+    public static BadDocument at(long line, long column, String reason) {
         if (line < 1) {
             return new BadDocument(0, reason);
         }
@@ -28,7 +32,7 @@ final class BadDocument extends RuntimeException {
     }
 
     /** Creates an error with the line and column of a text offset. */
-    static BadDocument at(CharSequence text, int offset, String reason) {
+    public static BadDocument at(CharSequence text, int offset, String reason) {
         long line = 1;
         long column = 1;
         for (int i = 0; i < offset; i++) {
@@ -44,26 +48,26 @@ final class BadDocument extends RuntimeException {
     }
 
     /** Converts an error in a file whose name has no colon. */
-    static BadDocument of(BadTextFile error) {
+    public static BadDocument of(BadTextFile error) {
         int colon = error.location().indexOf(':');
         return at(colon < 0 ? 0 : Long.parseLong(error.location().substring(colon + 1)), 0, error.reason());
     }
 
-    static BadDocument anywhere(String reason) {
+    public static BadDocument anywhere(String reason) {
         return new BadDocument(0, reason);
     }
 
     /** Returns the line of the error, or 0 if it is not known. */
-    long line() {
+    public long line() {
         return line;
     }
 
     /** Returns the line and column in parentheses after a space, or an empty string. */
-    String position() {
+    public String position() {
         return line == 0 ? "" : " (" + reason.substring(0, reason.indexOf(':')) + ")";
     }
 
-    InvalidArgument asInvalidArgument() {
+    public InvalidArgument asInvalidArgument() {
         return new InvalidArgument("document", reason);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.semantics;
+package io.tagbahn.semantics.syntax;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import java.util.Iterator;
@@ -16,14 +17,20 @@ import org.apache.jena.riot.out.NodeToLabel;
 import org.apache.jena.riot.system.PrefixMap;
 import org.apache.jena.riot.system.PrefixMapFactory;
 
-/** Writes a document as flat Turtle, in its own order and with its own prefixes. The same input gives the same bytes. */
-final class TurtleWriter {
+/**
+ * Writes a document as flat Turtle, in its own order and with its own prefixes. The same input gives the same bytes.
+ *
+ * @hidden
+ */
+@Internal
+public final class TurtleWriter {
 
     private static final Pattern PREFIX = Pattern.compile("([A-Za-z][\\w-]*+)?");
 
     private TurtleWriter() {}
 
-    static byte[] write(Iterator<Triple> triples, Map<String, String> declaredPrefixes, String sourceFormat, TurtleOutput out) {
+    public static byte[] write(
+            Iterator<Triple> triples, Map<String, String> declaredPrefixes, String sourceFormat, TurtleOutput out) {
         out.append("# Converted from " + sourceFormat + " by Tagbahn.\n");
         PrefixMap prefixes = PrefixMapFactory.createForOutput();
         declaredPrefixes.forEach((prefix, iri) -> {

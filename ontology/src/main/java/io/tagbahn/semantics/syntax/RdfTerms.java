@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.semantics;
+package io.tagbahn.semantics.syntax;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import java.util.HashMap;
@@ -22,8 +23,11 @@ import org.jspecify.annotations.Nullable;
  * Creates the Jena nodes of one document. Finds IRIs that would be invalid as tags: a strict parse rejects them, and a
  * lenient one asks for the {@link #defect}. Numbers blank nodes in document order, so that every parse gives the same
  * names.
+ *
+ * @hidden
  */
-final class RdfTerms extends FactoryRDFStd {
+@Internal
+public final class RdfTerms extends FactoryRDFStd {
 
     /** Maximum size of the cache of validated IRIs. Further IRIs are validated each time. */
     private static final int CHECKED_MAX = 200_000;
@@ -39,7 +43,7 @@ final class RdfTerms extends FactoryRDFStd {
     /** An entry in one of the tables here, without its characters. */
     private static final long ENTRY_BYTES = 100;
 
-    static final String LONG_IRIS = "it uses very long prefixes or base IRIs very often; shorten them";
+    public static final String LONG_IRIS = "it uses very long prefixes or base IRIs very often; shorten them";
 
     private final ParseMeter meter;
     private final Set<String> datatypesKept = new HashSet<>();
@@ -57,7 +61,7 @@ final class RdfTerms extends FactoryRDFStd {
      * @param iriCharsMax maximum total length of all IRIs
      * @param datatypes resolves a datatype IRI that the parser has left relative
      */
-    RdfTerms(long iriCharsMax, Strictness strictness, UnaryOperator<String> datatypes, ParseMeter meter) {
+    public RdfTerms(long iriCharsMax, Strictness strictness, UnaryOperator<String> datatypes, ParseMeter meter) {
         this.meter = meter;
         this.iriCharsMax = iriCharsMax;
         this.isLenient = strictness == Strictness.LENIENT;
@@ -65,7 +69,7 @@ final class RdfTerms extends FactoryRDFStd {
     }
 
     /** An invalid IRI, or the start of an overlong one, and what is wrong with it. */
-    record BadIri(String iri, String reason) {
+    public record BadIri(String iri, String reason) {
 
         @Override
         public String toString() {
@@ -74,14 +78,12 @@ final class RdfTerms extends FactoryRDFStd {
     }
 
     /** Returns the first rejected IRI. It is recorded because a parser may replace the exception with its own. */
-    @Nullable
-    BadIri refused() {
+    public @Nullable BadIri refused() {
         return refused;
     }
 
     /** Returns what is wrong with a node of a lenient parse, or null if it can be stored. */
-    @Nullable
-    BadIri defect(Node node) {
+    public @Nullable BadIri defect(Node node) {
         if (node.isTripleTerm()) {
             return new BadIri("<...>", "is a triple within a triple");
         }
@@ -96,7 +98,7 @@ final class RdfTerms extends FactoryRDFStd {
     }
 
     /** Returns why an IRI is not allowed in a document, if it is not. */
-    static Optional<BadIri> problem(String iri) {
+    public static Optional<BadIri> problem(String iri) {
         if (iri.length() > IriLimits.CHARS_MAX) {
             return Optional.of(new BadIri(
                     iri.substring(0, SHOWN_CHARS),

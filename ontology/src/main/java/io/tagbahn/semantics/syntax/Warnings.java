@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.semantics;
+package io.tagbahn.semantics.syntax;
 
+import io.tagbahn.annotation.Internal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -8,8 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Collects the warnings about one document: a few of each kind, and the number of the others. */
-final class Warnings {
+/**
+ * Collects the warnings about one document: a few of each kind, and the number of the others.
+ *
+ * @hidden
+ */
+@Internal
+public final class Warnings {
 
     private static final int EACH_MAX = 5;
     private static final int SHOWN_CHARS = 200;
@@ -18,7 +24,7 @@ final class Warnings {
     private final Map<String, Integer> omitted = new LinkedHashMap<>();
 
     /** @param kind a plural that completes "and 7 more ..." */
-    void add(String kind, String warning) {
+    public void add(String kind, String warning) {
         Set<String> known = byKind.computeIfAbsent(kind, fresh -> new LinkedHashSet<>());
         if (known.size() < EACH_MAX) {
             known.add(warning);
@@ -27,7 +33,7 @@ final class Warnings {
         }
     }
 
-    List<String> list() {
+    public List<String> list() {
         List<String> all = new ArrayList<>();
         byKind.forEach((kind, warnings) -> {
             all.addAll(warnings);
@@ -39,13 +45,13 @@ final class Warnings {
     }
 
     /** Makes a document's text fit for a message: short, and without control characters. */
-    static String shown(String text) {
+    public static String shown(String text) {
         boolean isLong = text.codePointCount(0, text.length()) > SHOWN_CHARS;
         String head = isLong ? text.substring(0, text.offsetByCodePoints(0, SHOWN_CHARS)) + "..." : text;
         return head.replaceAll("[\\p{Cc}\\p{Cs}]", " ");
     }
 
-    static String quoted(String text) {
+    public static String quoted(String text) {
         return '"' + shown(text) + '"';
     }
 }

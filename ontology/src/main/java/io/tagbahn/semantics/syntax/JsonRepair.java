@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.semantics;
+package io.tagbahn.semantics.syntax;
 
 import com.apicatalog.jsonld.json.JsonProvider;
+import io.tagbahn.annotation.Internal;
 import jakarta.json.JsonException;
 import jakarta.json.stream.JsonGenerator;
 import jakarta.json.stream.JsonParser;
@@ -20,8 +21,11 @@ import java.util.regex.Pattern;
 /**
  * Finds what the JSON-LD processor would drop in silence: text after the document, repeated keys, keys that no context
  * defines, and malformed IRIs, which it {@linkplain IriMask masks}.
+ *
+ * @hidden
  */
-final class JsonRepair {
+@Internal
+public final class JsonRepair {
 
     private static final int NO_CONTEXT = Integer.MAX_VALUE;
 
@@ -56,7 +60,7 @@ final class JsonRepair {
      * @param text JSON that has passed {@link JsonPrecheck}
      * @param isAxiomName selects the keys that get a warning if no context defines them
      */
-    static String repaired(String text, Predicate<String> isAxiomName, Warnings warnings, ParseMeter meter) {
+    public static String repaired(String text, Predicate<String> isAxiomName, Warnings warnings, ParseMeter meter) {
         JsonRepair repair = new JsonRepair(isAxiomName, warnings, meter, text.length());
         StringWriter masked = new StringWriter(text.length());
         try (JsonParser parser = JsonProvider.instance().createParser(new StringReader(text))) {

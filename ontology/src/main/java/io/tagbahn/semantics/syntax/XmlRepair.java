@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.semantics;
+package io.tagbahn.semantics.syntax;
 
+import io.tagbahn.annotation.Internal;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -8,8 +9,13 @@ import java.util.regex.Pattern;
 import org.apache.jena.irix.IRIException;
 import org.apache.jena.irix.IRIx;
 
-/** Rewrites the attribute values for which Jena rejects a whole RDF/XML document: malformed IRIs and language tags. */
-final class XmlRepair {
+/**
+ * Rewrites the attribute values for which Jena rejects a whole RDF/XML document: malformed IRIs and language tags.
+ *
+ * @hidden
+ */
+@Internal
+public final class XmlRepair {
 
     private static final Pattern ATTRIBUTE =
             Pattern.compile("(\\s(?:rdf:(?:about|resource|datatype)|xml:lang)\\s*+=\\s*+)(\"[^\"<]*+\"|'[^'<]*+')");
@@ -20,7 +26,7 @@ final class XmlRepair {
     private XmlRepair() {}
 
     /** @param text well-formed XML without entities of its own */
-    static String repaired(String text, Warnings warnings, ParseMeter meter) {
+    public static String repaired(String text, Warnings warnings, ParseMeter meter) {
         meter.requireBuffer(text.length());
         AtomicLong chars = new AtomicLong(text.length());
         String result = ATTRIBUTE.matcher(text).replaceAll(attribute -> {

@@ -1,8 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.semantics;
+package io.tagbahn.semantics.syntax;
 
-/** Estimates the memory of a YAML or JSON document's tree from its punctuation, without parsing it. */
-final class YamlCost {
+import io.tagbahn.annotation.Internal;
+
+/**
+ * Estimates the memory of a YAML or JSON document's tree from its punctuation, without parsing it.
+ *
+ * @hidden
+ */
+@Internal
+public final class YamlCost {
 
     /** The copies of the text that the parser makes, and the strings in the tree. */
     private static final long BYTES_PER_CHAR = 6;
@@ -16,7 +23,7 @@ final class YamlCost {
 
     private YamlCost() {}
 
-    static long treeBytes(String text) {
+    public static long treeBytes(String text) {
         long values = 0;
         long entries = 0;
         long aliases = 0;

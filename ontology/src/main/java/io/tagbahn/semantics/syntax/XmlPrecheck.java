@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.semantics;
+package io.tagbahn.semantics.syntax;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.Iri;
 import io.tagbahn.semantics.description.Facts;
 import java.io.ByteArrayInputStream;
@@ -39,11 +40,14 @@ import org.xml.sax.ext.Locator2;
  *
  * <p>Jena receives the text with its entities expanded and without the DOCTYPE, so no entity is ever expanded under
  * other limits.
+ *
+ * @hidden
  */
-final class XmlPrecheck {
+@Internal
+public final class XmlPrecheck {
 
     /** Maximum entity references per stored document. */
-    static final int ENTITY_REFERENCES_MAX = 20_000;
+    public static final int ENTITY_REFERENCES_MAX = 20_000;
 
     /** Maximum total length of a stored document's expanded entities. */
     static final int ENTITY_CHARACTERS_MAX = 2_000_000;
@@ -66,7 +70,7 @@ final class XmlPrecheck {
      * Maximum element nesting. Jena's parser runs under the JVM's limits, which are 100 levels and 200 attributes since
      * Java 24, and all nodes must accept the same documents.
      */
-    static final int NESTING_MAX = 100;
+    public static final int NESTING_MAX = 100;
 
     /** A reference to an entity that is not predefined. */
     private static final Pattern REFERENCE = Pattern.compile("&(?!#|(?:lt|gt|amp|quot|apos);)([^&;]*+);");
@@ -87,10 +91,10 @@ final class XmlPrecheck {
      *
      * @param datatypes resolves the relative {@code rdf:datatype} values, which Jena does not; call it in document order
      */
-    record Expanded(String text, UnaryOperator<String> datatypes) {}
+    public record Expanded(String text, UnaryOperator<String> datatypes) {}
 
     /** Checks a stored document and returns its text without DOCTYPE and entities. */
-    static String check(byte[] document, int nestingMax, ParseMeter meter) {
+    public static String check(byte[] document, int nestingMax, ParseMeter meter) {
         meter.requireBuffer(document.length);
         Handler handler = new Handler(nestingMax, null, ENTITY_REFERENCES_MAX, ENTITY_CHARACTERS_MAX, meter);
         InputSource source = new InputSource(new ByteArrayInputStream(document));
@@ -99,12 +103,12 @@ final class XmlPrecheck {
     }
 
     /** Checks a user's file, with entity limits that grow with its size. Malformed IRIs are left to the caller. */
-    static Expanded expand(String file, Iri base, int bytesMax, int nestingMax, ParseMeter meter) {
+    public static Expanded expand(String file, Iri base, int bytesMax, int nestingMax, ParseMeter meter) {
         meter.requireBuffer(file.length());
         // XML allows nothing before its declaration. Moving the space keeps the line numbers.
         String text = LEADING_SPACE.matcher(file).replaceFirst("$2$1");
-        int charactersMax = (int)
-                Math.max(ENTITY_CHARACTERS_MAX, Math.min(bytesMax, FILE_EXPANSION_FACTOR * text.length()));
+        int charactersMax =
+                (int) Math.max(ENTITY_CHARACTERS_MAX, Math.min(bytesMax, FILE_EXPANSION_FACTOR * text.length()));
         Handler handler = new Handler(nestingMax, base, referencesInOneTag(text), charactersMax, meter);
         parse(
                 new InputSource(new StringReader(text)),

@@ -1,16 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.semantics;
+package io.tagbahn.semantics.syntax;
 
-/** The errors for documents whose format is recognised, but is not RDF. */
-final class UnsupportedFormat {
+import io.tagbahn.annotation.Internal;
 
-    static final String CONVERT =
-            "convert it with 'robot convert --input FILE --output FILE.ttl', or open it in"
-                    + " Protege and save it as Turtle";
+/**
+ * The errors for documents whose format is recognised, but is not RDF.
+ *
+ * @hidden
+ */
+@Internal
+public final class UnsupportedFormat {
+
+    public static final String CONVERT = "convert it with 'robot convert --input FILE --output FILE.ttl', or open it in"
+            + " Protege and save it as Turtle";
 
     private UnsupportedFormat() {}
 
-    static BadDocument error(String format, String fix) {
+    public static BadDocument error(String format, String fix) {
         return BadDocument.anywhere("unsupported format: this is " + format + "; " + fix);
     }
 

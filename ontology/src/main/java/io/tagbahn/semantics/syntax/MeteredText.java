@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.semantics;
+package io.tagbahn.semantics.syntax;
 
+import io.tagbahn.annotation.Internal;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.regex.Matcher;
@@ -10,8 +11,11 @@ import org.apache.jena.riot.Lang;
 /**
  * Hands a document to a parser, and meters what the parser builds between two triples: a long token, the tree of an
  * {@code rdf:XMLLiteral}, or a huge number. The parser creates these before it calls any other code of ours.
+ *
+ * @hidden
  */
-final class MeteredText extends StringReader {
+@Internal
+public final class MeteredText extends StringReader {
 
     /** An element in the tree of an XML literal. */
     private static final long ELEMENT_BYTES = 300;
@@ -41,12 +45,11 @@ final class MeteredText extends StringReader {
     private long word;
     private long longestWord;
 
-    MeteredText(String text, Lang lang, ParseMeter meter) {
+    public MeteredText(String text, Lang lang, ParseMeter meter) {
         super(text);
         this.meter = meter;
         this.isJson = lang.equals(Lang.JSONLD11);
-        this.namespaceBytes =
-                lang.equals(Lang.RDFXML) ? ParseMeter.BUFFER_BYTES_PER_CHAR * longestNamespace(text) : 0;
+        this.namespaceBytes = lang.equals(Lang.RDFXML) ? ParseMeter.BUFFER_BYTES_PER_CHAR * longestNamespace(text) : 0;
     }
 
     private static int longestNamespace(String text) {
@@ -58,7 +61,7 @@ final class MeteredText extends StringReader {
     }
 
     /** Notes that the parser has produced a triple from the text so far. */
-    void consumed() {
+    public void consumed() {
         pendingBytes = 0;
         longestWord = 0;
     }

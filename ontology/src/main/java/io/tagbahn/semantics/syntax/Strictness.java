@@ -1,8 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.semantics;
+package io.tagbahn.semantics.syntax;
 
-/** The rules under which a document is parsed. */
-enum Strictness {
+import io.tagbahn.annotation.Internal;
+
+/**
+ * The rules under which a document is parsed.
+ *
+ * @hidden
+ */
+@Internal
+public enum Strictness {
     /**
      * For stored documents. These rules are frozen: nodes and clients of all releases must accept the same documents
      * and get the same triples from them.

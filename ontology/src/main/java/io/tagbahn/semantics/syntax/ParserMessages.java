@@ -1,13 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.semantics;
+package io.tagbahn.semantics.syntax;
 
+import io.tagbahn.annotation.Internal;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Rewords the errors of Jena, the JSON-LD processor and the XML parser. Their own text never reaches a user. */
-final class ParserMessages {
+/**
+ * Rewords the errors of Jena, the JSON-LD processor and the XML parser. Their own text never reaches a user.
+ *
+ * @hidden
+ */
+@Internal
+public final class ParserMessages {
 
     static final String TRUNCATED = "the document ends too early; it may be truncated";
 
@@ -51,7 +57,7 @@ final class ParserMessages {
     private ParserMessages() {}
 
     /** Like {@link #error}, but also knows the errors of the JSON-LD processor. */
-    static BadDocument jsonLdError(String raw, String text, long line, long column) {
+    public static BadDocument jsonLdError(String raw, String text, long line, long column) {
         Matcher code = JSON_LD_CODE.matcher(raw);
         if (code.find()) {
             // These are the error codes of the JSON-LD API specification.
@@ -68,7 +74,7 @@ final class ParserMessages {
      * @param raw the parser's message, in English
      * @param text the document, to quote from; may be empty
      */
-    static BadDocument error(String format, String raw, String text, long line, long column) {
+    public static BadDocument error(String format, String raw, String text, long line, long column) {
         String reason = "not valid " + format;
         for (Rule rule : RULES) {
             Matcher match = rule.raw().matcher(raw);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.semantics;
+package io.tagbahn.semantics.syntax;
 
+import io.tagbahn.annotation.Internal;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -8,8 +9,11 @@ import java.util.regex.Pattern;
 /**
  * Carries a malformed IRI through a parser, so that its triple can be judged afterwards. Otherwise Jena rejects the
  * whole document, and the JSON-LD processor drops the IRI or replaces it with the base IRI.
+ *
+ * @hidden
  */
-final class IriMask {
+@Internal
+public final class IriMask {
 
     /** An unassigned code point that is valid in IRIs. Four hexadecimal digits follow it. */
     private static final char ESCAPE = '\u2FE0';
@@ -61,7 +65,7 @@ final class IriMask {
      * Returns where a document has a malformed IRI, or -1. The IRI may be relative or prefixed there, so the search
      * falls back to the path segment that has the defect.
      */
-    static int find(String iri, String document, boolean isXmlOrJson) {
+    public static int find(String iri, String document, boolean isXmlOrJson) {
         int whole = document.indexOf(iri);
         int fragment = iri.indexOf('#');
         int defect = 0;
@@ -85,7 +89,7 @@ final class IriMask {
         return segment.find() ? segment.start(1) : -1;
     }
 
-    static String unmask(String masked) {
+    public static String unmask(String masked) {
         String text = masked.startsWith(SCHEME) ? masked.substring(SCHEME.length()) : masked;
         if (text.indexOf(ESCAPE) < 0) {
             return text;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.semantics;
+package io.tagbahn.semantics.syntax;
 
+import io.tagbahn.annotation.Internal;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -9,11 +10,14 @@ import org.jspecify.annotations.Nullable;
  * parser that catches the exception cannot go on.
  *
  * <p>Work is counted in steps, where a step is about the time that resolving one character of an IRI takes.
+ *
+ * @hidden
  */
-final class ParseMeter {
+@Internal
+public final class ParseMeter {
 
     /** A growing buffer holds its old array and one of twice the size, with up to two bytes for each character. */
-    static final long BUFFER_BYTES_PER_CHAR = 6;
+    public static final long BUFFER_BYTES_PER_CHAR = 6;
 
     private static final long STEPS_LEAST = 64_000_000;
     private static final long STEPS_PER_BYTE = 16;
@@ -24,22 +28,22 @@ final class ParseMeter {
     private @Nullable RuntimeException exhausted;
 
     /** Takes the two operations of a memory budget, each of which throws if the given bytes do not fit. */
-    ParseMeter(LongConsumer chargeMemory, LongConsumer requireMemory) {
+    public ParseMeter(LongConsumer chargeMemory, LongConsumer requireMemory) {
         this.chargeMemory = chargeMemory;
         this.requireMemory = requireMemory;
     }
 
-    static ParseMeter unlimited() {
+    public static ParseMeter unlimited() {
         return new ParseMeter(bytes -> {}, bytes -> {});
     }
 
     /** Allows further work in proportion to a document's size. Stored documents are parsed without this limit. */
-    void limitWork(int documentBytes) {
+    public void limitWork(int documentBytes) {
         stepsLeft = STEPS_LEAST + STEPS_PER_BYTE * documentBytes;
     }
 
     /** @param cause what makes the document expensive, and how to avoid that */
-    void spend(long steps, String cause) {
+    public void spend(long steps, String cause) {
         stepsLeft -= steps;
         if (stepsLeft < 0) {
             throw exhaust(cause);
@@ -56,7 +60,7 @@ final class ParseMeter {
     }
 
     /** Counts memory that is about to be allocated and kept. */
-    void charge(long bytes) {
+    public void charge(long bytes) {
         throwIfExhausted();
         try {
             chargeMemory.accept(bytes);
@@ -67,7 +71,7 @@ final class ParseMeter {
     }
 
     /** Checks that there is room for memory that is needed briefly, or is charged later. It is not counted. */
-    void require(long bytes) {
+    public void require(long bytes) {
         throwIfExhausted();
         try {
             requireMemory.accept(bytes);
@@ -78,12 +82,12 @@ final class ParseMeter {
     }
 
     /** Checks that there is room for a text buffer to grow to this length. */
-    void requireBuffer(long chars) {
+    public void requireBuffer(long chars) {
         require(BUFFER_BYTES_PER_CHAR * chars);
     }
 
     /** Throws the original exception, which a parser may have replaced with its own. */
-    void throwIfExhausted() {
+    public void throwIfExhausted() {
         if (exhausted != null) {
             throw exhausted;
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.semantics;
+package io.tagbahn.semantics.syntax;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import java.util.Optional;
@@ -13,8 +14,11 @@ import java.util.regex.Pattern;
  * <p>This covers nesting that would overflow the stack, escapes that are not valid Unicode (the tokenizer turns them
  * into replacement characters), {@code <_:b>} as a blank node, IRIs that a browser would execute, and quoted triples.
  * A lenient check also takes TriG and N-Quads, {@linkplain IriMask masks} malformed IRIs, and notices truncation.
+ *
+ * @hidden
  */
-final class TurtlePrecheck {
+@Internal
+public final class TurtlePrecheck {
 
     /** Anything in angle brackets on one line. */
     private static final Pattern BRACKETED = Pattern.compile("<((?!_:)[^<>\\n\\r]*+)>");
@@ -40,7 +44,7 @@ final class TurtlePrecheck {
     private boolean hasComment;
 
     /** A text for Jena, whether it has graphs in braces, and the error if its last statement is unfinished. */
-    record Repaired(String text, boolean hasGraphs, Optional<BadDocument> truncation) {}
+    public record Repaired(String text, boolean hasGraphs, Optional<BadDocument> truncation) {}
 
     private TurtlePrecheck(String text, int nestingMax, Strictness strictness, ParseMeter meter) {
         this.meter = meter;
@@ -49,12 +53,12 @@ final class TurtlePrecheck {
         this.isLenient = strictness == Strictness.LENIENT;
     }
 
-    static void check(String text, int nestingMax, ParseMeter meter) {
+    public static void check(String text, int nestingMax, ParseMeter meter) {
         new TurtlePrecheck(text, nestingMax, Strictness.STRICT, meter).run();
     }
 
     /** Checks leniently. */
-    static Repaired repair(String text, int nestingMax, Warnings warnings, ParseMeter meter) {
+    public static Repaired repair(String text, int nestingMax, Warnings warnings, ParseMeter meter) {
         TurtlePrecheck check = new TurtlePrecheck(text, nestingMax, Strictness.LENIENT, meter);
         check.run();
         if (check.hasComment && text.indexOf('\n') < 0 && text.indexOf('\r') < 0) {
