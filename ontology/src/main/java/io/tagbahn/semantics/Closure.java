@@ -9,16 +9,13 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagWarning;
 import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.semantics.description.OwnedIri;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.tagbahn.text.Sha256;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -627,14 +624,7 @@ public final class Closure {
         for (Ontology ontology : byIri(ontologies)) {
             set.append('\n').append(ontology.iri().value()).append(' ').append(ontology.contentHash());
         }
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            return HexFormat.of()
-                    .formatHex(digest.digest(set.toString().getBytes(StandardCharsets.UTF_8)))
-                    .substring(0, 32);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
+        return Sha256.of(set.toString()).substring(0, 32);
     }
 
     private static List<Ontology> byIri(Collection<Ontology> ontologies) {

@@ -8,9 +8,6 @@ import io.tagbahn.semantics.syntax.BadDocument;
 import io.tagbahn.semantics.syntax.ParseMeter;
 import java.io.IOException;
 import java.io.InputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -86,13 +83,5 @@ public final class OntologyParser {
 
     private InvalidArgument tooLarge() {
         return new InvalidArgument("document", "larger than " + limits.bytesMax() + " bytes");
-    }
-
-    static String sha256(byte[] document) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(document));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
     }
 }

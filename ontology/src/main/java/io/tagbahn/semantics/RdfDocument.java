@@ -21,6 +21,7 @@ import io.tagbahn.semantics.syntax.TripleTable;
 import io.tagbahn.semantics.syntax.TurtlePrecheck;
 import io.tagbahn.semantics.syntax.Warnings;
 import io.tagbahn.semantics.syntax.XmlPrecheck;
+import io.tagbahn.text.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -172,7 +173,7 @@ final class RdfDocument {
         List<String> all = new ArrayList<>(otherWarnings);
         all.addAll(warnings.list());
         all.addAll(VocabularyLint.of(graph));
-        return new Ontology(iri, OntologyParser.sha256(document), document.length, graph, prefixes, all, meter);
+        return new Ontology(iri, Sha256.of(document), document.length, graph, prefixes, all, meter);
     }
 
     private RdfDocument parse(Iri base, String source) {

@@ -9,9 +9,9 @@ import io.tagbahn.semantics.rules.RuleTerms;
 import io.tagbahn.semantics.rules.StandardRules;
 import io.tagbahn.semantics.syntax.ParseMeter;
 import io.tagbahn.text.Causes;
+import io.tagbahn.text.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -319,7 +319,7 @@ public final class Reasoning {
                 .flatMap(graph -> graph.stream())
                 .forEach(triple -> parts.add(triple.toString().replaceAll("_:\\S+", "_")));
         Collections.sort(parts);
-        return OntologyParser.sha256(String.join("\n", parts).getBytes(StandardCharsets.UTF_8));
+        return Sha256.of(String.join("\n", parts));
     }
 
     /**
@@ -462,7 +462,7 @@ public final class Reasoning {
         String content = copy.size() + " " + hash;
         return new Ontology(
                 new Iri(iri),
-                OntologyParser.sha256(content.getBytes(StandardCharsets.UTF_8)),
+                Sha256.of(content),
                 0,
                 copy,
                 source.getPrefixMapping().getNsPrefixMap(),

@@ -7,6 +7,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.MatchMode;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.semantics.description.JudgedDescriptions;
+import io.tagbahn.text.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -94,7 +95,7 @@ public record SelectionReport(Question question, List<String> tags, List<String>
 
     /** Returns a digest that is the same in every process. */
     public static long digest(String text) {
-        return Long.parseUnsignedLong(OntologyParser.sha256(text.getBytes(StandardCharsets.UTF_8)), 0, 16, 16);
+        return Long.parseUnsignedLong(Sha256.of(text), 0, 16, 16);
     }
 
     /**

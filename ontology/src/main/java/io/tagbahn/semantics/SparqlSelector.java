@@ -11,6 +11,7 @@ import io.tagbahn.semantics.sparql.BoundValues;
 import io.tagbahn.semantics.sparql.CheckedQuery;
 import io.tagbahn.semantics.sparql.ProviderQuery;
 import io.tagbahn.text.BadTextFile;
+import io.tagbahn.text.Sha256;
 import io.tagbahn.text.TextFile;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
@@ -285,7 +286,7 @@ public final class SparqlSelector implements HostQuery {
     public String fingerprint() {
         StringBuilder all = new StringBuilder(text).append(hasTies ? "\0 ties" : "");
         values.forEach((variable, term) -> all.append('\0').append(variable).append(term.ntriples()));
-        return OntologyParser.sha256(all.toString().getBytes(StandardCharsets.UTF_8));
+        return Sha256.of(all.toString());
     }
 
     /**

@@ -8,15 +8,13 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.text.Causes;
 import io.tagbahn.text.DurableFiles;
 import io.tagbahn.text.FileState;
+import io.tagbahn.text.Sha256;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
@@ -101,13 +99,9 @@ final class DiscoveryCacheFile {
             Optional<String> token = config.token().token();
             return token.isEmpty()
                     ? ThriftCacheCodec.NO_TOKEN
-                    : ByteBuffer.wrap(MessageDigest.getInstance("SHA-256")
-                                    .digest(token.get().getBytes(StandardCharsets.UTF_8)))
-                            .getLong();
+                    : Long.parseUnsignedLong(Sha256.of(token.get()), 0, 16, 16);
         } catch (RegistryException e) {
             return UNUSABLE_TOKEN; // calls report the error
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
         }
     }
 

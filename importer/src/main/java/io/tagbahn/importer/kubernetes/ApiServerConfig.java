@@ -3,14 +3,12 @@ package io.tagbahn.importer.kubernetes;
 
 import io.tagbahn.importer.Origin;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.text.Sha256;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -108,12 +106,6 @@ record ApiServerConfig(
     }
 
     private static String name(byte[] identity) {
-        try {
-            return "kubernetes-"
-                    + HexFormat.of()
-                            .formatHex(MessageDigest.getInstance("SHA-256").digest(identity), 0, 4);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every JDK has it
-        }
+        return "kubernetes-" + Sha256.of(identity).substring(0, 8);
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.access;
 
+import io.tagbahn.text.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;
@@ -69,7 +70,7 @@ public final class TokenSet {
     public String digest() {
         String known = digest;
         if (known == null) {
-            MessageDigest hash = TokenText.sha256();
+            MessageDigest hash = Sha256.newDigest();
             tokens.values().forEach(token -> hash.update((token.line() + "\n").getBytes(StandardCharsets.UTF_8)));
             known = HexFormat.of().formatHex(hash.digest());
             digest = known;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.access;
 
+import io.tagbahn.text.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
@@ -24,7 +24,7 @@ public final class TokenText {
     private static final int CHARS = ID_END + 1 + SECRET_CHARS;
     private static final String ALPHABET = "abcdefghijklmnopqrstuvwxyz234567";
 
-    private static final ThreadLocal<MessageDigest> DIGEST = ThreadLocal.withInitial(TokenText::sha256);
+    private static final ThreadLocal<MessageDigest> DIGEST = ThreadLocal.withInitial(Sha256::newDigest);
 
     private final String text;
 
@@ -81,14 +81,6 @@ public final class TokenText {
     /** Returns the full text, including the secret. Only for the token's creator. */
     public String reveal() {
         return text;
-    }
-
-    static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available in this JVM", e);
-        }
     }
 
     /** Omits the secret. */

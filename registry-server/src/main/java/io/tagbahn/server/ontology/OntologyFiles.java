@@ -2,6 +2,7 @@
 package io.tagbahn.server.ontology;
 
 import io.tagbahn.server.protocol.OntologyHead;
+import io.tagbahn.text.Sha256;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

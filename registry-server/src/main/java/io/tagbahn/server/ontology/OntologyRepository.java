@@ -23,6 +23,7 @@ import io.tagbahn.semantics.StorableOntology;
 import io.tagbahn.semantics.TermsInUse;
 import io.tagbahn.server.protocol.OntologyHead;
 import io.tagbahn.text.Causes;
+import io.tagbahn.text.Sha256;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

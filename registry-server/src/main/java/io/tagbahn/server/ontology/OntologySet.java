@@ -6,6 +6,7 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Ontology;
 import io.tagbahn.server.protocol.OntologyHead;
+import io.tagbahn.text.Sha256;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

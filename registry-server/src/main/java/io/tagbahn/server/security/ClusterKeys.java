@@ -5,13 +5,11 @@ import io.tagbahn.concurrent.Threads;
 import io.tagbahn.net.ReloadedFiles;
 import io.tagbahn.net.TlsIdentity;
 import io.tagbahn.net.TlsProvider;
+import io.tagbahn.text.Sha256;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -119,12 +117,7 @@ public final class ClusterKeys implements AutoCloseable {
 
     /** Returns a short hash that identifies a key without revealing it. */
     private static String fingerprint(SecretKey key) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(key.getEncoded());
-            return HexFormat.of().formatHex(hash, 0, 4);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this JVM does not provide SHA-256", e);
-        }
+        return Sha256.of(key.getEncoded()).substring(0, 8);
     }
 
     /** Returns the current gossip keys, primary key first. */

@@ -4,9 +4,9 @@ package io.tagbahn.server.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
-import io.tagbahn.server.ontology.Sha256;
 import io.tagbahn.server.protocol.OntologyHead;
 import io.tagbahn.server.sim.SwimCluster;
+import io.tagbahn.text.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

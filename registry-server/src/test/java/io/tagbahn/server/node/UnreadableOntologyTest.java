@@ -5,7 +5,7 @@ import static io.tagbahn.server.node.TestingCaller.instance;
 import static io.tagbahn.server.node.TestingCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tagbahn.server.ontology.Sha256;
+import io.tagbahn.text.Sha256;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.OntologyHead;
+import io.tagbahn.text.Sha256;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -7,13 +7,13 @@ import io.tagbahn.server.edge.http.HttpReply;
 import io.tagbahn.server.edge.http.Preconditions;
 import io.tagbahn.server.edge.http.Route;
 import io.tagbahn.server.edge.http.WebResponse;
+import io.tagbahn.text.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -132,12 +132,8 @@ final class StaticFiles {
     }
 
     private static String hash(ByteBuffer bytes) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(bytes.duplicate());
-            return HexFormat.of().formatHex(digest.digest()).substring(0, 32);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is required of every JVM", e);
-        }
+        MessageDigest digest = Sha256.newDigest();
+        digest.update(bytes.duplicate());
+        return HexFormat.of().formatHex(digest.digest()).substring(0, 32);
     }
 }

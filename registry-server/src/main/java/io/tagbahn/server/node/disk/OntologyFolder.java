@@ -3,10 +3,10 @@ package io.tagbahn.server.node.disk;
 
 import io.tagbahn.server.limits.CacheBudget;
 import io.tagbahn.server.ontology.OntologyFiles;
-import io.tagbahn.server.ontology.Sha256;
 import io.tagbahn.server.protocol.OntologyHead;
 import io.tagbahn.text.Causes;
 import io.tagbahn.text.DurableFiles;
+import io.tagbahn.text.Sha256;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
