@@ -94,7 +94,7 @@ final class Text {
         // String.compareTo is much faster, and can be wrong only if the text that it puts first contains a surrogate
         // pair.
         int order = a.compareTo(b);
-        if (order == 0 || isWithoutPairs(order < 0 ? a : b)) {
+        if (order == 0 || hasNoSurrogatePairs(order < 0 ? a : b)) {
             return order;
         }
         int shared = Math.min(a.length(), b.length());
@@ -111,7 +111,7 @@ final class Text {
     }
 
     /** Takes constant time for Latin-1 text, which is the common case. */
-    private static boolean isWithoutPairs(String text) {
+    private static boolean hasNoSurrogatePairs(String text) {
         return text.codePointCount(0, text.length()) == text.length();
     }
 

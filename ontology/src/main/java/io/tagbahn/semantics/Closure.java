@@ -403,8 +403,13 @@ public final class Closure {
     }
 
     /** Returns whether there is any ontology. If not, {@link #warnings(Tag)} is always empty. */
-    public boolean hasAnythingToSay() {
+    public boolean hasOntologies() {
         return hasOntologies;
+    }
+
+    /** Does the same as {@link #hasOntologies()}, under its earlier name. */
+    public boolean hasAnythingToSay() {
+        return hasOntologies();
     }
 
     private void warnAbout(Tag tag, Iri term, List<TagWarning> found) {

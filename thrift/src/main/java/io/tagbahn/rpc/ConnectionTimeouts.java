@@ -18,7 +18,7 @@ final class ConnectionTimeouts {
     private final long stalledFrameTimeoutNanos;
     private final long idleTimeoutNanos;
 
-    private boolean anyMessage;
+    private boolean hasReceivedMessage;
     private boolean paused;
 
     private long lastReadNanos;
@@ -52,7 +52,7 @@ final class ConnectionTimeouts {
     }
 
     void messageTaken() {
-        anyMessage = true;
+        hasReceivedMessage = true;
         windowOpen = false;
     }
 
@@ -113,7 +113,7 @@ final class ConnectionTimeouts {
             windowNanos = nowNanos;
             windowBytes = 0;
         }
-        long timeoutNanos = anyMessage ? stalledFrameTimeoutNanos : firstFrameTimeoutNanos;
+        long timeoutNanos = hasReceivedMessage ? stalledFrameTimeoutNanos : firstFrameTimeoutNanos;
         if (nowNanos - windowNanos < timeoutNanos) {
             return null;
         }
@@ -122,6 +122,6 @@ final class ConnectionTimeouts {
             windowBytes = 0;
             return null;
         }
-        return anyMessage ? CloseReason.STALLED_FRAME : CloseReason.FIRST_FRAME_TIMEOUT;
+        return hasReceivedMessage ? CloseReason.STALLED_FRAME : CloseReason.FIRST_FRAME_TIMEOUT;
     }
 }

@@ -43,11 +43,12 @@ final class ServiceFilter implements AutoCloseable {
     /** Receives a result of the watch of the name. */
     void listed(TagPeers peers, boolean complete) {
         List<Instance> found = RegistryFeed.instancesOf(peers);
-        boolean allAreOwn = InstanceChanges.between(previous, found)
+        boolean addedOnlyOwnInstances = InstanceChanges.between(previous, found)
                 .filter(changes -> changes.added().stream().allMatch(this::isOwn))
                 .isPresent();
-        List<Instance> own =
-                allAreOwn ? found : found.stream().filter(this::isOwn).toList();
+        List<Instance> own = addedOnlyOwnInstances
+                ? found
+                : found.stream().filter(this::isOwn).toList();
         previous = own;
         if (own.size() < found.size()
                 && Availability.ofBest(found.stream()).isBetterThan(Availability.ofBest(own.stream()))) {

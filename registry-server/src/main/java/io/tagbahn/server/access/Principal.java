@@ -196,7 +196,7 @@ public final class Principal {
     }
 
     /** Returns whether any rule covers this namespace. */
-    public boolean hasRuleHere() {
+    public boolean hasRuleForNamespace() {
         return !covering.isEmpty();
     }
 

@@ -53,8 +53,8 @@ public record OperatorOverride(
 
     /** Returns the service of the part that was set last, or an empty string if no part records one. */
     public String latestService() {
-        boolean isOfWeight = service.isEmpty() || (!weight.service().isEmpty() && weight.version() > version);
-        return isOfWeight ? weight.service() : service;
+        boolean usesWeightService = service.isEmpty() || (!weight.service().isEmpty() && weight.version() > version);
+        return usesWeightService ? weight.service() : service;
     }
 
     /** Returns true if the status or the weight is overridden. */

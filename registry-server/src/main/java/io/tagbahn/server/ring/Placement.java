@@ -103,20 +103,20 @@ public final class Placement {
     }
 
     /** Returns whether every member owns every key, as in small clusters. */
-    public boolean isAllOwnAll() {
+    public boolean isFullyReplicated() {
         return replicas >= ring.size();
     }
 
     /** Returns whether a member owns here every key that it owns in the other placement. */
     public boolean includesShare(String id, Placement other) {
         return ring.contains(id)
-                && (replicas >= other.replicas || isAllOwnAll())
+                && (replicas >= other.replicas || isFullyReplicated())
                 && other.ring.members().containsAll(ring.members());
     }
 
     /** Returns whether a member is among the owners of a key. */
     public boolean owns(String id, CharSequence key) {
-        if (isAllOwnAll()) {
+        if (isFullyReplicated()) {
             return ring.contains(id);
         }
         return !ring.isEmpty() && ownersAt(ring.firstPoint(Ring.hash(key))).contains(id);
@@ -129,8 +129,8 @@ public final class Placement {
         int points = ring.pointCount();
         int zonesLeft = ring.zones();
         // Without zones, skip the first pass.
-        boolean anyZone = zonesLeft == 0;
-        for (int pass = anyZone ? 1 : 0; pass < 2 && count < chosen.length; pass++) {
+        boolean hasZones = zonesLeft > 0;
+        for (int pass = hasZones ? 0 : 1; pass < 2 && count < chosen.length; pass++) {
             for (int i = 0; i < points && count < chosen.length; i++) {
                 int place = ring.holder(first + i < points ? first + i : first + i - points);
                 if (contains(chosen, count, place)) {
@@ -173,7 +173,7 @@ public final class Placement {
 
     /** Returns whether every key has an owner among these members. */
     public boolean coversAll(Set<String> usable) {
-        if (isAllOwnAll()) {
+        if (isFullyReplicated()) {
             return ring.isEmpty() || usable.stream().anyMatch(ring::contains);
         }
         for (int point = 0; point < ring.pointCount(); point++) {
@@ -201,7 +201,7 @@ public final class Placement {
         for (int i = 0; i < owned.length; i++) {
             owned[i] = new BitSet(points);
         }
-        if (isAllOwnAll()) {
+        if (isFullyReplicated()) {
             Arrays.stream(owned).forEach(all -> all.set(0, points));
         } else {
             for (int point = 0; point < points; point++) {

@@ -19,7 +19,7 @@
  *       registry what the client asks and selects.
  * </ol>
  *
- * <p>The tags of one registration have different homes, so they arrive separately and in any order. A host that has left its
+ * <p>The tags of one registration have different owners, so they arrive separately and in any order. A host that has left its
  * last matching tag may therefore be moving to another one. It stays selected until its entry in {@code HostRecords}, which
  * has all of its tags, shows that it no longer matches. If callers would keep it even then, as they do their last
  * host, {@code RetainedHosts} tells them to drop it.

@@ -146,7 +146,7 @@ final class LeaseRecovery {
     }
 
     /** Returns true during a recovery for which the checkpoint was damaged or too old. */
-    boolean isRecoveringFromNothing() {
+    boolean isRecoveringWithoutCheckpoint() {
         return checkpointLost && isIncomplete();
     }
 

@@ -317,7 +317,7 @@ public final class Ownership {
     /** Returns true if this node may lack most services, rather than only the latest registrations. */
     public boolean mayLackServices() {
         return isStale()
-                || recovery.isRecoveringFromNothing()
+                || recovery.isRecoveringWithoutCheckpoint()
                 || (isRecovering() && quorum().absent().size() >= ClusterView.HOMES);
     }
 

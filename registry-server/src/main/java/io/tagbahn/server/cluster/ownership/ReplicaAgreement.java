@@ -61,7 +61,7 @@ final class ReplicaAgreement {
             return allPrepared ? own.towards(own.to()) : prepared;
         }
         boolean begins = own.to() != config.replicas()
-                && others(members).filter(this::hasSay).allMatch(follows(own).and(this::asksForTheSame));
+                && others(members).filter(this::hasSay).allMatch(follows(own).and(this::requestsSameReplicas));
         return begins ? own.towards(config.replicas()) : own;
     }
 
@@ -81,7 +81,7 @@ final class ReplicaAgreement {
                 || (member.isServing() && member.settings().plan().equals(Optional.of(plan)));
     }
 
-    private boolean asksForTheSame(ClusterMember member) {
+    private boolean requestsSameReplicas(ClusterMember member) {
         return member.settings().plan().isPresent()
                 && member.settings().replicas().equals(OptionalInt.of(config.replicas()));
     }

@@ -473,7 +473,7 @@ public final class ClusterView {
     /** Groups entries by the nodes that receive their writes, preserving their order. */
     public Map<String, List<String>> byWriteOwner(List<String> entries) {
         Map<String, List<String>> owned = new LinkedHashMap<>();
-        if (!entries.isEmpty() && isStable() && pending.isAllOwnAll()) {
+        if (!entries.isEmpty() && isStable() && pending.isFullyReplicated()) {
             pending.ring().ids().forEach(owner -> owned.put(owner, entries));
             return owned;
         }
@@ -488,8 +488,8 @@ public final class ClusterView {
     /** Returns true if this node receives the writes for every entry. */
     public boolean ownsAllForWrites() {
         return writeOwners.stream()
-                .anyMatch(
-                        placement -> placement.isAllOwnAll() && placement.ring().contains(self));
+                .anyMatch(placement ->
+                        placement.isFullyReplicated() && placement.ring().contains(self));
     }
 
     /** Returns the nodes that receive writes for a record, first home first. */

@@ -22,11 +22,11 @@ public final class PercentEncoding {
      * Decodes a path segment or query component.
      *
      * @param field the name to report in an error
-     * @param plusIsBlank true if a plus sign means a space, as in query strings
+     * @param plusMeansSpace true if a plus sign means a space, as in query strings
      * @throws InvalidArgument if the text is malformed
      */
-    static String decoded(String field, String text, boolean plusIsBlank) {
-        if (isPlain(text) && (!plusIsBlank || text.indexOf('+') < 0)) {
+    static String decoded(String field, String text, boolean plusMeansSpace) {
+        if (isPlain(text) && (!plusMeansSpace || text.indexOf('+') < 0)) {
             return text;
         }
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length());
@@ -40,7 +40,7 @@ public final class PercentEncoding {
                 }
                 bytes.write(high << 4 | low);
                 i += 2;
-            } else if (c == '+' && plusIsBlank) {
+            } else if (c == '+' && plusMeansSpace) {
                 bytes.write(' ');
             } else {
                 // Netty's decoder maps each byte to one character.

@@ -379,7 +379,7 @@ public final class RequestGuard {
             Principal caller = permission.check(authenticated, closureFor(authenticated));
             // A caller learns nothing about the namespaces that it may not use, not even from a request about the
             // cluster.
-            if (caller.hasRuleHere()) {
+            if (caller.hasRuleForNamespace()) {
                 namespaces.checkExists(
                         caller.namespace(), namespace -> caller.in(namespace).has(Scope.READ));
             }

@@ -155,7 +155,7 @@ public final class RegistryService {
             Optional<TagWarning> unexpanded = RegistrationWarnings.ofTag(tag);
             if (unexpanded.isPresent()) {
                 tagWarnings = List.of(unexpanded.get());
-            } else if (closure.hasAnythingToSay() && checked++ < TAGS_CHECKED_MAX) {
+            } else if (closure.hasOntologies() && checked++ < TAGS_CHECKED_MAX) {
                 tagWarnings = new ArrayList<>(tagWarnings);
                 tagWarnings.addAll(
                         likelyMistakes.ofConceptLike(tag).map(List::of).orElseGet(() -> closure.warnings(tag)));
