@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Tag;
@@ -47,20 +48,21 @@ public final class Description {
 
     private static final Logger log = LoggerFactory.getLogger(Description.class);
 
-    private static final OntologyLimits LIMITS =
-            new OntologyLimits(BYTES_MAX, STATEMENTS_MAX, OntologyLimits.DEFAULT.nestingMax());
-
     private final Iri provider;
     private final List<Tag> tags;
     private final List<String> warnings;
 
-    private Description(String name, DescriptionEncoder.Encoded encoded, List<String> parserWarnings) {
+    private Description(DescriptionEncoder.Encoded encoded, List<String> parserWarnings) {
         this.provider = encoded.provider();
         this.tags = encoded.tags();
         this.warnings = Stream.concat(
                         parserWarnings.stream().map(DescriptionEncoder::withoutBase), encoded.warnings().stream())
                 .toList();
+    }
+
+    private Description logWarnings(String name) {
         warnings.forEach(warning -> log.warn("{}: {}", name, warning));
+        return this;
     }
 
     /**
@@ -118,7 +120,10 @@ public final class Description {
             if (triples.limit(STATEMENTS_MAX + 1L).count() > STATEMENTS_MAX) {
                 throw new InvalidArgument("model", "more than " + STATEMENTS_MAX + " triples");
             }
-            return new Description("model", DescriptionEncoder.encode(graph, provider), VocabularyLint.of(graph));
+            return new Description(
+                            DescriptionEncoder.encode(graph, provider, MemoryBudget.UNLIMITED::charge),
+                            VocabularyLint.of(graph))
+                    .logWarnings("model");
         } catch (InvalidArgument e) {
             throw e.at("model");
         }
@@ -133,25 +138,48 @@ public final class Description {
     }
 
     private static Description parse(String name, byte[] document, Optional<String> provider) {
-        OntologyReader reader = new OntologyReader(LIMITS).withIri(DescriptionEncoder.BASE);
         try {
-            Ontology parsed = reader.expecting(SourceFormat.ofFileName(name).orElse(SourceFormat.TURTLE))
-                    .read(document)
-                    .ontology();
+            return convert(document, SourceFormat.ofFileName(name), provider, BYTES_MAX, MemoryBudget.UNLIMITED)
+                    .logWarnings(name);
+        } catch (InvalidArgument e) {
+            throw e.at(name);
+        }
+    }
+
+    /**
+     * Reads a document on behalf of another process, within a budget and without logging its warnings.
+     *
+     * @param expected the syntax to try if the content shows none
+     * @throws InvalidArgument with field {@code document}
+     * @hidden
+     */
+    @Internal
+    public static Description convert(
+            byte[] document,
+            Optional<SourceFormat> expected,
+            Optional<String> provider,
+            int bytesMax,
+            MemoryBudget memory) {
+        OntologyReader reader = new OntologyReader(
+                        new OntologyLimits(bytesMax, STATEMENTS_MAX, OntologyLimits.DEFAULT.nestingMax()))
+                .withIri(DescriptionEncoder.BASE)
+                .expecting(expected.orElse(SourceFormat.TURTLE));
+        try {
+            Ontology parsed = reader.read(document, memory).ontology();
             for (String warning : parsed.warnings()) {
                 // An ontology can do without such a triple, but a rule may depend on any fact.
                 if (warning.startsWith(RdfDocument.IGNORED_TRIPLE)) {
                     throw new InvalidArgument(
-                            name,
+                            "document",
                             warning.substring(RdfDocument.IGNORED_TRIPLE.length())
                                     .replaceFirst("(.*) \\((line [^()]*)\\)$", "$2: $1"));
                 }
             }
             Optional<Node> named = provider.map(
                     text -> Vocabulary.node(expand(text.strip(), parsed.notes().prefixes())));
-            return new Description(name, DescriptionEncoder.encode(parsed.graph(), named), parsed.warnings());
+            return new Description(DescriptionEncoder.encode(parsed.graph(), named, memory::charge), parsed.warnings());
         } catch (InvalidArgument e) {
-            throw new InvalidArgument(name, DescriptionEncoder.withoutBase(e.reason()));
+            throw new InvalidArgument("document", DescriptionEncoder.withoutBase(e.reason()));
         }
     }
 

@@ -26,6 +26,9 @@ import java.util.stream.Stream;
  * <p>Colour refinement tells most nodes apart by their surroundings. The remaining nodes fall into connected components, which are
  * ordered separately, so that repeated subtrees are cheap. Only within a symmetric component is each candidate tried as
  * the first node, and the smallest spelling kept.
+ *
+ * <p>This is not the W3C's RDFC-1.0, which tries every permutation of a node's neighbours that look alike, so that a part with a
+ * dozen equal subtrees can exhaust any limit. The order is also part of the tags, which are stored, so it must never change.
  */
 final class BlankNodeOrder {
 

@@ -20,8 +20,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 
@@ -38,13 +40,18 @@ public final class DescriptionEncoder {
 
     private static final int CANDIDATES_SHOWN_MAX = 10;
 
+    /** A spelling is held up to three times, with up to two bytes for each character. */
+    private static final long BYTES_PER_CHAR = 6;
+
     /** @param provider its generated IRI */
     public record Encoded(Iri provider, List<Tag> tags, List<String> warnings) {}
 
     private final Set<Statement> facts = new HashSet<>();
     private final Set<Statement> axioms = new HashSet<>();
+    private final LongConsumer memory;
 
-    private DescriptionEncoder(Graph graph) {
+    private DescriptionEncoder(Graph graph, LongConsumer memory) {
+        this.memory = memory;
         graph.find().mapWith(SourceTerms::statement).forEach(statement -> {
             boolean hasClassExpression = Facts.isType(statement.predicate()) && SourceTerms.isBlank(statement.object());
             (Facts.isFact(statement, SourceTerms::isLocal) && !hasClassExpression ? facts : axioms).add(statement);
@@ -54,10 +61,11 @@ public final class DescriptionEncoder {
 
     /**
      * @param named the provider, if the user has named it
+     * @param memory is charged the bytes that the tags take, and may throw to stop the work
      * @throws InvalidArgument if there is no single provider with a type, or a statement does not fit in a tag
      */
-    public static Encoded encode(Graph graph, Optional<Node> named) {
-        DescriptionEncoder encoder = new DescriptionEncoder(graph);
+    public static Encoded encode(Graph graph, Optional<Node> named, LongConsumer memory) {
+        DescriptionEncoder encoder = new DescriptionEncoder(graph, memory);
         return encoder.encodeFor(named.map(SourceTerms::resource).orElseGet(encoder::findProvider));
     }
 
@@ -156,41 +164,60 @@ public final class DescriptionEncoder {
 
     private Encoded encodeFor(Iri provider) {
         requireType(provider);
-        // A blank provider is told from the other blank nodes by its types, which alone keep rdf:type.
-        Set<Statement> statements = facts.stream()
+        Set<Statement> statements = hideOtherTypes(provider);
+        Map<Iri, String> nodes = nameNodes(statements, provider);
+        Iri generated = generateIri(provider, statements, nodes);
+        return new Encoded(generated, tags(provider, generated, statements, nodes), warnings(provider));
+    }
+
+    /** Only the provider's types keep {@code rdf:type}. That also tells a blank provider from the other blank nodes. */
+    private Set<Statement> hideOtherTypes(Iri provider) {
+        return facts.stream()
                 .map(fact -> Facts.isType(fact.predicate()) && !(fact.subject().equals(provider) && namesConcept(fact))
                         ? new Statement(fact.subject(), Facts.TYPE, fact.object())
                         : fact)
                 .collect(Collectors.toSet());
+    }
+
+    /** Returns the suffix that the provider and each blank node add to the generated IRI. */
+    private static Map<Iri, String> nameNodes(Set<Statement> statements, Iri provider) {
         Map<Iri, String> nodes = new HashMap<>();
         for (Iri blank : BlankNodeOrder.of(statements, SourceTerms::isBlank)) {
             nodes.put(blank, OwnedIri.blankNode(nodes.size()));
         }
         nodes.put(provider, "");
+        return nodes;
+    }
+
+    /** Joins the provider's name, a digest of all statements, and the number of owned tags. */
+    private Iri generateIri(Iri provider, Set<Statement> statements, Map<Iri, String> nodes) {
         boolean isNamed = !SourceTerms.isLocal(provider);
         String original = isNamed
                 ? provider.value()
                 : OwnedIri.unnamed(SourceTerms.isBlank(provider) ? "" : SourceTerms.relative(provider.value()));
-        String content = statements.stream()
-                .map(statement -> rename(statement, BASE.value(), nodes).spelling())
-                .sorted()
-                .collect(Collectors.joining("\n"));
-        List<Statement> shared = facts.stream()
-                .filter(fact -> !fact.subject().equals(provider) && !SourceTerms.isLocal(fact.subject()))
-                .toList();
+        String digest = digest(statements.stream().map(statement -> spell(rename(statement, BASE.value(), nodes))));
         long owned = statements.stream()
-                .map(Statement::subject)
-                .filter(subject -> subject.equals(provider) || SourceTerms.isLocal(subject))
+                .filter(statement -> isOwned(statement, provider))
                 .count();
-        Iri generated =
-                new Iri(OwnedIri.ofProvider(original, BlankNodeOrder.digest(content), (int) owned + (isNamed ? 1 : 0)));
+        return new Iri(OwnedIri.ofProvider(original, digest, (int) owned + (isNamed ? 1 : 0)));
+    }
 
+    /** @param spellings of the statements, with {@link #BASE} in place of the generated IRI */
+    static String digest(Stream<String> spellings) {
+        return BlankNodeOrder.digest(spellings.sorted().collect(Collectors.joining("\n")));
+    }
+
+    private static boolean isOwned(Statement statement, Iri provider) {
+        return statement.subject().equals(provider) || SourceTerms.isLocal(statement.subject());
+    }
+
+    private List<Tag> tags(Iri provider, Iri generated, Set<Statement> statements, Map<Iri, String> nodes) {
         Map<String, Tag> tags = new TreeMap<>(Tag.SPELLING_ORDER);
         statements.forEach(statement -> add(rename(statement, generated.value(), nodes), tags));
-        if (isNamed) {
+        if (!SourceTerms.isLocal(provider)) {
             add(new Statement(generated, Facts.SPECIALIZATION_OF, provider), tags);
         }
-        return new Encoded(generated, List.copyOf(tags.values()), warnings(shared));
+        return List.copyOf(tags.values());
     }
 
     private static Statement rename(Statement statement, String description, Map<Iri, String> nodes) {
@@ -208,8 +235,14 @@ public final class DescriptionEncoder {
         return new Statement(rename.apply(statement.subject()), rename.apply(statement.predicate()), object);
     }
 
-    private static void add(Statement tag, Map<String, Tag> tags) {
-        String spelling = tag.spelling();
+    private String spell(Statement statement) {
+        String spelling = statement.spelling();
+        memory.accept(BYTES_PER_CHAR * spelling.length());
+        return spelling;
+    }
+
+    private void add(Statement tag, Map<String, Tag> tags) {
+        String spelling = spell(tag);
         try {
             tags.put(spelling, Tag.parse(spelling));
         } catch (InvalidArgument e) {
@@ -220,7 +253,9 @@ public final class DescriptionEncoder {
         }
     }
 
-    private List<String> warnings(List<Statement> shared) {
+    private List<String> warnings(Iri provider) {
+        List<Statement> shared =
+                facts.stream().filter(fact -> !isOwned(fact, provider)).toList();
         List<String> warnings = new ArrayList<>();
         if (!shared.isEmpty()) {
             warnings.add(
