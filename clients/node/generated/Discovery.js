@@ -264,6 +264,594 @@ const Discovery_advertise_result = class {
   }
 
 };
+const Discovery_serviceNames_args = class {
+  constructor(args) {
+    this.query = null;
+    if (args) {
+      if (args.query !== undefined && args.query !== null) {
+        this.query = new ttypes.ServiceNamesQuery(args.query);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field query is unset!');
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.query = new ttypes.ServiceNamesQuery();
+          this.query[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 0:
+          input.skip(ftype);
+          break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('Discovery_serviceNames_args');
+    if (this.query !== null && this.query !== undefined) {
+      output.writeFieldBegin('query', Thrift.Type.STRUCT, 1);
+      this.query[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const Discovery_serviceNames_result = class {
+  constructor(args) {
+    this.success = null;
+    this.invalidArgument = null;
+    this.notReady = null;
+    this.overloaded = null;
+    this.unauthorized = null;
+    if (args instanceof ttypes.InvalidArgument) {
+        this.invalidArgument = args;
+        return;
+    }
+    if (args instanceof ttypes.NotReady) {
+        this.notReady = args;
+        return;
+    }
+    if (args instanceof ttypes.Overloaded) {
+        this.overloaded = args;
+        return;
+    }
+    if (args instanceof ttypes.Unauthorized) {
+        this.unauthorized = args;
+        return;
+    }
+    if (args) {
+      if (args.success !== undefined && args.success !== null) {
+        this.success = new ttypes.ServiceNamesResult(args.success);
+      }
+      if (args.invalidArgument !== undefined && args.invalidArgument !== null) {
+        this.invalidArgument = args.invalidArgument;
+      }
+      if (args.notReady !== undefined && args.notReady !== null) {
+        this.notReady = args.notReady;
+      }
+      if (args.overloaded !== undefined && args.overloaded !== null) {
+        this.overloaded = args.overloaded;
+      }
+      if (args.unauthorized !== undefined && args.unauthorized !== null) {
+        this.unauthorized = args.unauthorized;
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 0:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.success = new ttypes.ServiceNamesResult();
+          this.success[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.invalidArgument = new ttypes.InvalidArgument();
+          this.invalidArgument[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.notReady = new ttypes.NotReady();
+          this.notReady[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 4:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.overloaded = new ttypes.Overloaded();
+          this.overloaded[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 5:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.unauthorized = new ttypes.Unauthorized();
+          this.unauthorized[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('Discovery_serviceNames_result');
+    if (this.success !== null && this.success !== undefined) {
+      output.writeFieldBegin('success', Thrift.Type.STRUCT, 0);
+      this.success[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.invalidArgument !== null && this.invalidArgument !== undefined) {
+      output.writeFieldBegin('invalidArgument', Thrift.Type.STRUCT, 2);
+      this.invalidArgument[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.notReady !== null && this.notReady !== undefined) {
+      output.writeFieldBegin('notReady', Thrift.Type.STRUCT, 3);
+      this.notReady[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.overloaded !== null && this.overloaded !== undefined) {
+      output.writeFieldBegin('overloaded', Thrift.Type.STRUCT, 4);
+      this.overloaded[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.unauthorized !== null && this.unauthorized !== undefined) {
+      output.writeFieldBegin('unauthorized', Thrift.Type.STRUCT, 5);
+      this.unauthorized[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const Discovery_tagDiscover_args = class {
+  constructor(args) {
+    this.query = null;
+    if (args) {
+      if (args.query !== undefined && args.query !== null) {
+        this.query = new ttypes.TagDiscoveryQuery(args.query);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field query is unset!');
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.query = new ttypes.TagDiscoveryQuery();
+          this.query[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 0:
+          input.skip(ftype);
+          break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('Discovery_tagDiscover_args');
+    if (this.query !== null && this.query !== undefined) {
+      output.writeFieldBegin('query', Thrift.Type.STRUCT, 1);
+      this.query[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const Discovery_tagDiscover_result = class {
+  constructor(args) {
+    this.success = null;
+    this.noPeersAvailable = null;
+    this.invalidArgument = null;
+    this.notReady = null;
+    this.overloaded = null;
+    this.unauthorized = null;
+    if (args instanceof ttypes.NoPeersAvailable) {
+        this.noPeersAvailable = args;
+        return;
+    }
+    if (args instanceof ttypes.InvalidArgument) {
+        this.invalidArgument = args;
+        return;
+    }
+    if (args instanceof ttypes.NotReady) {
+        this.notReady = args;
+        return;
+    }
+    if (args instanceof ttypes.Overloaded) {
+        this.overloaded = args;
+        return;
+    }
+    if (args instanceof ttypes.Unauthorized) {
+        this.unauthorized = args;
+        return;
+    }
+    if (args) {
+      if (args.success !== undefined && args.success !== null) {
+        this.success = new ttypes.TagDiscoveryResult(args.success);
+      }
+      if (args.noPeersAvailable !== undefined && args.noPeersAvailable !== null) {
+        this.noPeersAvailable = args.noPeersAvailable;
+      }
+      if (args.invalidArgument !== undefined && args.invalidArgument !== null) {
+        this.invalidArgument = args.invalidArgument;
+      }
+      if (args.notReady !== undefined && args.notReady !== null) {
+        this.notReady = args.notReady;
+      }
+      if (args.overloaded !== undefined && args.overloaded !== null) {
+        this.overloaded = args.overloaded;
+      }
+      if (args.unauthorized !== undefined && args.unauthorized !== null) {
+        this.unauthorized = args.unauthorized;
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 0:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.success = new ttypes.TagDiscoveryResult();
+          this.success[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 1:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.noPeersAvailable = new ttypes.NoPeersAvailable();
+          this.noPeersAvailable[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.invalidArgument = new ttypes.InvalidArgument();
+          this.invalidArgument[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.notReady = new ttypes.NotReady();
+          this.notReady[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 4:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.overloaded = new ttypes.Overloaded();
+          this.overloaded[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 5:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.unauthorized = new ttypes.Unauthorized();
+          this.unauthorized[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('Discovery_tagDiscover_result');
+    if (this.success !== null && this.success !== undefined) {
+      output.writeFieldBegin('success', Thrift.Type.STRUCT, 0);
+      this.success[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.noPeersAvailable !== null && this.noPeersAvailable !== undefined) {
+      output.writeFieldBegin('noPeersAvailable', Thrift.Type.STRUCT, 1);
+      this.noPeersAvailable[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.invalidArgument !== null && this.invalidArgument !== undefined) {
+      output.writeFieldBegin('invalidArgument', Thrift.Type.STRUCT, 2);
+      this.invalidArgument[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.notReady !== null && this.notReady !== undefined) {
+      output.writeFieldBegin('notReady', Thrift.Type.STRUCT, 3);
+      this.notReady[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.overloaded !== null && this.overloaded !== undefined) {
+      output.writeFieldBegin('overloaded', Thrift.Type.STRUCT, 4);
+      this.overloaded[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.unauthorized !== null && this.unauthorized !== undefined) {
+      output.writeFieldBegin('unauthorized', Thrift.Type.STRUCT, 5);
+      this.unauthorized[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const Discovery_toTags_args = class {
+  constructor(args) {
+    this.query = null;
+    if (args) {
+      if (args.query !== undefined && args.query !== null) {
+        this.query = new ttypes.ToTagsQuery(args.query);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field query is unset!');
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.query = new ttypes.ToTagsQuery();
+          this.query[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 0:
+          input.skip(ftype);
+          break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('Discovery_toTags_args');
+    if (this.query !== null && this.query !== undefined) {
+      output.writeFieldBegin('query', Thrift.Type.STRUCT, 1);
+      this.query[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const Discovery_toTags_result = class {
+  constructor(args) {
+    this.success = null;
+    this.invalidArgument = null;
+    this.notReady = null;
+    this.overloaded = null;
+    this.unauthorized = null;
+    if (args instanceof ttypes.InvalidArgument) {
+        this.invalidArgument = args;
+        return;
+    }
+    if (args instanceof ttypes.NotReady) {
+        this.notReady = args;
+        return;
+    }
+    if (args instanceof ttypes.Overloaded) {
+        this.overloaded = args;
+        return;
+    }
+    if (args instanceof ttypes.Unauthorized) {
+        this.unauthorized = args;
+        return;
+    }
+    if (args) {
+      if (args.success !== undefined && args.success !== null) {
+        this.success = new ttypes.ToTagsResult(args.success);
+      }
+      if (args.invalidArgument !== undefined && args.invalidArgument !== null) {
+        this.invalidArgument = args.invalidArgument;
+      }
+      if (args.notReady !== undefined && args.notReady !== null) {
+        this.notReady = args.notReady;
+      }
+      if (args.overloaded !== undefined && args.overloaded !== null) {
+        this.overloaded = args.overloaded;
+      }
+      if (args.unauthorized !== undefined && args.unauthorized !== null) {
+        this.unauthorized = args.unauthorized;
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 0:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.success = new ttypes.ToTagsResult();
+          this.success[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.invalidArgument = new ttypes.InvalidArgument();
+          this.invalidArgument[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.notReady = new ttypes.NotReady();
+          this.notReady[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 4:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.overloaded = new ttypes.Overloaded();
+          this.overloaded[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 5:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.unauthorized = new ttypes.Unauthorized();
+          this.unauthorized[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('Discovery_toTags_result');
+    if (this.success !== null && this.success !== undefined) {
+      output.writeFieldBegin('success', Thrift.Type.STRUCT, 0);
+      this.success[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.invalidArgument !== null && this.invalidArgument !== undefined) {
+      output.writeFieldBegin('invalidArgument', Thrift.Type.STRUCT, 2);
+      this.invalidArgument[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.notReady !== null && this.notReady !== undefined) {
+      output.writeFieldBegin('notReady', Thrift.Type.STRUCT, 3);
+      this.notReady[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.overloaded !== null && this.overloaded !== undefined) {
+      output.writeFieldBegin('overloaded', Thrift.Type.STRUCT, 4);
+      this.overloaded[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.unauthorized !== null && this.unauthorized !== undefined) {
+      output.writeFieldBegin('unauthorized', Thrift.Type.STRUCT, 5);
+      this.unauthorized[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
 const Discovery_heartbeat_args = class {
   constructor(args) {
     this.query = null;
@@ -1452,405 +2040,6 @@ const Discovery_discover_result = class {
   }
 
 };
-const Discovery_tagDiscover_args = class {
-  constructor(args) {
-    this.query = null;
-    if (args) {
-      if (args.query !== undefined && args.query !== null) {
-        this.query = new ttypes.TagDiscoveryQuery(args.query);
-      } else {
-        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field query is unset!');
-      }
-    }
-  }
-
-  [Symbol.for("read")] (input) {
-    input.readStructBegin();
-    while (true) {
-      const ret = input.readFieldBegin();
-      const ftype = ret.ftype;
-      const fid = ret.fid;
-      if (ftype == Thrift.Type.STOP) {
-        break;
-      }
-      switch (fid) {
-        case 1:
-        if (ftype == Thrift.Type.STRUCT) {
-          this.query = new ttypes.TagDiscoveryQuery();
-          this.query[Symbol.for("read")](input);
-        } else {
-          input.skip(ftype);
-        }
-        break;
-        case 0:
-          input.skip(ftype);
-          break;
-        default:
-          input.skip(ftype);
-      }
-      input.readFieldEnd();
-    }
-    input.readStructEnd();
-    return;
-  }
-
-  [Symbol.for("write")] (output) {
-    output.writeStructBegin('Discovery_tagDiscover_args');
-    if (this.query !== null && this.query !== undefined) {
-      output.writeFieldBegin('query', Thrift.Type.STRUCT, 1);
-      this.query[Symbol.for("write")](output);
-      output.writeFieldEnd();
-    }
-    output.writeFieldStop();
-    output.writeStructEnd();
-    return;
-  }
-
-};
-const Discovery_tagDiscover_result = class {
-  constructor(args) {
-    this.success = null;
-    this.noPeersAvailable = null;
-    this.invalidArgument = null;
-    this.notReady = null;
-    this.overloaded = null;
-    this.unauthorized = null;
-    if (args instanceof ttypes.NoPeersAvailable) {
-        this.noPeersAvailable = args;
-        return;
-    }
-    if (args instanceof ttypes.InvalidArgument) {
-        this.invalidArgument = args;
-        return;
-    }
-    if (args instanceof ttypes.NotReady) {
-        this.notReady = args;
-        return;
-    }
-    if (args instanceof ttypes.Overloaded) {
-        this.overloaded = args;
-        return;
-    }
-    if (args instanceof ttypes.Unauthorized) {
-        this.unauthorized = args;
-        return;
-    }
-    if (args) {
-      if (args.success !== undefined && args.success !== null) {
-        this.success = new ttypes.TagDiscoveryResult(args.success);
-      }
-      if (args.noPeersAvailable !== undefined && args.noPeersAvailable !== null) {
-        this.noPeersAvailable = args.noPeersAvailable;
-      }
-      if (args.invalidArgument !== undefined && args.invalidArgument !== null) {
-        this.invalidArgument = args.invalidArgument;
-      }
-      if (args.notReady !== undefined && args.notReady !== null) {
-        this.notReady = args.notReady;
-      }
-      if (args.overloaded !== undefined && args.overloaded !== null) {
-        this.overloaded = args.overloaded;
-      }
-      if (args.unauthorized !== undefined && args.unauthorized !== null) {
-        this.unauthorized = args.unauthorized;
-      }
-    }
-  }
-
-  [Symbol.for("read")] (input) {
-    input.readStructBegin();
-    while (true) {
-      const ret = input.readFieldBegin();
-      const ftype = ret.ftype;
-      const fid = ret.fid;
-      if (ftype == Thrift.Type.STOP) {
-        break;
-      }
-      switch (fid) {
-        case 0:
-        if (ftype == Thrift.Type.STRUCT) {
-          this.success = new ttypes.TagDiscoveryResult();
-          this.success[Symbol.for("read")](input);
-        } else {
-          input.skip(ftype);
-        }
-        break;
-        case 1:
-        if (ftype == Thrift.Type.STRUCT) {
-          this.noPeersAvailable = new ttypes.NoPeersAvailable();
-          this.noPeersAvailable[Symbol.for("read")](input);
-        } else {
-          input.skip(ftype);
-        }
-        break;
-        case 2:
-        if (ftype == Thrift.Type.STRUCT) {
-          this.invalidArgument = new ttypes.InvalidArgument();
-          this.invalidArgument[Symbol.for("read")](input);
-        } else {
-          input.skip(ftype);
-        }
-        break;
-        case 3:
-        if (ftype == Thrift.Type.STRUCT) {
-          this.notReady = new ttypes.NotReady();
-          this.notReady[Symbol.for("read")](input);
-        } else {
-          input.skip(ftype);
-        }
-        break;
-        case 4:
-        if (ftype == Thrift.Type.STRUCT) {
-          this.overloaded = new ttypes.Overloaded();
-          this.overloaded[Symbol.for("read")](input);
-        } else {
-          input.skip(ftype);
-        }
-        break;
-        case 5:
-        if (ftype == Thrift.Type.STRUCT) {
-          this.unauthorized = new ttypes.Unauthorized();
-          this.unauthorized[Symbol.for("read")](input);
-        } else {
-          input.skip(ftype);
-        }
-        break;
-        default:
-          input.skip(ftype);
-      }
-      input.readFieldEnd();
-    }
-    input.readStructEnd();
-    return;
-  }
-
-  [Symbol.for("write")] (output) {
-    output.writeStructBegin('Discovery_tagDiscover_result');
-    if (this.success !== null && this.success !== undefined) {
-      output.writeFieldBegin('success', Thrift.Type.STRUCT, 0);
-      this.success[Symbol.for("write")](output);
-      output.writeFieldEnd();
-    }
-    if (this.noPeersAvailable !== null && this.noPeersAvailable !== undefined) {
-      output.writeFieldBegin('noPeersAvailable', Thrift.Type.STRUCT, 1);
-      this.noPeersAvailable[Symbol.for("write")](output);
-      output.writeFieldEnd();
-    }
-    if (this.invalidArgument !== null && this.invalidArgument !== undefined) {
-      output.writeFieldBegin('invalidArgument', Thrift.Type.STRUCT, 2);
-      this.invalidArgument[Symbol.for("write")](output);
-      output.writeFieldEnd();
-    }
-    if (this.notReady !== null && this.notReady !== undefined) {
-      output.writeFieldBegin('notReady', Thrift.Type.STRUCT, 3);
-      this.notReady[Symbol.for("write")](output);
-      output.writeFieldEnd();
-    }
-    if (this.overloaded !== null && this.overloaded !== undefined) {
-      output.writeFieldBegin('overloaded', Thrift.Type.STRUCT, 4);
-      this.overloaded[Symbol.for("write")](output);
-      output.writeFieldEnd();
-    }
-    if (this.unauthorized !== null && this.unauthorized !== undefined) {
-      output.writeFieldBegin('unauthorized', Thrift.Type.STRUCT, 5);
-      this.unauthorized[Symbol.for("write")](output);
-      output.writeFieldEnd();
-    }
-    output.writeFieldStop();
-    output.writeStructEnd();
-    return;
-  }
-
-};
-const Discovery_serviceNames_args = class {
-  constructor(args) {
-    this.query = null;
-    if (args) {
-      if (args.query !== undefined && args.query !== null) {
-        this.query = new ttypes.ServiceNamesQuery(args.query);
-      } else {
-        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field query is unset!');
-      }
-    }
-  }
-
-  [Symbol.for("read")] (input) {
-    input.readStructBegin();
-    while (true) {
-      const ret = input.readFieldBegin();
-      const ftype = ret.ftype;
-      const fid = ret.fid;
-      if (ftype == Thrift.Type.STOP) {
-        break;
-      }
-      switch (fid) {
-        case 1:
-        if (ftype == Thrift.Type.STRUCT) {
-          this.query = new ttypes.ServiceNamesQuery();
-          this.query[Symbol.for("read")](input);
-        } else {
-          input.skip(ftype);
-        }
-        break;
-        case 0:
-          input.skip(ftype);
-          break;
-        default:
-          input.skip(ftype);
-      }
-      input.readFieldEnd();
-    }
-    input.readStructEnd();
-    return;
-  }
-
-  [Symbol.for("write")] (output) {
-    output.writeStructBegin('Discovery_serviceNames_args');
-    if (this.query !== null && this.query !== undefined) {
-      output.writeFieldBegin('query', Thrift.Type.STRUCT, 1);
-      this.query[Symbol.for("write")](output);
-      output.writeFieldEnd();
-    }
-    output.writeFieldStop();
-    output.writeStructEnd();
-    return;
-  }
-
-};
-const Discovery_serviceNames_result = class {
-  constructor(args) {
-    this.success = null;
-    this.invalidArgument = null;
-    this.notReady = null;
-    this.overloaded = null;
-    this.unauthorized = null;
-    if (args instanceof ttypes.InvalidArgument) {
-        this.invalidArgument = args;
-        return;
-    }
-    if (args instanceof ttypes.NotReady) {
-        this.notReady = args;
-        return;
-    }
-    if (args instanceof ttypes.Overloaded) {
-        this.overloaded = args;
-        return;
-    }
-    if (args instanceof ttypes.Unauthorized) {
-        this.unauthorized = args;
-        return;
-    }
-    if (args) {
-      if (args.success !== undefined && args.success !== null) {
-        this.success = new ttypes.ServiceNamesResult(args.success);
-      }
-      if (args.invalidArgument !== undefined && args.invalidArgument !== null) {
-        this.invalidArgument = args.invalidArgument;
-      }
-      if (args.notReady !== undefined && args.notReady !== null) {
-        this.notReady = args.notReady;
-      }
-      if (args.overloaded !== undefined && args.overloaded !== null) {
-        this.overloaded = args.overloaded;
-      }
-      if (args.unauthorized !== undefined && args.unauthorized !== null) {
-        this.unauthorized = args.unauthorized;
-      }
-    }
-  }
-
-  [Symbol.for("read")] (input) {
-    input.readStructBegin();
-    while (true) {
-      const ret = input.readFieldBegin();
-      const ftype = ret.ftype;
-      const fid = ret.fid;
-      if (ftype == Thrift.Type.STOP) {
-        break;
-      }
-      switch (fid) {
-        case 0:
-        if (ftype == Thrift.Type.STRUCT) {
-          this.success = new ttypes.ServiceNamesResult();
-          this.success[Symbol.for("read")](input);
-        } else {
-          input.skip(ftype);
-        }
-        break;
-        case 2:
-        if (ftype == Thrift.Type.STRUCT) {
-          this.invalidArgument = new ttypes.InvalidArgument();
-          this.invalidArgument[Symbol.for("read")](input);
-        } else {
-          input.skip(ftype);
-        }
-        break;
-        case 3:
-        if (ftype == Thrift.Type.STRUCT) {
-          this.notReady = new ttypes.NotReady();
-          this.notReady[Symbol.for("read")](input);
-        } else {
-          input.skip(ftype);
-        }
-        break;
-        case 4:
-        if (ftype == Thrift.Type.STRUCT) {
-          this.overloaded = new ttypes.Overloaded();
-          this.overloaded[Symbol.for("read")](input);
-        } else {
-          input.skip(ftype);
-        }
-        break;
-        case 5:
-        if (ftype == Thrift.Type.STRUCT) {
-          this.unauthorized = new ttypes.Unauthorized();
-          this.unauthorized[Symbol.for("read")](input);
-        } else {
-          input.skip(ftype);
-        }
-        break;
-        default:
-          input.skip(ftype);
-      }
-      input.readFieldEnd();
-    }
-    input.readStructEnd();
-    return;
-  }
-
-  [Symbol.for("write")] (output) {
-    output.writeStructBegin('Discovery_serviceNames_result');
-    if (this.success !== null && this.success !== undefined) {
-      output.writeFieldBegin('success', Thrift.Type.STRUCT, 0);
-      this.success[Symbol.for("write")](output);
-      output.writeFieldEnd();
-    }
-    if (this.invalidArgument !== null && this.invalidArgument !== undefined) {
-      output.writeFieldBegin('invalidArgument', Thrift.Type.STRUCT, 2);
-      this.invalidArgument[Symbol.for("write")](output);
-      output.writeFieldEnd();
-    }
-    if (this.notReady !== null && this.notReady !== undefined) {
-      output.writeFieldBegin('notReady', Thrift.Type.STRUCT, 3);
-      this.notReady[Symbol.for("write")](output);
-      output.writeFieldEnd();
-    }
-    if (this.overloaded !== null && this.overloaded !== undefined) {
-      output.writeFieldBegin('overloaded', Thrift.Type.STRUCT, 4);
-      this.overloaded[Symbol.for("write")](output);
-      output.writeFieldEnd();
-    }
-    if (this.unauthorized !== null && this.unauthorized !== undefined) {
-      output.writeFieldBegin('unauthorized', Thrift.Type.STRUCT, 5);
-      this.unauthorized[Symbol.for("write")](output);
-      output.writeFieldEnd();
-    }
-    output.writeFieldStop();
-    output.writeStructEnd();
-    return;
-  }
-
-};
 const Discovery_listServices_args = class {
   constructor(args) {
     this.query = null;
@@ -2570,12 +2759,12 @@ const Discovery_findWithdrawn_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3436 = input.readListBegin();
-          const _size435 = _rtmp3436.size || 0;
-          for (let _i437 = 0; _i437 < _size435; ++_i437) {
-            let elem438 = null;
-            elem438 = input.readString();
-            this.success.push(elem438);
+          const _rtmp3446 = input.readListBegin();
+          const _size445 = _rtmp3446.size || 0;
+          for (let _i447 = 0; _i447 < _size445; ++_i447) {
+            let elem448 = null;
+            elem448 = input.readString();
+            this.success.push(elem448);
           }
           input.readListEnd();
         } else {
@@ -2628,10 +2817,10 @@ const Discovery_findWithdrawn_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter439 in this.success) {
-        if (this.success.hasOwnProperty(iter439)) {
-          iter439 = this.success[iter439];
-          output.writeString(iter439);
+      for (let iter449 in this.success) {
+        if (this.success.hasOwnProperty(iter449)) {
+          iter449 = this.success[iter449];
+          output.writeString(iter449);
         }
       }
       output.writeListEnd();
@@ -3528,12 +3717,12 @@ const Discovery_explain_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3441 = input.readListBegin();
-          const _size440 = _rtmp3441.size || 0;
-          for (let _i442 = 0; _i442 < _size440; ++_i442) {
-            let elem443 = null;
-            elem443 = input.readString();
-            this.success.push(elem443);
+          const _rtmp3451 = input.readListBegin();
+          const _size450 = _rtmp3451.size || 0;
+          for (let _i452 = 0; _i452 < _size450; ++_i452) {
+            let elem453 = null;
+            elem453 = input.readString();
+            this.success.push(elem453);
           }
           input.readListEnd();
         } else {
@@ -3586,10 +3775,10 @@ const Discovery_explain_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter444 in this.success) {
-        if (this.success.hasOwnProperty(iter444)) {
-          iter444 = this.success[iter444];
-          output.writeString(iter444);
+      for (let iter454 in this.success) {
+        if (this.success.hasOwnProperty(iter454)) {
+          iter454 = this.success[iter454];
+          output.writeString(iter454);
         }
       }
       output.writeListEnd();
@@ -4477,13 +4666,13 @@ const Discovery_listOntologies_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3446 = input.readListBegin();
-          const _size445 = _rtmp3446.size || 0;
-          for (let _i447 = 0; _i447 < _size445; ++_i447) {
-            let elem448 = null;
-            elem448 = new ttypes.OntologyInfo();
-            elem448[Symbol.for("read")](input);
-            this.success.push(elem448);
+          const _rtmp3456 = input.readListBegin();
+          const _size455 = _rtmp3456.size || 0;
+          for (let _i457 = 0; _i457 < _size455; ++_i457) {
+            let elem458 = null;
+            elem458 = new ttypes.OntologyInfo();
+            elem458[Symbol.for("read")](input);
+            this.success.push(elem458);
           }
           input.readListEnd();
         } else {
@@ -4528,10 +4717,10 @@ const Discovery_listOntologies_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter449 in this.success) {
-        if (this.success.hasOwnProperty(iter449)) {
-          iter449 = this.success[iter449];
-          iter449[Symbol.for("write")](output);
+      for (let iter459 in this.success) {
+        if (this.success.hasOwnProperty(iter459)) {
+          iter459 = this.success[iter459];
+          iter459[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -5229,13 +5418,13 @@ const Discovery_members_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3451 = input.readListBegin();
-          const _size450 = _rtmp3451.size || 0;
-          for (let _i452 = 0; _i452 < _size450; ++_i452) {
-            let elem453 = null;
-            elem453 = new ttypes.MemberInfo();
-            elem453[Symbol.for("read")](input);
-            this.success.push(elem453);
+          const _rtmp3461 = input.readListBegin();
+          const _size460 = _rtmp3461.size || 0;
+          for (let _i462 = 0; _i462 < _size460; ++_i462) {
+            let elem463 = null;
+            elem463 = new ttypes.MemberInfo();
+            elem463[Symbol.for("read")](input);
+            this.success.push(elem463);
           }
           input.readListEnd();
         } else {
@@ -5280,10 +5469,10 @@ const Discovery_members_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter454 in this.success) {
-        if (this.success.hasOwnProperty(iter454)) {
-          iter454 = this.success[iter454];
-          iter454[Symbol.for("write")](output);
+      for (let iter464 in this.success) {
+        if (this.success.hasOwnProperty(iter464)) {
+          iter464 = this.success[iter464];
+          iter464[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -5433,12 +5622,12 @@ const Discovery_owners_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3456 = input.readListBegin();
-          const _size455 = _rtmp3456.size || 0;
-          for (let _i457 = 0; _i457 < _size455; ++_i457) {
-            let elem458 = null;
-            elem458 = input.readString();
-            this.success.push(elem458);
+          const _rtmp3466 = input.readListBegin();
+          const _size465 = _rtmp3466.size || 0;
+          for (let _i467 = 0; _i467 < _size465; ++_i467) {
+            let elem468 = null;
+            elem468 = input.readString();
+            this.success.push(elem468);
           }
           input.readListEnd();
         } else {
@@ -5491,10 +5680,10 @@ const Discovery_owners_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter459 in this.success) {
-        if (this.success.hasOwnProperty(iter459)) {
-          iter459 = this.success[iter459];
-          output.writeString(iter459);
+      for (let iter469 in this.success) {
+        if (this.success.hasOwnProperty(iter469)) {
+          iter469 = this.success[iter469];
+          output.writeString(iter469);
         }
       }
       output.writeListEnd();
@@ -6484,12 +6673,12 @@ const Discovery_importConceptHistory_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3461 = input.readListBegin();
-          const _size460 = _rtmp3461.size || 0;
-          for (let _i462 = 0; _i462 < _size460; ++_i462) {
-            let elem463 = null;
-            elem463 = input.readString();
-            this.success.push(elem463);
+          const _rtmp3471 = input.readListBegin();
+          const _size470 = _rtmp3471.size || 0;
+          for (let _i472 = 0; _i472 < _size470; ++_i472) {
+            let elem473 = null;
+            elem473 = input.readString();
+            this.success.push(elem473);
           }
           input.readListEnd();
         } else {
@@ -6542,10 +6731,10 @@ const Discovery_importConceptHistory_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter464 in this.success) {
-        if (this.success.hasOwnProperty(iter464)) {
-          iter464 = this.success[iter464];
-          output.writeString(iter464);
+      for (let iter474 in this.success) {
+        if (this.success.hasOwnProperty(iter474)) {
+          iter474 = this.success[iter474];
+          output.writeString(iter474);
         }
       }
       output.writeListEnd();
@@ -6687,13 +6876,13 @@ const Discovery_listNamespaces_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3466 = input.readListBegin();
-          const _size465 = _rtmp3466.size || 0;
-          for (let _i467 = 0; _i467 < _size465; ++_i467) {
-            let elem468 = null;
-            elem468 = new ttypes.NamespaceStatus();
-            elem468[Symbol.for("read")](input);
-            this.success.push(elem468);
+          const _rtmp3476 = input.readListBegin();
+          const _size475 = _rtmp3476.size || 0;
+          for (let _i477 = 0; _i477 < _size475; ++_i477) {
+            let elem478 = null;
+            elem478 = new ttypes.NamespaceStatus();
+            elem478[Symbol.for("read")](input);
+            this.success.push(elem478);
           }
           input.readListEnd();
         } else {
@@ -6746,10 +6935,10 @@ const Discovery_listNamespaces_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter469 in this.success) {
-        if (this.success.hasOwnProperty(iter469)) {
-          iter469 = this.success[iter469];
-          iter469[Symbol.for("write")](output);
+      for (let iter479 in this.success) {
+        if (this.success.hasOwnProperty(iter479)) {
+          iter479 = this.success[iter479];
+          iter479[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -6996,13 +7185,13 @@ const Discovery_putNamespaces_args = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.definitions = [];
-          const _rtmp3471 = input.readListBegin();
-          const _size470 = _rtmp3471.size || 0;
-          for (let _i472 = 0; _i472 < _size470; ++_i472) {
-            let elem473 = null;
-            elem473 = new ttypes.NamespaceDefinition();
-            elem473[Symbol.for("read")](input);
-            this.definitions.push(elem473);
+          const _rtmp3481 = input.readListBegin();
+          const _size480 = _rtmp3481.size || 0;
+          for (let _i482 = 0; _i482 < _size480; ++_i482) {
+            let elem483 = null;
+            elem483 = new ttypes.NamespaceDefinition();
+            elem483[Symbol.for("read")](input);
+            this.definitions.push(elem483);
           }
           input.readListEnd();
         } else {
@@ -7031,10 +7220,10 @@ const Discovery_putNamespaces_args = class {
     if (this.definitions !== null && this.definitions !== undefined) {
       output.writeFieldBegin('definitions', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.definitions.length);
-      for (let iter474 in this.definitions) {
-        if (this.definitions.hasOwnProperty(iter474)) {
-          iter474 = this.definitions[iter474];
-          iter474[Symbol.for("write")](output);
+      for (let iter484 in this.definitions) {
+        if (this.definitions.hasOwnProperty(iter484)) {
+          iter484 = this.definitions[iter484];
+          iter484[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7650,13 +7839,13 @@ const Discovery_listTokens_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3476 = input.readListBegin();
-          const _size475 = _rtmp3476.size || 0;
-          for (let _i477 = 0; _i477 < _size475; ++_i477) {
-            let elem478 = null;
-            elem478 = new ttypes.TokenInfo();
-            elem478[Symbol.for("read")](input);
-            this.success.push(elem478);
+          const _rtmp3486 = input.readListBegin();
+          const _size485 = _rtmp3486.size || 0;
+          for (let _i487 = 0; _i487 < _size485; ++_i487) {
+            let elem488 = null;
+            elem488 = new ttypes.TokenInfo();
+            elem488[Symbol.for("read")](input);
+            this.success.push(elem488);
           }
           input.readListEnd();
         } else {
@@ -7701,10 +7890,10 @@ const Discovery_listTokens_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter479 in this.success) {
-        if (this.success.hasOwnProperty(iter479)) {
-          iter479 = this.success[iter479];
-          iter479[Symbol.for("write")](output);
+      for (let iter489 in this.success) {
+        if (this.success.hasOwnProperty(iter489)) {
+          iter489 = this.success[iter489];
+          iter489[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7849,12 +8038,12 @@ const Discovery_revokeToken_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3481 = input.readListBegin();
-          const _size480 = _rtmp3481.size || 0;
-          for (let _i482 = 0; _i482 < _size480; ++_i482) {
-            let elem483 = null;
-            elem483 = input.readString();
-            this.success.push(elem483);
+          const _rtmp3491 = input.readListBegin();
+          const _size490 = _rtmp3491.size || 0;
+          for (let _i492 = 0; _i492 < _size490; ++_i492) {
+            let elem493 = null;
+            elem493 = input.readString();
+            this.success.push(elem493);
           }
           input.readListEnd();
         } else {
@@ -7915,10 +8104,10 @@ const Discovery_revokeToken_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter484 in this.success) {
-        if (this.success.hasOwnProperty(iter484)) {
-          iter484 = this.success[iter484];
-          output.writeString(iter484);
+      for (let iter494 in this.success) {
+        if (this.success.hasOwnProperty(iter494)) {
+          iter494 = this.success[iter494];
+          output.writeString(iter494);
         }
       }
       output.writeListEnd();
@@ -8035,6 +8224,198 @@ const DiscoveryClient = class DiscoveryClient {
       return callback(null, result.success);
     }
     return callback('advertise failed: unknown result');
+  }
+
+  serviceNames (query) {
+    this._seqid = this.new_seqid();
+    const self = this;
+    return new Promise((resolve, reject) => {
+      self._reqs[self.seqid()] = (error, result) => {
+        return error ? reject(error) : resolve(result);
+      };
+      self.send_serviceNames(query);
+    });
+  }
+
+  send_serviceNames (query) {
+    const output = new this.pClass(this.output);
+    const params = {
+      query: query
+    };
+    const args = new Discovery_serviceNames_args(params);
+    try {
+      output.writeMessageBegin('serviceNames', Thrift.MessageType.CALL, this.seqid());
+      args[Symbol.for("write")](output);
+      output.writeMessageEnd();
+      return this.output.flush();
+    }
+    catch (e) {
+      delete this._reqs[this.seqid()];
+      if (typeof output.reset === 'function') {
+        output.reset();
+      }
+      throw e;
+    }
+  }
+
+  recv_serviceNames (input, mtype, rseqid) {
+    const callback = this._reqs[rseqid] || function() {};
+    delete this._reqs[rseqid];
+    if (mtype == Thrift.MessageType.EXCEPTION) {
+      const x = new Thrift.TApplicationException();
+      x[Symbol.for("read")](input);
+      input.readMessageEnd();
+      return callback(x);
+    }
+    const result = new Discovery_serviceNames_result();
+    result[Symbol.for("read")](input);
+    input.readMessageEnd();
+
+    if (null !== result.invalidArgument) {
+      return callback(result.invalidArgument);
+    }
+    if (null !== result.notReady) {
+      return callback(result.notReady);
+    }
+    if (null !== result.overloaded) {
+      return callback(result.overloaded);
+    }
+    if (null !== result.unauthorized) {
+      return callback(result.unauthorized);
+    }
+    if (null !== result.success) {
+      return callback(null, result.success);
+    }
+    return callback('serviceNames failed: unknown result');
+  }
+
+  tagDiscover (query) {
+    this._seqid = this.new_seqid();
+    const self = this;
+    return new Promise((resolve, reject) => {
+      self._reqs[self.seqid()] = (error, result) => {
+        return error ? reject(error) : resolve(result);
+      };
+      self.send_tagDiscover(query);
+    });
+  }
+
+  send_tagDiscover (query) {
+    const output = new this.pClass(this.output);
+    const params = {
+      query: query
+    };
+    const args = new Discovery_tagDiscover_args(params);
+    try {
+      output.writeMessageBegin('tagDiscover', Thrift.MessageType.CALL, this.seqid());
+      args[Symbol.for("write")](output);
+      output.writeMessageEnd();
+      return this.output.flush();
+    }
+    catch (e) {
+      delete this._reqs[this.seqid()];
+      if (typeof output.reset === 'function') {
+        output.reset();
+      }
+      throw e;
+    }
+  }
+
+  recv_tagDiscover (input, mtype, rseqid) {
+    const callback = this._reqs[rseqid] || function() {};
+    delete this._reqs[rseqid];
+    if (mtype == Thrift.MessageType.EXCEPTION) {
+      const x = new Thrift.TApplicationException();
+      x[Symbol.for("read")](input);
+      input.readMessageEnd();
+      return callback(x);
+    }
+    const result = new Discovery_tagDiscover_result();
+    result[Symbol.for("read")](input);
+    input.readMessageEnd();
+
+    if (null !== result.noPeersAvailable) {
+      return callback(result.noPeersAvailable);
+    }
+    if (null !== result.invalidArgument) {
+      return callback(result.invalidArgument);
+    }
+    if (null !== result.notReady) {
+      return callback(result.notReady);
+    }
+    if (null !== result.overloaded) {
+      return callback(result.overloaded);
+    }
+    if (null !== result.unauthorized) {
+      return callback(result.unauthorized);
+    }
+    if (null !== result.success) {
+      return callback(null, result.success);
+    }
+    return callback('tagDiscover failed: unknown result');
+  }
+
+  toTags (query) {
+    this._seqid = this.new_seqid();
+    const self = this;
+    return new Promise((resolve, reject) => {
+      self._reqs[self.seqid()] = (error, result) => {
+        return error ? reject(error) : resolve(result);
+      };
+      self.send_toTags(query);
+    });
+  }
+
+  send_toTags (query) {
+    const output = new this.pClass(this.output);
+    const params = {
+      query: query
+    };
+    const args = new Discovery_toTags_args(params);
+    try {
+      output.writeMessageBegin('toTags', Thrift.MessageType.CALL, this.seqid());
+      args[Symbol.for("write")](output);
+      output.writeMessageEnd();
+      return this.output.flush();
+    }
+    catch (e) {
+      delete this._reqs[this.seqid()];
+      if (typeof output.reset === 'function') {
+        output.reset();
+      }
+      throw e;
+    }
+  }
+
+  recv_toTags (input, mtype, rseqid) {
+    const callback = this._reqs[rseqid] || function() {};
+    delete this._reqs[rseqid];
+    if (mtype == Thrift.MessageType.EXCEPTION) {
+      const x = new Thrift.TApplicationException();
+      x[Symbol.for("read")](input);
+      input.readMessageEnd();
+      return callback(x);
+    }
+    const result = new Discovery_toTags_result();
+    result[Symbol.for("read")](input);
+    input.readMessageEnd();
+
+    if (null !== result.invalidArgument) {
+      return callback(result.invalidArgument);
+    }
+    if (null !== result.notReady) {
+      return callback(result.notReady);
+    }
+    if (null !== result.overloaded) {
+      return callback(result.overloaded);
+    }
+    if (null !== result.unauthorized) {
+      return callback(result.unauthorized);
+    }
+    if (null !== result.success) {
+      return callback(null, result.success);
+    }
+    return callback('toTags failed: unknown result');
   }
 
   heartbeat (query) {
@@ -8419,135 +8800,6 @@ const DiscoveryClient = class DiscoveryClient {
       return callback(null, result.success);
     }
     return callback('discover failed: unknown result');
-  }
-
-  tagDiscover (query) {
-    this._seqid = this.new_seqid();
-    const self = this;
-    return new Promise((resolve, reject) => {
-      self._reqs[self.seqid()] = (error, result) => {
-        return error ? reject(error) : resolve(result);
-      };
-      self.send_tagDiscover(query);
-    });
-  }
-
-  send_tagDiscover (query) {
-    const output = new this.pClass(this.output);
-    const params = {
-      query: query
-    };
-    const args = new Discovery_tagDiscover_args(params);
-    try {
-      output.writeMessageBegin('tagDiscover', Thrift.MessageType.CALL, this.seqid());
-      args[Symbol.for("write")](output);
-      output.writeMessageEnd();
-      return this.output.flush();
-    }
-    catch (e) {
-      delete this._reqs[this.seqid()];
-      if (typeof output.reset === 'function') {
-        output.reset();
-      }
-      throw e;
-    }
-  }
-
-  recv_tagDiscover (input, mtype, rseqid) {
-    const callback = this._reqs[rseqid] || function() {};
-    delete this._reqs[rseqid];
-    if (mtype == Thrift.MessageType.EXCEPTION) {
-      const x = new Thrift.TApplicationException();
-      x[Symbol.for("read")](input);
-      input.readMessageEnd();
-      return callback(x);
-    }
-    const result = new Discovery_tagDiscover_result();
-    result[Symbol.for("read")](input);
-    input.readMessageEnd();
-
-    if (null !== result.noPeersAvailable) {
-      return callback(result.noPeersAvailable);
-    }
-    if (null !== result.invalidArgument) {
-      return callback(result.invalidArgument);
-    }
-    if (null !== result.notReady) {
-      return callback(result.notReady);
-    }
-    if (null !== result.overloaded) {
-      return callback(result.overloaded);
-    }
-    if (null !== result.unauthorized) {
-      return callback(result.unauthorized);
-    }
-    if (null !== result.success) {
-      return callback(null, result.success);
-    }
-    return callback('tagDiscover failed: unknown result');
-  }
-
-  serviceNames (query) {
-    this._seqid = this.new_seqid();
-    const self = this;
-    return new Promise((resolve, reject) => {
-      self._reqs[self.seqid()] = (error, result) => {
-        return error ? reject(error) : resolve(result);
-      };
-      self.send_serviceNames(query);
-    });
-  }
-
-  send_serviceNames (query) {
-    const output = new this.pClass(this.output);
-    const params = {
-      query: query
-    };
-    const args = new Discovery_serviceNames_args(params);
-    try {
-      output.writeMessageBegin('serviceNames', Thrift.MessageType.CALL, this.seqid());
-      args[Symbol.for("write")](output);
-      output.writeMessageEnd();
-      return this.output.flush();
-    }
-    catch (e) {
-      delete this._reqs[this.seqid()];
-      if (typeof output.reset === 'function') {
-        output.reset();
-      }
-      throw e;
-    }
-  }
-
-  recv_serviceNames (input, mtype, rseqid) {
-    const callback = this._reqs[rseqid] || function() {};
-    delete this._reqs[rseqid];
-    if (mtype == Thrift.MessageType.EXCEPTION) {
-      const x = new Thrift.TApplicationException();
-      x[Symbol.for("read")](input);
-      input.readMessageEnd();
-      return callback(x);
-    }
-    const result = new Discovery_serviceNames_result();
-    result[Symbol.for("read")](input);
-    input.readMessageEnd();
-
-    if (null !== result.invalidArgument) {
-      return callback(result.invalidArgument);
-    }
-    if (null !== result.notReady) {
-      return callback(result.notReady);
-    }
-    if (null !== result.overloaded) {
-      return callback(result.overloaded);
-    }
-    if (null !== result.unauthorized) {
-      return callback(result.unauthorized);
-    }
-    if (null !== result.success) {
-      return callback(null, result.success);
-    }
-    return callback('serviceNames failed: unknown result');
   }
 
   listServices (query) {
@@ -10608,6 +10860,132 @@ const DiscoveryProcessor = class DiscoveryProcessor {
       });
     }
   }
+  process_serviceNames (seqid, input, output) {
+    const args = new Discovery_serviceNames_args();
+    args[Symbol.for("read")](input);
+    input.readMessageEnd();
+    if (this._handler.serviceNames.length === 1) {
+      new Promise((resolve) => resolve(this._handler.serviceNames.bind(this._handler)(
+        args.query
+      ))).then(result => {
+        const result_obj = new Discovery_serviceNames_result({success: result});
+        output.writeMessageBegin("serviceNames", Thrift.MessageType.REPLY, seqid);
+        result_obj[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      }).catch(err => {
+        let result;
+        if (err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+          result = new Discovery_serviceNames_result(err);
+          output.writeMessageBegin("serviceNames", Thrift.MessageType.REPLY, seqid);
+        } else {
+          result = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
+          output.writeMessageBegin("serviceNames", Thrift.MessageType.EXCEPTION, seqid);
+        }
+        result[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      });
+    } else {
+      this._handler.serviceNames(args.query, (err, result) => {
+        let result_obj;
+        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+          result_obj = new Discovery_serviceNames_result((err !== null || typeof err === 'undefined') ? err : {success: result});
+          output.writeMessageBegin("serviceNames", Thrift.MessageType.REPLY, seqid);
+        } else {
+          result_obj = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
+          output.writeMessageBegin("serviceNames", Thrift.MessageType.EXCEPTION, seqid);
+        }
+        result_obj[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      });
+    }
+  }
+  process_tagDiscover (seqid, input, output) {
+    const args = new Discovery_tagDiscover_args();
+    args[Symbol.for("read")](input);
+    input.readMessageEnd();
+    if (this._handler.tagDiscover.length === 1) {
+      new Promise((resolve) => resolve(this._handler.tagDiscover.bind(this._handler)(
+        args.query
+      ))).then(result => {
+        const result_obj = new Discovery_tagDiscover_result({success: result});
+        output.writeMessageBegin("tagDiscover", Thrift.MessageType.REPLY, seqid);
+        result_obj[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      }).catch(err => {
+        let result;
+        if (err instanceof ttypes.NoPeersAvailable || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+          result = new Discovery_tagDiscover_result(err);
+          output.writeMessageBegin("tagDiscover", Thrift.MessageType.REPLY, seqid);
+        } else {
+          result = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
+          output.writeMessageBegin("tagDiscover", Thrift.MessageType.EXCEPTION, seqid);
+        }
+        result[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      });
+    } else {
+      this._handler.tagDiscover(args.query, (err, result) => {
+        let result_obj;
+        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.NoPeersAvailable || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+          result_obj = new Discovery_tagDiscover_result((err !== null || typeof err === 'undefined') ? err : {success: result});
+          output.writeMessageBegin("tagDiscover", Thrift.MessageType.REPLY, seqid);
+        } else {
+          result_obj = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
+          output.writeMessageBegin("tagDiscover", Thrift.MessageType.EXCEPTION, seqid);
+        }
+        result_obj[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      });
+    }
+  }
+  process_toTags (seqid, input, output) {
+    const args = new Discovery_toTags_args();
+    args[Symbol.for("read")](input);
+    input.readMessageEnd();
+    if (this._handler.toTags.length === 1) {
+      new Promise((resolve) => resolve(this._handler.toTags.bind(this._handler)(
+        args.query
+      ))).then(result => {
+        const result_obj = new Discovery_toTags_result({success: result});
+        output.writeMessageBegin("toTags", Thrift.MessageType.REPLY, seqid);
+        result_obj[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      }).catch(err => {
+        let result;
+        if (err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+          result = new Discovery_toTags_result(err);
+          output.writeMessageBegin("toTags", Thrift.MessageType.REPLY, seqid);
+        } else {
+          result = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
+          output.writeMessageBegin("toTags", Thrift.MessageType.EXCEPTION, seqid);
+        }
+        result[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      });
+    } else {
+      this._handler.toTags(args.query, (err, result) => {
+        let result_obj;
+        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
+          result_obj = new Discovery_toTags_result((err !== null || typeof err === 'undefined') ? err : {success: result});
+          output.writeMessageBegin("toTags", Thrift.MessageType.REPLY, seqid);
+        } else {
+          result_obj = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
+          output.writeMessageBegin("toTags", Thrift.MessageType.EXCEPTION, seqid);
+        }
+        result_obj[Symbol.for("write")](output);
+        output.writeMessageEnd();
+        output.flush();
+      });
+    }
+  }
   process_heartbeat (seqid, input, output) {
     const args = new Discovery_heartbeat_args();
     args[Symbol.for("read")](input);
@@ -10853,90 +11231,6 @@ const DiscoveryProcessor = class DiscoveryProcessor {
         } else {
           result_obj = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
           output.writeMessageBegin("discover", Thrift.MessageType.EXCEPTION, seqid);
-        }
-        result_obj[Symbol.for("write")](output);
-        output.writeMessageEnd();
-        output.flush();
-      });
-    }
-  }
-  process_tagDiscover (seqid, input, output) {
-    const args = new Discovery_tagDiscover_args();
-    args[Symbol.for("read")](input);
-    input.readMessageEnd();
-    if (this._handler.tagDiscover.length === 1) {
-      new Promise((resolve) => resolve(this._handler.tagDiscover.bind(this._handler)(
-        args.query
-      ))).then(result => {
-        const result_obj = new Discovery_tagDiscover_result({success: result});
-        output.writeMessageBegin("tagDiscover", Thrift.MessageType.REPLY, seqid);
-        result_obj[Symbol.for("write")](output);
-        output.writeMessageEnd();
-        output.flush();
-      }).catch(err => {
-        let result;
-        if (err instanceof ttypes.NoPeersAvailable || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
-          result = new Discovery_tagDiscover_result(err);
-          output.writeMessageBegin("tagDiscover", Thrift.MessageType.REPLY, seqid);
-        } else {
-          result = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
-          output.writeMessageBegin("tagDiscover", Thrift.MessageType.EXCEPTION, seqid);
-        }
-        result[Symbol.for("write")](output);
-        output.writeMessageEnd();
-        output.flush();
-      });
-    } else {
-      this._handler.tagDiscover(args.query, (err, result) => {
-        let result_obj;
-        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.NoPeersAvailable || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
-          result_obj = new Discovery_tagDiscover_result((err !== null || typeof err === 'undefined') ? err : {success: result});
-          output.writeMessageBegin("tagDiscover", Thrift.MessageType.REPLY, seqid);
-        } else {
-          result_obj = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
-          output.writeMessageBegin("tagDiscover", Thrift.MessageType.EXCEPTION, seqid);
-        }
-        result_obj[Symbol.for("write")](output);
-        output.writeMessageEnd();
-        output.flush();
-      });
-    }
-  }
-  process_serviceNames (seqid, input, output) {
-    const args = new Discovery_serviceNames_args();
-    args[Symbol.for("read")](input);
-    input.readMessageEnd();
-    if (this._handler.serviceNames.length === 1) {
-      new Promise((resolve) => resolve(this._handler.serviceNames.bind(this._handler)(
-        args.query
-      ))).then(result => {
-        const result_obj = new Discovery_serviceNames_result({success: result});
-        output.writeMessageBegin("serviceNames", Thrift.MessageType.REPLY, seqid);
-        result_obj[Symbol.for("write")](output);
-        output.writeMessageEnd();
-        output.flush();
-      }).catch(err => {
-        let result;
-        if (err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
-          result = new Discovery_serviceNames_result(err);
-          output.writeMessageBegin("serviceNames", Thrift.MessageType.REPLY, seqid);
-        } else {
-          result = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
-          output.writeMessageBegin("serviceNames", Thrift.MessageType.EXCEPTION, seqid);
-        }
-        result[Symbol.for("write")](output);
-        output.writeMessageEnd();
-        output.flush();
-      });
-    } else {
-      this._handler.serviceNames(args.query, (err, result) => {
-        let result_obj;
-        if ((err === null || typeof err === 'undefined') || err instanceof ttypes.InvalidArgument || err instanceof ttypes.NotReady || err instanceof ttypes.Overloaded || err instanceof ttypes.Unauthorized) {
-          result_obj = new Discovery_serviceNames_result((err !== null || typeof err === 'undefined') ? err : {success: result});
-          output.writeMessageBegin("serviceNames", Thrift.MessageType.REPLY, seqid);
-        } else {
-          result_obj = new Thrift.TApplicationException(Thrift.TApplicationExceptionType.UNKNOWN, err.message);
-          output.writeMessageBegin("serviceNames", Thrift.MessageType.EXCEPTION, seqid);
         }
         result_obj[Symbol.for("write")](output);
         output.writeMessageEnd();

@@ -1558,6 +1558,205 @@ const RegisterQuery = module.exports.RegisterQuery = class {
   }
 
 };
+const ToTagsQuery = module.exports.ToTagsQuery = class {
+  constructor(args) {
+    this.document = null;
+    this.mediaType = null;
+    this.provider = null;
+    this.context = null;
+    if (args) {
+      if (args.document !== undefined && args.document !== null) {
+        this.document = args.document;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field document is unset!');
+      }
+      if (args.mediaType !== undefined && args.mediaType !== null) {
+        this.mediaType = args.mediaType;
+      }
+      if (args.provider !== undefined && args.provider !== null) {
+        this.provider = args.provider;
+      }
+      if (args.context !== undefined && args.context !== null) {
+        this.context = new ttypes.CallContext(args.context);
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.STRING) {
+          this.document = input.readBinary();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRING) {
+          this.mediaType = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.STRING) {
+          this.provider = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 10:
+        if (ftype == Thrift.Type.STRUCT) {
+          this.context = new ttypes.CallContext();
+          this.context[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('ToTagsQuery');
+    if (this.document !== null && this.document !== undefined) {
+      output.writeFieldBegin('document', Thrift.Type.STRING, 1);
+      output.writeBinary(this.document);
+      output.writeFieldEnd();
+    }
+    if (this.mediaType !== null && this.mediaType !== undefined) {
+      output.writeFieldBegin('mediaType', Thrift.Type.STRING, 2);
+      output.writeString(this.mediaType);
+      output.writeFieldEnd();
+    }
+    if (this.provider !== null && this.provider !== undefined) {
+      output.writeFieldBegin('provider', Thrift.Type.STRING, 3);
+      output.writeString(this.provider);
+      output.writeFieldEnd();
+    }
+    if (this.context !== null && this.context !== undefined) {
+      output.writeFieldBegin('context', Thrift.Type.STRUCT, 10);
+      this.context[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
+const ToTagsResult = module.exports.ToTagsResult = class {
+  constructor(args) {
+    this.tags = null;
+    this.warnings = null;
+    if (args) {
+      if (args.tags !== undefined && args.tags !== null) {
+        this.tags = Thrift.copyList(args.tags, [null]);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field tags is unset!');
+      }
+      if (args.warnings !== undefined && args.warnings !== null) {
+        this.warnings = Thrift.copyList(args.warnings, [null]);
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field warnings is unset!');
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.LIST) {
+          this.tags = [];
+          const _rtmp320 = input.readListBegin();
+          const _size19 = _rtmp320.size || 0;
+          for (let _i21 = 0; _i21 < _size19; ++_i21) {
+            let elem22 = null;
+            elem22 = input.readString();
+            this.tags.push(elem22);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.LIST) {
+          this.warnings = [];
+          const _rtmp324 = input.readListBegin();
+          const _size23 = _rtmp324.size || 0;
+          for (let _i25 = 0; _i25 < _size23; ++_i25) {
+            let elem26 = null;
+            elem26 = input.readString();
+            this.warnings.push(elem26);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('ToTagsResult');
+    if (this.tags !== null && this.tags !== undefined) {
+      output.writeFieldBegin('tags', Thrift.Type.LIST, 1);
+      output.writeListBegin(Thrift.Type.STRING, this.tags.length);
+      for (let iter27 in this.tags) {
+        if (this.tags.hasOwnProperty(iter27)) {
+          iter27 = this.tags[iter27];
+          output.writeString(iter27);
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.warnings !== null && this.warnings !== undefined) {
+      output.writeFieldBegin('warnings', Thrift.Type.LIST, 2);
+      output.writeListBegin(Thrift.Type.STRING, this.warnings.length);
+      for (let iter28 in this.warnings) {
+        if (this.warnings.hasOwnProperty(iter28)) {
+          iter28 = this.warnings[iter28];
+          output.writeString(iter28);
+        }
+      }
+      output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
 const TagWarning = module.exports.TagWarning = class {
   constructor(args) {
     this.tag = null;
@@ -1732,13 +1931,13 @@ const LeaseGrant = module.exports.LeaseGrant = class {
         case 7:
         if (ftype == Thrift.Type.LIST) {
           this.warnings = [];
-          const _rtmp320 = input.readListBegin();
-          const _size19 = _rtmp320.size || 0;
-          for (let _i21 = 0; _i21 < _size19; ++_i21) {
-            let elem22 = null;
-            elem22 = new ttypes.TagWarning();
-            elem22[Symbol.for("read")](input);
-            this.warnings.push(elem22);
+          const _rtmp330 = input.readListBegin();
+          const _size29 = _rtmp330.size || 0;
+          for (let _i31 = 0; _i31 < _size29; ++_i31) {
+            let elem32 = null;
+            elem32 = new ttypes.TagWarning();
+            elem32[Symbol.for("read")](input);
+            this.warnings.push(elem32);
           }
           input.readListEnd();
         } else {
@@ -1796,10 +1995,10 @@ const LeaseGrant = module.exports.LeaseGrant = class {
     if (this.warnings !== null && this.warnings !== undefined) {
       output.writeFieldBegin('warnings', Thrift.Type.LIST, 7);
       output.writeListBegin(Thrift.Type.STRUCT, this.warnings.length);
-      for (let iter23 in this.warnings) {
-        if (this.warnings.hasOwnProperty(iter23)) {
-          iter23 = this.warnings[iter23];
-          iter23[Symbol.for("write")](output);
+      for (let iter33 in this.warnings) {
+        if (this.warnings.hasOwnProperty(iter33)) {
+          iter33 = this.warnings[iter33];
+          iter33[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -1914,13 +2113,13 @@ const HeartbeatQuery = module.exports.HeartbeatQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.leases = [];
-          const _rtmp325 = input.readListBegin();
-          const _size24 = _rtmp325.size || 0;
-          for (let _i26 = 0; _i26 < _size24; ++_i26) {
-            let elem27 = null;
-            elem27 = new ttypes.LeaseRef();
-            elem27[Symbol.for("read")](input);
-            this.leases.push(elem27);
+          const _rtmp335 = input.readListBegin();
+          const _size34 = _rtmp335.size || 0;
+          for (let _i36 = 0; _i36 < _size34; ++_i36) {
+            let elem37 = null;
+            elem37 = new ttypes.LeaseRef();
+            elem37[Symbol.for("read")](input);
+            this.leases.push(elem37);
           }
           input.readListEnd();
         } else {
@@ -1949,10 +2148,10 @@ const HeartbeatQuery = module.exports.HeartbeatQuery = class {
     if (this.leases !== null && this.leases !== undefined) {
       output.writeFieldBegin('leases', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.leases.length);
-      for (let iter28 in this.leases) {
-        if (this.leases.hasOwnProperty(iter28)) {
-          iter28 = this.leases[iter28];
-          iter28[Symbol.for("write")](output);
+      for (let iter38 in this.leases) {
+        if (this.leases.hasOwnProperty(iter38)) {
+          iter38 = this.leases[iter38];
+          iter38[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -1998,13 +2197,13 @@ const HeartbeatResult = module.exports.HeartbeatResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.unknown = [];
-          const _rtmp330 = input.readListBegin();
-          const _size29 = _rtmp330.size || 0;
-          for (let _i31 = 0; _i31 < _size29; ++_i31) {
-            let elem32 = null;
-            elem32 = new ttypes.LeaseRef();
-            elem32[Symbol.for("read")](input);
-            this.unknown.push(elem32);
+          const _rtmp340 = input.readListBegin();
+          const _size39 = _rtmp340.size || 0;
+          for (let _i41 = 0; _i41 < _size39; ++_i41) {
+            let elem42 = null;
+            elem42 = new ttypes.LeaseRef();
+            elem42[Symbol.for("read")](input);
+            this.unknown.push(elem42);
           }
           input.readListEnd();
         } else {
@@ -2014,13 +2213,13 @@ const HeartbeatResult = module.exports.HeartbeatResult = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.superseded = [];
-          const _rtmp334 = input.readListBegin();
-          const _size33 = _rtmp334.size || 0;
-          for (let _i35 = 0; _i35 < _size33; ++_i35) {
-            let elem36 = null;
-            elem36 = new ttypes.LeaseRef();
-            elem36[Symbol.for("read")](input);
-            this.superseded.push(elem36);
+          const _rtmp344 = input.readListBegin();
+          const _size43 = _rtmp344.size || 0;
+          for (let _i45 = 0; _i45 < _size43; ++_i45) {
+            let elem46 = null;
+            elem46 = new ttypes.LeaseRef();
+            elem46[Symbol.for("read")](input);
+            this.superseded.push(elem46);
           }
           input.readListEnd();
         } else {
@@ -2041,10 +2240,10 @@ const HeartbeatResult = module.exports.HeartbeatResult = class {
     if (this.unknown !== null && this.unknown !== undefined) {
       output.writeFieldBegin('unknown', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.unknown.length);
-      for (let iter37 in this.unknown) {
-        if (this.unknown.hasOwnProperty(iter37)) {
-          iter37 = this.unknown[iter37];
-          iter37[Symbol.for("write")](output);
+      for (let iter47 in this.unknown) {
+        if (this.unknown.hasOwnProperty(iter47)) {
+          iter47 = this.unknown[iter47];
+          iter47[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -2053,10 +2252,10 @@ const HeartbeatResult = module.exports.HeartbeatResult = class {
     if (this.superseded !== null && this.superseded !== undefined) {
       output.writeFieldBegin('superseded', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.superseded.length);
-      for (let iter38 in this.superseded) {
-        if (this.superseded.hasOwnProperty(iter38)) {
-          iter38 = this.superseded[iter38];
-          iter38[Symbol.for("write")](output);
+      for (let iter48 in this.superseded) {
+        if (this.superseded.hasOwnProperty(iter48)) {
+          iter48 = this.superseded[iter48];
+          iter48[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -2592,13 +2791,13 @@ const DiscoveryResult = module.exports.DiscoveryResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.peers = [];
-          const _rtmp340 = input.readListBegin();
-          const _size39 = _rtmp340.size || 0;
-          for (let _i41 = 0; _i41 < _size39; ++_i41) {
-            let elem42 = null;
-            elem42 = new ttypes.ServicePeer();
-            elem42[Symbol.for("read")](input);
-            this.peers.push(elem42);
+          const _rtmp350 = input.readListBegin();
+          const _size49 = _rtmp350.size || 0;
+          for (let _i51 = 0; _i51 < _size49; ++_i51) {
+            let elem52 = null;
+            elem52 = new ttypes.ServicePeer();
+            elem52[Symbol.for("read")](input);
+            this.peers.push(elem52);
           }
           input.readListEnd();
         } else {
@@ -2633,10 +2832,10 @@ const DiscoveryResult = module.exports.DiscoveryResult = class {
     if (this.peers !== null && this.peers !== undefined) {
       output.writeFieldBegin('peers', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.peers.length);
-      for (let iter43 in this.peers) {
-        if (this.peers.hasOwnProperty(iter43)) {
-          iter43 = this.peers[iter43];
-          iter43[Symbol.for("write")](output);
+      for (let iter53 in this.peers) {
+        if (this.peers.hasOwnProperty(iter53)) {
+          iter53 = this.peers[iter53];
+          iter53[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -2687,12 +2886,12 @@ const TagDiscoveryQuery = module.exports.TagDiscoveryQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.serviceTags = [];
-          const _rtmp345 = input.readListBegin();
-          const _size44 = _rtmp345.size || 0;
-          for (let _i46 = 0; _i46 < _size44; ++_i46) {
-            let elem47 = null;
-            elem47 = input.readString();
-            this.serviceTags.push(elem47);
+          const _rtmp355 = input.readListBegin();
+          const _size54 = _rtmp355.size || 0;
+          for (let _i56 = 0; _i56 < _size54; ++_i56) {
+            let elem57 = null;
+            elem57 = input.readString();
+            this.serviceTags.push(elem57);
           }
           input.readListEnd();
         } else {
@@ -2721,10 +2920,10 @@ const TagDiscoveryQuery = module.exports.TagDiscoveryQuery = class {
     if (this.serviceTags !== null && this.serviceTags !== undefined) {
       output.writeFieldBegin('serviceTags', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.serviceTags.length);
-      for (let iter48 in this.serviceTags) {
-        if (this.serviceTags.hasOwnProperty(iter48)) {
-          iter48 = this.serviceTags[iter48];
-          output.writeString(iter48);
+      for (let iter58 in this.serviceTags) {
+        if (this.serviceTags.hasOwnProperty(iter58)) {
+          iter58 = this.serviceTags[iter58];
+          output.writeString(iter58);
         }
       }
       output.writeListEnd();
@@ -2774,23 +2973,23 @@ const TagDiscoveryResult = module.exports.TagDiscoveryResult = class {
         case 1:
         if (ftype == Thrift.Type.MAP) {
           this.peers = {};
-          const _rtmp350 = input.readMapBegin();
-          const _size49 = _rtmp350.size || 0;
-          for (let _i51 = 0; _i51 < _size49; ++_i51) {
-            let key52 = null;
-            let val53 = null;
-            key52 = input.readString();
-            val53 = [];
-            const _rtmp355 = input.readListBegin();
-            const _size54 = _rtmp355.size || 0;
-            for (let _i56 = 0; _i56 < _size54; ++_i56) {
-              let elem57 = null;
-              elem57 = new ttypes.ServicePeer();
-              elem57[Symbol.for("read")](input);
-              val53.push(elem57);
+          const _rtmp360 = input.readMapBegin();
+          const _size59 = _rtmp360.size || 0;
+          for (let _i61 = 0; _i61 < _size59; ++_i61) {
+            let key62 = null;
+            let val63 = null;
+            key62 = input.readString();
+            val63 = [];
+            const _rtmp365 = input.readListBegin();
+            const _size64 = _rtmp365.size || 0;
+            for (let _i66 = 0; _i66 < _size64; ++_i66) {
+              let elem67 = null;
+              elem67 = new ttypes.ServicePeer();
+              elem67[Symbol.for("read")](input);
+              val63.push(elem67);
             }
             input.readListEnd();
-            Object.defineProperty(this.peers, key52, { value: val53, configurable: true, enumerable: true, writable: true });
+            Object.defineProperty(this.peers, key62, { value: val63, configurable: true, enumerable: true, writable: true });
           }
           input.readMapEnd();
         } else {
@@ -2825,15 +3024,15 @@ const TagDiscoveryResult = module.exports.TagDiscoveryResult = class {
     if (this.peers !== null && this.peers !== undefined) {
       output.writeFieldBegin('peers', Thrift.Type.MAP, 1);
       output.writeMapBegin(Thrift.Type.STRING, Thrift.Type.LIST, Thrift.objectLength(this.peers));
-      for (let kiter58 in this.peers) {
-        if (Object.hasOwn(this.peers, kiter58)) {
-          let viter59 = this.peers[kiter58];
-          output.writeString(kiter58);
-          output.writeListBegin(Thrift.Type.STRUCT, viter59.length);
-          for (let iter60 in viter59) {
-            if (viter59.hasOwnProperty(iter60)) {
-              iter60 = viter59[iter60];
-              iter60[Symbol.for("write")](output);
+      for (let kiter68 in this.peers) {
+        if (Object.hasOwn(this.peers, kiter68)) {
+          let viter69 = this.peers[kiter68];
+          output.writeString(kiter68);
+          output.writeListBegin(Thrift.Type.STRUCT, viter69.length);
+          for (let iter70 in viter69) {
+            if (viter69.hasOwnProperty(iter70)) {
+              iter70 = viter69[iter70];
+              iter70[Symbol.for("write")](output);
             }
           }
           output.writeListEnd();
@@ -2993,12 +3192,12 @@ const ServiceNamesResult = module.exports.ServiceNamesResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.serviceNames = [];
-          const _rtmp362 = input.readListBegin();
-          const _size61 = _rtmp362.size || 0;
-          for (let _i63 = 0; _i63 < _size61; ++_i63) {
-            let elem64 = null;
-            elem64 = input.readString();
-            this.serviceNames.push(elem64);
+          const _rtmp372 = input.readListBegin();
+          const _size71 = _rtmp372.size || 0;
+          for (let _i73 = 0; _i73 < _size71; ++_i73) {
+            let elem74 = null;
+            elem74 = input.readString();
+            this.serviceNames.push(elem74);
           }
           input.readListEnd();
         } else {
@@ -3040,10 +3239,10 @@ const ServiceNamesResult = module.exports.ServiceNamesResult = class {
     if (this.serviceNames !== null && this.serviceNames !== undefined) {
       output.writeFieldBegin('serviceNames', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.serviceNames.length);
-      for (let iter65 in this.serviceNames) {
-        if (this.serviceNames.hasOwnProperty(iter65)) {
-          iter65 = this.serviceNames[iter65];
-          output.writeString(iter65);
+      for (let iter75 in this.serviceNames) {
+        if (this.serviceNames.hasOwnProperty(iter75)) {
+          iter75 = this.serviceNames[iter75];
+          output.writeString(iter75);
         }
       }
       output.writeListEnd();
@@ -3287,13 +3486,13 @@ const SemanticMatch = module.exports.SemanticMatch = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.peers = [];
-          const _rtmp367 = input.readListBegin();
-          const _size66 = _rtmp367.size || 0;
-          for (let _i68 = 0; _i68 < _size66; ++_i68) {
-            let elem69 = null;
-            elem69 = new ttypes.ServicePeer();
-            elem69[Symbol.for("read")](input);
-            this.peers.push(elem69);
+          const _rtmp377 = input.readListBegin();
+          const _size76 = _rtmp377.size || 0;
+          for (let _i78 = 0; _i78 < _size76; ++_i78) {
+            let elem79 = null;
+            elem79 = new ttypes.ServicePeer();
+            elem79[Symbol.for("read")](input);
+            this.peers.push(elem79);
           }
           input.readListEnd();
         } else {
@@ -3303,12 +3502,12 @@ const SemanticMatch = module.exports.SemanticMatch = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.explanation = [];
-          const _rtmp371 = input.readListBegin();
-          const _size70 = _rtmp371.size || 0;
-          for (let _i72 = 0; _i72 < _size70; ++_i72) {
-            let elem73 = null;
-            elem73 = input.readString();
-            this.explanation.push(elem73);
+          const _rtmp381 = input.readListBegin();
+          const _size80 = _rtmp381.size || 0;
+          for (let _i82 = 0; _i82 < _size80; ++_i82) {
+            let elem83 = null;
+            elem83 = input.readString();
+            this.explanation.push(elem83);
           }
           input.readListEnd();
         } else {
@@ -3344,10 +3543,10 @@ const SemanticMatch = module.exports.SemanticMatch = class {
     if (this.peers !== null && this.peers !== undefined) {
       output.writeFieldBegin('peers', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRUCT, this.peers.length);
-      for (let iter74 in this.peers) {
-        if (this.peers.hasOwnProperty(iter74)) {
-          iter74 = this.peers[iter74];
-          iter74[Symbol.for("write")](output);
+      for (let iter84 in this.peers) {
+        if (this.peers.hasOwnProperty(iter84)) {
+          iter84 = this.peers[iter84];
+          iter84[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -3356,10 +3555,10 @@ const SemanticMatch = module.exports.SemanticMatch = class {
     if (this.explanation !== null && this.explanation !== undefined) {
       output.writeFieldBegin('explanation', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.explanation.length);
-      for (let iter75 in this.explanation) {
-        if (this.explanation.hasOwnProperty(iter75)) {
-          iter75 = this.explanation[iter75];
-          output.writeString(iter75);
+      for (let iter85 in this.explanation) {
+        if (this.explanation.hasOwnProperty(iter85)) {
+          iter85 = this.explanation[iter85];
+          output.writeString(iter85);
         }
       }
       output.writeListEnd();
@@ -3414,13 +3613,13 @@ const SemanticResult = module.exports.SemanticResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.matches = [];
-          const _rtmp377 = input.readListBegin();
-          const _size76 = _rtmp377.size || 0;
-          for (let _i78 = 0; _i78 < _size76; ++_i78) {
-            let elem79 = null;
-            elem79 = new ttypes.SemanticMatch();
-            elem79[Symbol.for("read")](input);
-            this.matches.push(elem79);
+          const _rtmp387 = input.readListBegin();
+          const _size86 = _rtmp387.size || 0;
+          for (let _i88 = 0; _i88 < _size86; ++_i88) {
+            let elem89 = null;
+            elem89 = new ttypes.SemanticMatch();
+            elem89[Symbol.for("read")](input);
+            this.matches.push(elem89);
           }
           input.readListEnd();
         } else {
@@ -3444,12 +3643,12 @@ const SemanticResult = module.exports.SemanticResult = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.diagnostics = [];
-          const _rtmp381 = input.readListBegin();
-          const _size80 = _rtmp381.size || 0;
-          for (let _i82 = 0; _i82 < _size80; ++_i82) {
-            let elem83 = null;
-            elem83 = input.readString();
-            this.diagnostics.push(elem83);
+          const _rtmp391 = input.readListBegin();
+          const _size90 = _rtmp391.size || 0;
+          for (let _i92 = 0; _i92 < _size90; ++_i92) {
+            let elem93 = null;
+            elem93 = input.readString();
+            this.diagnostics.push(elem93);
           }
           input.readListEnd();
         } else {
@@ -3477,10 +3676,10 @@ const SemanticResult = module.exports.SemanticResult = class {
     if (this.matches !== null && this.matches !== undefined) {
       output.writeFieldBegin('matches', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.matches.length);
-      for (let iter84 in this.matches) {
-        if (this.matches.hasOwnProperty(iter84)) {
-          iter84 = this.matches[iter84];
-          iter84[Symbol.for("write")](output);
+      for (let iter94 in this.matches) {
+        if (this.matches.hasOwnProperty(iter94)) {
+          iter94 = this.matches[iter94];
+          iter94[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -3499,10 +3698,10 @@ const SemanticResult = module.exports.SemanticResult = class {
     if (this.diagnostics !== null && this.diagnostics !== undefined) {
       output.writeFieldBegin('diagnostics', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.diagnostics.length);
-      for (let iter85 in this.diagnostics) {
-        if (this.diagnostics.hasOwnProperty(iter85)) {
-          iter85 = this.diagnostics[iter85];
-          output.writeString(iter85);
+      for (let iter95 in this.diagnostics) {
+        if (this.diagnostics.hasOwnProperty(iter95)) {
+          iter95 = this.diagnostics[iter95];
+          output.writeString(iter95);
         }
       }
       output.writeListEnd();
@@ -3586,12 +3785,12 @@ const InstanceQuery = module.exports.InstanceQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.allOf = [];
-          const _rtmp387 = input.readListBegin();
-          const _size86 = _rtmp387.size || 0;
-          for (let _i88 = 0; _i88 < _size86; ++_i88) {
-            let elem89 = null;
-            elem89 = input.readString();
-            this.allOf.push(elem89);
+          const _rtmp397 = input.readListBegin();
+          const _size96 = _rtmp397.size || 0;
+          for (let _i98 = 0; _i98 < _size96; ++_i98) {
+            let elem99 = null;
+            elem99 = input.readString();
+            this.allOf.push(elem99);
           }
           input.readListEnd();
         } else {
@@ -3601,12 +3800,12 @@ const InstanceQuery = module.exports.InstanceQuery = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.anyOf = [];
-          const _rtmp391 = input.readListBegin();
-          const _size90 = _rtmp391.size || 0;
-          for (let _i92 = 0; _i92 < _size90; ++_i92) {
-            let elem93 = null;
-            elem93 = input.readString();
-            this.anyOf.push(elem93);
+          const _rtmp3101 = input.readListBegin();
+          const _size100 = _rtmp3101.size || 0;
+          for (let _i102 = 0; _i102 < _size100; ++_i102) {
+            let elem103 = null;
+            elem103 = input.readString();
+            this.anyOf.push(elem103);
           }
           input.readListEnd();
         } else {
@@ -3616,12 +3815,12 @@ const InstanceQuery = module.exports.InstanceQuery = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.noneOf = [];
-          const _rtmp395 = input.readListBegin();
-          const _size94 = _rtmp395.size || 0;
-          for (let _i96 = 0; _i96 < _size94; ++_i96) {
-            let elem97 = null;
-            elem97 = input.readString();
-            this.noneOf.push(elem97);
+          const _rtmp3105 = input.readListBegin();
+          const _size104 = _rtmp3105.size || 0;
+          for (let _i106 = 0; _i106 < _size104; ++_i106) {
+            let elem107 = null;
+            elem107 = input.readString();
+            this.noneOf.push(elem107);
           }
           input.readListEnd();
         } else {
@@ -3631,12 +3830,12 @@ const InstanceQuery = module.exports.InstanceQuery = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.prefer = [];
-          const _rtmp399 = input.readListBegin();
-          const _size98 = _rtmp399.size || 0;
-          for (let _i100 = 0; _i100 < _size98; ++_i100) {
-            let elem101 = null;
-            elem101 = input.readString();
-            this.prefer.push(elem101);
+          const _rtmp3109 = input.readListBegin();
+          const _size108 = _rtmp3109.size || 0;
+          for (let _i110 = 0; _i110 < _size108; ++_i110) {
+            let elem111 = null;
+            elem111 = input.readString();
+            this.prefer.push(elem111);
           }
           input.readListEnd();
         } else {
@@ -3646,14 +3845,14 @@ const InstanceQuery = module.exports.InstanceQuery = class {
         case 5:
         if (ftype == Thrift.Type.MAP) {
           this.where = {};
-          const _rtmp3103 = input.readMapBegin();
-          const _size102 = _rtmp3103.size || 0;
-          for (let _i104 = 0; _i104 < _size102; ++_i104) {
-            let key105 = null;
-            let val106 = null;
-            key105 = input.readString();
-            val106 = input.readString();
-            Object.defineProperty(this.where, key105, { value: val106, configurable: true, enumerable: true, writable: true });
+          const _rtmp3113 = input.readMapBegin();
+          const _size112 = _rtmp3113.size || 0;
+          for (let _i114 = 0; _i114 < _size112; ++_i114) {
+            let key115 = null;
+            let val116 = null;
+            key115 = input.readString();
+            val116 = input.readString();
+            Object.defineProperty(this.where, key115, { value: val116, configurable: true, enumerable: true, writable: true });
           }
           input.readMapEnd();
         } else {
@@ -3725,10 +3924,10 @@ const InstanceQuery = module.exports.InstanceQuery = class {
     if (this.allOf !== null && this.allOf !== undefined) {
       output.writeFieldBegin('allOf', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.allOf.length);
-      for (let iter107 in this.allOf) {
-        if (this.allOf.hasOwnProperty(iter107)) {
-          iter107 = this.allOf[iter107];
-          output.writeString(iter107);
+      for (let iter117 in this.allOf) {
+        if (this.allOf.hasOwnProperty(iter117)) {
+          iter117 = this.allOf[iter117];
+          output.writeString(iter117);
         }
       }
       output.writeListEnd();
@@ -3737,10 +3936,10 @@ const InstanceQuery = module.exports.InstanceQuery = class {
     if (this.anyOf !== null && this.anyOf !== undefined) {
       output.writeFieldBegin('anyOf', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.anyOf.length);
-      for (let iter108 in this.anyOf) {
-        if (this.anyOf.hasOwnProperty(iter108)) {
-          iter108 = this.anyOf[iter108];
-          output.writeString(iter108);
+      for (let iter118 in this.anyOf) {
+        if (this.anyOf.hasOwnProperty(iter118)) {
+          iter118 = this.anyOf[iter118];
+          output.writeString(iter118);
         }
       }
       output.writeListEnd();
@@ -3749,10 +3948,10 @@ const InstanceQuery = module.exports.InstanceQuery = class {
     if (this.noneOf !== null && this.noneOf !== undefined) {
       output.writeFieldBegin('noneOf', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.noneOf.length);
-      for (let iter109 in this.noneOf) {
-        if (this.noneOf.hasOwnProperty(iter109)) {
-          iter109 = this.noneOf[iter109];
-          output.writeString(iter109);
+      for (let iter119 in this.noneOf) {
+        if (this.noneOf.hasOwnProperty(iter119)) {
+          iter119 = this.noneOf[iter119];
+          output.writeString(iter119);
         }
       }
       output.writeListEnd();
@@ -3761,10 +3960,10 @@ const InstanceQuery = module.exports.InstanceQuery = class {
     if (this.prefer !== null && this.prefer !== undefined) {
       output.writeFieldBegin('prefer', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.prefer.length);
-      for (let iter110 in this.prefer) {
-        if (this.prefer.hasOwnProperty(iter110)) {
-          iter110 = this.prefer[iter110];
-          output.writeString(iter110);
+      for (let iter120 in this.prefer) {
+        if (this.prefer.hasOwnProperty(iter120)) {
+          iter120 = this.prefer[iter120];
+          output.writeString(iter120);
         }
       }
       output.writeListEnd();
@@ -3773,11 +3972,11 @@ const InstanceQuery = module.exports.InstanceQuery = class {
     if (this.where !== null && this.where !== undefined) {
       output.writeFieldBegin('where', Thrift.Type.MAP, 5);
       output.writeMapBegin(Thrift.Type.STRING, Thrift.Type.STRING, Thrift.objectLength(this.where));
-      for (let kiter111 in this.where) {
-        if (Object.hasOwn(this.where, kiter111)) {
-          let viter112 = this.where[kiter111];
-          output.writeString(kiter111);
-          output.writeString(viter112);
+      for (let kiter121 in this.where) {
+        if (Object.hasOwn(this.where, kiter121)) {
+          let viter122 = this.where[kiter121];
+          output.writeString(kiter121);
+          output.writeString(viter122);
         }
       }
       output.writeMapEnd();
@@ -3907,12 +4106,12 @@ const TermMatch = module.exports.TermMatch = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.explanation = [];
-          const _rtmp3114 = input.readListBegin();
-          const _size113 = _rtmp3114.size || 0;
-          for (let _i115 = 0; _i115 < _size113; ++_i115) {
-            let elem116 = null;
-            elem116 = input.readString();
-            this.explanation.push(elem116);
+          const _rtmp3124 = input.readListBegin();
+          const _size123 = _rtmp3124.size || 0;
+          for (let _i125 = 0; _i125 < _size123; ++_i125) {
+            let elem126 = null;
+            elem126 = input.readString();
+            this.explanation.push(elem126);
           }
           input.readListEnd();
         } else {
@@ -3967,10 +4166,10 @@ const TermMatch = module.exports.TermMatch = class {
     if (this.explanation !== null && this.explanation !== undefined) {
       output.writeFieldBegin('explanation', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.explanation.length);
-      for (let iter117 in this.explanation) {
-        if (this.explanation.hasOwnProperty(iter117)) {
-          iter117 = this.explanation[iter117];
-          output.writeString(iter117);
+      for (let iter127 in this.explanation) {
+        if (this.explanation.hasOwnProperty(iter127)) {
+          iter127 = this.explanation[iter127];
+          output.writeString(iter127);
         }
       }
       output.writeListEnd();
@@ -4047,13 +4246,13 @@ const RankedPeer = module.exports.RankedPeer = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.matches = [];
-          const _rtmp3119 = input.readListBegin();
-          const _size118 = _rtmp3119.size || 0;
-          for (let _i120 = 0; _i120 < _size118; ++_i120) {
-            let elem121 = null;
-            elem121 = new ttypes.TermMatch();
-            elem121[Symbol.for("read")](input);
-            this.matches.push(elem121);
+          const _rtmp3129 = input.readListBegin();
+          const _size128 = _rtmp3129.size || 0;
+          for (let _i130 = 0; _i130 < _size128; ++_i130) {
+            let elem131 = null;
+            elem131 = new ttypes.TermMatch();
+            elem131[Symbol.for("read")](input);
+            this.matches.push(elem131);
           }
           input.readListEnd();
         } else {
@@ -4100,10 +4299,10 @@ const RankedPeer = module.exports.RankedPeer = class {
     if (this.matches !== null && this.matches !== undefined) {
       output.writeFieldBegin('matches', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.matches.length);
-      for (let iter122 in this.matches) {
-        if (this.matches.hasOwnProperty(iter122)) {
-          iter122 = this.matches[iter122];
-          iter122[Symbol.for("write")](output);
+      for (let iter132 in this.matches) {
+        if (this.matches.hasOwnProperty(iter132)) {
+          iter132 = this.matches[iter132];
+          iter132[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -4183,13 +4382,13 @@ const QueryResult = module.exports.QueryResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.instances = [];
-          const _rtmp3124 = input.readListBegin();
-          const _size123 = _rtmp3124.size || 0;
-          for (let _i125 = 0; _i125 < _size123; ++_i125) {
-            let elem126 = null;
-            elem126 = new ttypes.RankedPeer();
-            elem126[Symbol.for("read")](input);
-            this.instances.push(elem126);
+          const _rtmp3134 = input.readListBegin();
+          const _size133 = _rtmp3134.size || 0;
+          for (let _i135 = 0; _i135 < _size133; ++_i135) {
+            let elem136 = null;
+            elem136 = new ttypes.RankedPeer();
+            elem136[Symbol.for("read")](input);
+            this.instances.push(elem136);
           }
           input.readListEnd();
         } else {
@@ -4213,12 +4412,12 @@ const QueryResult = module.exports.QueryResult = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.diagnostics = [];
-          const _rtmp3128 = input.readListBegin();
-          const _size127 = _rtmp3128.size || 0;
-          for (let _i129 = 0; _i129 < _size127; ++_i129) {
-            let elem130 = null;
-            elem130 = input.readString();
-            this.diagnostics.push(elem130);
+          const _rtmp3138 = input.readListBegin();
+          const _size137 = _rtmp3138.size || 0;
+          for (let _i139 = 0; _i139 < _size137; ++_i139) {
+            let elem140 = null;
+            elem140 = input.readString();
+            this.diagnostics.push(elem140);
           }
           input.readListEnd();
         } else {
@@ -4260,10 +4459,10 @@ const QueryResult = module.exports.QueryResult = class {
     if (this.instances !== null && this.instances !== undefined) {
       output.writeFieldBegin('instances', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.instances.length);
-      for (let iter131 in this.instances) {
-        if (this.instances.hasOwnProperty(iter131)) {
-          iter131 = this.instances[iter131];
-          iter131[Symbol.for("write")](output);
+      for (let iter141 in this.instances) {
+        if (this.instances.hasOwnProperty(iter141)) {
+          iter141 = this.instances[iter141];
+          iter141[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -4282,10 +4481,10 @@ const QueryResult = module.exports.QueryResult = class {
     if (this.diagnostics !== null && this.diagnostics !== undefined) {
       output.writeFieldBegin('diagnostics', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.diagnostics.length);
-      for (let iter132 in this.diagnostics) {
-        if (this.diagnostics.hasOwnProperty(iter132)) {
-          iter132 = this.diagnostics[iter132];
-          output.writeString(iter132);
+      for (let iter142 in this.diagnostics) {
+        if (this.diagnostics.hasOwnProperty(iter142)) {
+          iter142 = this.diagnostics[iter142];
+          output.writeString(iter142);
         }
       }
       output.writeListEnd();
@@ -4354,12 +4553,12 @@ const ExplainTarget = module.exports.ExplainTarget = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.serviceTags = [];
-          const _rtmp3134 = input.readListBegin();
-          const _size133 = _rtmp3134.size || 0;
-          for (let _i135 = 0; _i135 < _size133; ++_i135) {
-            let elem136 = null;
-            elem136 = input.readString();
-            this.serviceTags.push(elem136);
+          const _rtmp3144 = input.readListBegin();
+          const _size143 = _rtmp3144.size || 0;
+          for (let _i145 = 0; _i145 < _size143; ++_i145) {
+            let elem146 = null;
+            elem146 = input.readString();
+            this.serviceTags.push(elem146);
           }
           input.readListEnd();
         } else {
@@ -4401,10 +4600,10 @@ const ExplainTarget = module.exports.ExplainTarget = class {
     if (this.serviceTags !== null && this.serviceTags !== undefined) {
       output.writeFieldBegin('serviceTags', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.serviceTags.length);
-      for (let iter137 in this.serviceTags) {
-        if (this.serviceTags.hasOwnProperty(iter137)) {
-          iter137 = this.serviceTags[iter137];
-          output.writeString(iter137);
+      for (let iter147 in this.serviceTags) {
+        if (this.serviceTags.hasOwnProperty(iter147)) {
+          iter147 = this.serviceTags[iter147];
+          output.writeString(iter147);
         }
       }
       output.writeListEnd();
@@ -4951,13 +5150,13 @@ const ListServicesResult = module.exports.ListServicesResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3139 = input.readListBegin();
-          const _size138 = _rtmp3139.size || 0;
-          for (let _i140 = 0; _i140 < _size138; ++_i140) {
-            let elem141 = null;
-            elem141 = new ttypes.ServiceInfo();
-            elem141[Symbol.for("read")](input);
-            this.services.push(elem141);
+          const _rtmp3149 = input.readListBegin();
+          const _size148 = _rtmp3149.size || 0;
+          for (let _i150 = 0; _i150 < _size148; ++_i150) {
+            let elem151 = null;
+            elem151 = new ttypes.ServiceInfo();
+            elem151[Symbol.for("read")](input);
+            this.services.push(elem151);
           }
           input.readListEnd();
         } else {
@@ -5014,10 +5213,10 @@ const ListServicesResult = module.exports.ListServicesResult = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.services.length);
-      for (let iter142 in this.services) {
-        if (this.services.hasOwnProperty(iter142)) {
-          iter142 = this.services[iter142];
-          iter142[Symbol.for("write")](output);
+      for (let iter152 in this.services) {
+        if (this.services.hasOwnProperty(iter152)) {
+          iter152 = this.services[iter152];
+          iter152[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -5196,12 +5395,12 @@ const ListInstancesQuery = module.exports.ListInstancesQuery = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.instanceIds = [];
-          const _rtmp3144 = input.readListBegin();
-          const _size143 = _rtmp3144.size || 0;
-          for (let _i145 = 0; _i145 < _size143; ++_i145) {
-            let elem146 = null;
-            elem146 = input.readString();
-            this.instanceIds.push(elem146);
+          const _rtmp3154 = input.readListBegin();
+          const _size153 = _rtmp3154.size || 0;
+          for (let _i155 = 0; _i155 < _size153; ++_i155) {
+            let elem156 = null;
+            elem156 = input.readString();
+            this.instanceIds.push(elem156);
           }
           input.readListEnd();
         } else {
@@ -5245,10 +5444,10 @@ const ListInstancesQuery = module.exports.ListInstancesQuery = class {
     if (this.instanceIds !== null && this.instanceIds !== undefined) {
       output.writeFieldBegin('instanceIds', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.instanceIds.length);
-      for (let iter147 in this.instanceIds) {
-        if (this.instanceIds.hasOwnProperty(iter147)) {
-          iter147 = this.instanceIds[iter147];
-          output.writeString(iter147);
+      for (let iter157 in this.instanceIds) {
+        if (this.instanceIds.hasOwnProperty(iter157)) {
+          iter157 = this.instanceIds[iter157];
+          output.writeString(iter157);
         }
       }
       output.writeListEnd();
@@ -5532,12 +5731,12 @@ const InstanceInfo = module.exports.InstanceInfo = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.tags = [];
-          const _rtmp3149 = input.readListBegin();
-          const _size148 = _rtmp3149.size || 0;
-          for (let _i150 = 0; _i150 < _size148; ++_i150) {
-            let elem151 = null;
-            elem151 = input.readString();
-            this.tags.push(elem151);
+          const _rtmp3159 = input.readListBegin();
+          const _size158 = _rtmp3159.size || 0;
+          for (let _i160 = 0; _i160 < _size158; ++_i160) {
+            let elem161 = null;
+            elem161 = input.readString();
+            this.tags.push(elem161);
           }
           input.readListEnd();
         } else {
@@ -5614,10 +5813,10 @@ const InstanceInfo = module.exports.InstanceInfo = class {
     if (this.tags !== null && this.tags !== undefined) {
       output.writeFieldBegin('tags', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.tags.length);
-      for (let iter152 in this.tags) {
-        if (this.tags.hasOwnProperty(iter152)) {
-          iter152 = this.tags[iter152];
-          output.writeString(iter152);
+      for (let iter162 in this.tags) {
+        if (this.tags.hasOwnProperty(iter162)) {
+          iter162 = this.tags[iter162];
+          output.writeString(iter162);
         }
       }
       output.writeListEnd();
@@ -5701,13 +5900,13 @@ const ListInstancesResult = module.exports.ListInstancesResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.instances = [];
-          const _rtmp3154 = input.readListBegin();
-          const _size153 = _rtmp3154.size || 0;
-          for (let _i155 = 0; _i155 < _size153; ++_i155) {
-            let elem156 = null;
-            elem156 = new ttypes.InstanceInfo();
-            elem156[Symbol.for("read")](input);
-            this.instances.push(elem156);
+          const _rtmp3164 = input.readListBegin();
+          const _size163 = _rtmp3164.size || 0;
+          for (let _i165 = 0; _i165 < _size163; ++_i165) {
+            let elem166 = null;
+            elem166 = new ttypes.InstanceInfo();
+            elem166[Symbol.for("read")](input);
+            this.instances.push(elem166);
           }
           input.readListEnd();
         } else {
@@ -5749,10 +5948,10 @@ const ListInstancesResult = module.exports.ListInstancesResult = class {
     if (this.instances !== null && this.instances !== undefined) {
       output.writeFieldBegin('instances', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.instances.length);
-      for (let iter157 in this.instances) {
-        if (this.instances.hasOwnProperty(iter157)) {
-          iter157 = this.instances[iter157];
-          iter157[Symbol.for("write")](output);
+      for (let iter167 in this.instances) {
+        if (this.instances.hasOwnProperty(iter167)) {
+          iter167 = this.instances[iter167];
+          iter167[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -6023,13 +6222,13 @@ const ListOverridesResult = module.exports.ListOverridesResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.overrides = [];
-          const _rtmp3159 = input.readListBegin();
-          const _size158 = _rtmp3159.size || 0;
-          for (let _i160 = 0; _i160 < _size158; ++_i160) {
-            let elem161 = null;
-            elem161 = new ttypes.InstanceOverride();
-            elem161[Symbol.for("read")](input);
-            this.overrides.push(elem161);
+          const _rtmp3169 = input.readListBegin();
+          const _size168 = _rtmp3169.size || 0;
+          for (let _i170 = 0; _i170 < _size168; ++_i170) {
+            let elem171 = null;
+            elem171 = new ttypes.InstanceOverride();
+            elem171[Symbol.for("read")](input);
+            this.overrides.push(elem171);
           }
           input.readListEnd();
         } else {
@@ -6057,10 +6256,10 @@ const ListOverridesResult = module.exports.ListOverridesResult = class {
     if (this.overrides !== null && this.overrides !== undefined) {
       output.writeFieldBegin('overrides', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.overrides.length);
-      for (let iter162 in this.overrides) {
-        if (this.overrides.hasOwnProperty(iter162)) {
-          iter162 = this.overrides[iter162];
-          iter162[Symbol.for("write")](output);
+      for (let iter172 in this.overrides) {
+        if (this.overrides.hasOwnProperty(iter172)) {
+          iter172 = this.overrides[iter172];
+          iter172[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -6152,12 +6351,12 @@ const CallersQuery = module.exports.CallersQuery = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.withoutInstances = [];
-          const _rtmp3164 = input.readListBegin();
-          const _size163 = _rtmp3164.size || 0;
-          for (let _i165 = 0; _i165 < _size163; ++_i165) {
-            let elem166 = null;
-            elem166 = input.readString();
-            this.withoutInstances.push(elem166);
+          const _rtmp3174 = input.readListBegin();
+          const _size173 = _rtmp3174.size || 0;
+          for (let _i175 = 0; _i175 < _size173; ++_i175) {
+            let elem176 = null;
+            elem176 = input.readString();
+            this.withoutInstances.push(elem176);
           }
           input.readListEnd();
         } else {
@@ -6213,10 +6412,10 @@ const CallersQuery = module.exports.CallersQuery = class {
     if (this.withoutInstances !== null && this.withoutInstances !== undefined) {
       output.writeFieldBegin('withoutInstances', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.withoutInstances.length);
-      for (let iter167 in this.withoutInstances) {
-        if (this.withoutInstances.hasOwnProperty(iter167)) {
-          iter167 = this.withoutInstances[iter167];
-          output.writeString(iter167);
+      for (let iter177 in this.withoutInstances) {
+        if (this.withoutInstances.hasOwnProperty(iter177)) {
+          iter177 = this.withoutInstances[iter177];
+          output.writeString(iter177);
         }
       }
       output.writeListEnd();
@@ -6359,12 +6558,12 @@ const CallerInfo = module.exports.CallerInfo = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3169 = input.readListBegin();
-          const _size168 = _rtmp3169.size || 0;
-          for (let _i170 = 0; _i170 < _size168; ++_i170) {
-            let elem171 = null;
-            elem171 = input.readString();
-            this.services.push(elem171);
+          const _rtmp3179 = input.readListBegin();
+          const _size178 = _rtmp3179.size || 0;
+          for (let _i180 = 0; _i180 < _size178; ++_i180) {
+            let elem181 = null;
+            elem181 = input.readString();
+            this.services.push(elem181);
           }
           input.readListEnd();
         } else {
@@ -6374,12 +6573,12 @@ const CallerInfo = module.exports.CallerInfo = class {
         case 6:
         if (ftype == Thrift.Type.LIST) {
           this.unavailableServices = [];
-          const _rtmp3173 = input.readListBegin();
-          const _size172 = _rtmp3173.size || 0;
-          for (let _i174 = 0; _i174 < _size172; ++_i174) {
-            let elem175 = null;
-            elem175 = input.readString();
-            this.unavailableServices.push(elem175);
+          const _rtmp3183 = input.readListBegin();
+          const _size182 = _rtmp3183.size || 0;
+          for (let _i184 = 0; _i184 < _size182; ++_i184) {
+            let elem185 = null;
+            elem185 = input.readString();
+            this.unavailableServices.push(elem185);
           }
           input.readListEnd();
         } else {
@@ -6469,10 +6668,10 @@ const CallerInfo = module.exports.CallerInfo = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter176 in this.services) {
-        if (this.services.hasOwnProperty(iter176)) {
-          iter176 = this.services[iter176];
-          output.writeString(iter176);
+      for (let iter186 in this.services) {
+        if (this.services.hasOwnProperty(iter186)) {
+          iter186 = this.services[iter186];
+          output.writeString(iter186);
         }
       }
       output.writeListEnd();
@@ -6481,10 +6680,10 @@ const CallerInfo = module.exports.CallerInfo = class {
     if (this.unavailableServices !== null && this.unavailableServices !== undefined) {
       output.writeFieldBegin('unavailableServices', Thrift.Type.LIST, 6);
       output.writeListBegin(Thrift.Type.STRING, this.unavailableServices.length);
-      for (let iter177 in this.unavailableServices) {
-        if (this.unavailableServices.hasOwnProperty(iter177)) {
-          iter177 = this.unavailableServices[iter177];
-          output.writeString(iter177);
+      for (let iter187 in this.unavailableServices) {
+        if (this.unavailableServices.hasOwnProperty(iter187)) {
+          iter187 = this.unavailableServices[iter187];
+          output.writeString(iter187);
         }
       }
       output.writeListEnd();
@@ -6632,12 +6831,12 @@ const ReportedSelection = module.exports.ReportedSelection = class {
         case 6:
         if (ftype == Thrift.Type.LIST) {
           this.tags = [];
-          const _rtmp3179 = input.readListBegin();
-          const _size178 = _rtmp3179.size || 0;
-          for (let _i180 = 0; _i180 < _size178; ++_i180) {
-            let elem181 = null;
-            elem181 = input.readString();
-            this.tags.push(elem181);
+          const _rtmp3189 = input.readListBegin();
+          const _size188 = _rtmp3189.size || 0;
+          for (let _i190 = 0; _i190 < _size188; ++_i190) {
+            let elem191 = null;
+            elem191 = input.readString();
+            this.tags.push(elem191);
           }
           input.readListEnd();
         } else {
@@ -6647,12 +6846,12 @@ const ReportedSelection = module.exports.ReportedSelection = class {
         case 7:
         if (ftype == Thrift.Type.LIST) {
           this.terms = [];
-          const _rtmp3183 = input.readListBegin();
-          const _size182 = _rtmp3183.size || 0;
-          for (let _i184 = 0; _i184 < _size182; ++_i184) {
-            let elem185 = null;
-            elem185 = input.readString();
-            this.terms.push(elem185);
+          const _rtmp3193 = input.readListBegin();
+          const _size192 = _rtmp3193.size || 0;
+          for (let _i194 = 0; _i194 < _size192; ++_i194) {
+            let elem195 = null;
+            elem195 = input.readString();
+            this.terms.push(elem195);
           }
           input.readListEnd();
         } else {
@@ -6662,12 +6861,12 @@ const ReportedSelection = module.exports.ReportedSelection = class {
         case 8:
         if (ftype == Thrift.Type.LIST) {
           this.judged = [];
-          const _rtmp3187 = input.readListBegin();
-          const _size186 = _rtmp3187.size || 0;
-          for (let _i188 = 0; _i188 < _size186; ++_i188) {
-            let elem189 = null;
-            elem189 = input.readI64();
-            this.judged.push(elem189);
+          const _rtmp3197 = input.readListBegin();
+          const _size196 = _rtmp3197.size || 0;
+          for (let _i198 = 0; _i198 < _size196; ++_i198) {
+            let elem199 = null;
+            elem199 = input.readI64();
+            this.judged.push(elem199);
           }
           input.readListEnd();
         } else {
@@ -6713,10 +6912,10 @@ const ReportedSelection = module.exports.ReportedSelection = class {
     if (this.tags !== null && this.tags !== undefined) {
       output.writeFieldBegin('tags', Thrift.Type.LIST, 6);
       output.writeListBegin(Thrift.Type.STRING, this.tags.length);
-      for (let iter190 in this.tags) {
-        if (this.tags.hasOwnProperty(iter190)) {
-          iter190 = this.tags[iter190];
-          output.writeString(iter190);
+      for (let iter200 in this.tags) {
+        if (this.tags.hasOwnProperty(iter200)) {
+          iter200 = this.tags[iter200];
+          output.writeString(iter200);
         }
       }
       output.writeListEnd();
@@ -6725,10 +6924,10 @@ const ReportedSelection = module.exports.ReportedSelection = class {
     if (this.terms !== null && this.terms !== undefined) {
       output.writeFieldBegin('terms', Thrift.Type.LIST, 7);
       output.writeListBegin(Thrift.Type.STRING, this.terms.length);
-      for (let iter191 in this.terms) {
-        if (this.terms.hasOwnProperty(iter191)) {
-          iter191 = this.terms[iter191];
-          output.writeString(iter191);
+      for (let iter201 in this.terms) {
+        if (this.terms.hasOwnProperty(iter201)) {
+          iter201 = this.terms[iter201];
+          output.writeString(iter201);
         }
       }
       output.writeListEnd();
@@ -6737,10 +6936,10 @@ const ReportedSelection = module.exports.ReportedSelection = class {
     if (this.judged !== null && this.judged !== undefined) {
       output.writeFieldBegin('judged', Thrift.Type.LIST, 8);
       output.writeListBegin(Thrift.Type.I64, this.judged.length);
-      for (let iter192 in this.judged) {
-        if (this.judged.hasOwnProperty(iter192)) {
-          iter192 = this.judged[iter192];
-          output.writeI64(iter192);
+      for (let iter202 in this.judged) {
+        if (this.judged.hasOwnProperty(iter202)) {
+          iter202 = this.judged[iter202];
+          output.writeI64(iter202);
         }
       }
       output.writeListEnd();
@@ -6803,12 +7002,12 @@ const ReportSelectionQuery = module.exports.ReportSelectionQuery = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3194 = input.readListBegin();
-          const _size193 = _rtmp3194.size || 0;
-          for (let _i195 = 0; _i195 < _size193; ++_i195) {
-            let elem196 = null;
-            elem196 = input.readString();
-            this.services.push(elem196);
+          const _rtmp3204 = input.readListBegin();
+          const _size203 = _rtmp3204.size || 0;
+          for (let _i205 = 0; _i205 < _size203; ++_i205) {
+            let elem206 = null;
+            elem206 = input.readString();
+            this.services.push(elem206);
           }
           input.readListEnd();
         } else {
@@ -6856,10 +7055,10 @@ const ReportSelectionQuery = module.exports.ReportSelectionQuery = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter197 in this.services) {
-        if (this.services.hasOwnProperty(iter197)) {
-          iter197 = this.services[iter197];
-          output.writeString(iter197);
+      for (let iter207 in this.services) {
+        if (this.services.hasOwnProperty(iter207)) {
+          iter207 = this.services[iter207];
+          output.writeString(iter207);
         }
       }
       output.writeListEnd();
@@ -6929,13 +7128,13 @@ const CallersResult = module.exports.CallersResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.callers = [];
-          const _rtmp3199 = input.readListBegin();
-          const _size198 = _rtmp3199.size || 0;
-          for (let _i200 = 0; _i200 < _size198; ++_i200) {
-            let elem201 = null;
-            elem201 = new ttypes.CallerInfo();
-            elem201[Symbol.for("read")](input);
-            this.callers.push(elem201);
+          const _rtmp3209 = input.readListBegin();
+          const _size208 = _rtmp3209.size || 0;
+          for (let _i210 = 0; _i210 < _size208; ++_i210) {
+            let elem211 = null;
+            elem211 = new ttypes.CallerInfo();
+            elem211[Symbol.for("read")](input);
+            this.callers.push(elem211);
           }
           input.readListEnd();
         } else {
@@ -6959,12 +7158,12 @@ const CallersResult = module.exports.CallersResult = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.incomplete = [];
-          const _rtmp3203 = input.readListBegin();
-          const _size202 = _rtmp3203.size || 0;
-          for (let _i204 = 0; _i204 < _size202; ++_i204) {
-            let elem205 = null;
-            elem205 = input.readString();
-            this.incomplete.push(elem205);
+          const _rtmp3213 = input.readListBegin();
+          const _size212 = _rtmp3213.size || 0;
+          for (let _i214 = 0; _i214 < _size212; ++_i214) {
+            let elem215 = null;
+            elem215 = input.readString();
+            this.incomplete.push(elem215);
           }
           input.readListEnd();
         } else {
@@ -6985,10 +7184,10 @@ const CallersResult = module.exports.CallersResult = class {
     if (this.callers !== null && this.callers !== undefined) {
       output.writeFieldBegin('callers', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.callers.length);
-      for (let iter206 in this.callers) {
-        if (this.callers.hasOwnProperty(iter206)) {
-          iter206 = this.callers[iter206];
-          iter206[Symbol.for("write")](output);
+      for (let iter216 in this.callers) {
+        if (this.callers.hasOwnProperty(iter216)) {
+          iter216 = this.callers[iter216];
+          iter216[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7007,10 +7206,10 @@ const CallersResult = module.exports.CallersResult = class {
     if (this.incomplete !== null && this.incomplete !== undefined) {
       output.writeFieldBegin('incomplete', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.incomplete.length);
-      for (let iter207 in this.incomplete) {
-        if (this.incomplete.hasOwnProperty(iter207)) {
-          iter207 = this.incomplete[iter207];
-          output.writeString(iter207);
+      for (let iter217 in this.incomplete) {
+        if (this.incomplete.hasOwnProperty(iter217)) {
+          iter217 = this.incomplete[iter217];
+          output.writeString(iter217);
         }
       }
       output.writeListEnd();
@@ -7087,12 +7286,12 @@ const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.instanceIds = [];
-          const _rtmp3209 = input.readListBegin();
-          const _size208 = _rtmp3209.size || 0;
-          for (let _i210 = 0; _i210 < _size208; ++_i210) {
-            let elem211 = null;
-            elem211 = input.readString();
-            this.instanceIds.push(elem211);
+          const _rtmp3219 = input.readListBegin();
+          const _size218 = _rtmp3219.size || 0;
+          for (let _i220 = 0; _i220 < _size218; ++_i220) {
+            let elem221 = null;
+            elem221 = input.readString();
+            this.instanceIds.push(elem221);
           }
           input.readListEnd();
         } else {
@@ -7159,12 +7358,12 @@ const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
         case 11:
         if (ftype == Thrift.Type.LIST) {
           this.ignoreCallers = [];
-          const _rtmp3213 = input.readListBegin();
-          const _size212 = _rtmp3213.size || 0;
-          for (let _i214 = 0; _i214 < _size212; ++_i214) {
-            let elem215 = null;
-            elem215 = input.readString();
-            this.ignoreCallers.push(elem215);
+          const _rtmp3223 = input.readListBegin();
+          const _size222 = _rtmp3223.size || 0;
+          for (let _i224 = 0; _i224 < _size222; ++_i224) {
+            let elem225 = null;
+            elem225 = input.readString();
+            this.ignoreCallers.push(elem225);
           }
           input.readListEnd();
         } else {
@@ -7192,10 +7391,10 @@ const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
     if (this.instanceIds !== null && this.instanceIds !== undefined) {
       output.writeFieldBegin('instanceIds', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.instanceIds.length);
-      for (let iter216 in this.instanceIds) {
-        if (this.instanceIds.hasOwnProperty(iter216)) {
-          iter216 = this.instanceIds[iter216];
-          output.writeString(iter216);
+      for (let iter226 in this.instanceIds) {
+        if (this.instanceIds.hasOwnProperty(iter226)) {
+          iter226 = this.instanceIds[iter226];
+          output.writeString(iter226);
         }
       }
       output.writeListEnd();
@@ -7244,10 +7443,10 @@ const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
     if (this.ignoreCallers !== null && this.ignoreCallers !== undefined) {
       output.writeFieldBegin('ignoreCallers', Thrift.Type.LIST, 11);
       output.writeListBegin(Thrift.Type.STRING, this.ignoreCallers.length);
-      for (let iter217 in this.ignoreCallers) {
-        if (this.ignoreCallers.hasOwnProperty(iter217)) {
-          iter217 = this.ignoreCallers[iter217];
-          output.writeString(iter217);
+      for (let iter227 in this.ignoreCallers) {
+        if (this.ignoreCallers.hasOwnProperty(iter227)) {
+          iter227 = this.ignoreCallers[iter227];
+          output.writeString(iter227);
         }
       }
       output.writeListEnd();
@@ -7374,13 +7573,13 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.strandedCallers = [];
-          const _rtmp3219 = input.readListBegin();
-          const _size218 = _rtmp3219.size || 0;
-          for (let _i220 = 0; _i220 < _size218; ++_i220) {
-            let elem221 = null;
-            elem221 = new ttypes.CallerInfo();
-            elem221[Symbol.for("read")](input);
-            this.strandedCallers.push(elem221);
+          const _rtmp3229 = input.readListBegin();
+          const _size228 = _rtmp3229.size || 0;
+          for (let _i230 = 0; _i230 < _size228; ++_i230) {
+            let elem231 = null;
+            elem231 = new ttypes.CallerInfo();
+            elem231[Symbol.for("read")](input);
+            this.strandedCallers.push(elem231);
           }
           input.readListEnd();
         } else {
@@ -7390,13 +7589,13 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.doubts = [];
-          const _rtmp3223 = input.readListBegin();
-          const _size222 = _rtmp3223.size || 0;
-          for (let _i224 = 0; _i224 < _size222; ++_i224) {
-            let elem225 = null;
-            elem225 = new ttypes.ChangeDoubt();
-            elem225[Symbol.for("read")](input);
-            this.doubts.push(elem225);
+          const _rtmp3233 = input.readListBegin();
+          const _size232 = _rtmp3233.size || 0;
+          for (let _i234 = 0; _i234 < _size232; ++_i234) {
+            let elem235 = null;
+            elem235 = new ttypes.ChangeDoubt();
+            elem235[Symbol.for("read")](input);
+            this.doubts.push(elem235);
           }
           input.readListEnd();
         } else {
@@ -7413,12 +7612,12 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.changedIds = [];
-          const _rtmp3227 = input.readListBegin();
-          const _size226 = _rtmp3227.size || 0;
-          for (let _i228 = 0; _i228 < _size226; ++_i228) {
-            let elem229 = null;
-            elem229 = input.readString();
-            this.changedIds.push(elem229);
+          const _rtmp3237 = input.readListBegin();
+          const _size236 = _rtmp3237.size || 0;
+          for (let _i238 = 0; _i238 < _size236; ++_i238) {
+            let elem239 = null;
+            elem239 = input.readString();
+            this.changedIds.push(elem239);
           }
           input.readListEnd();
         } else {
@@ -7439,10 +7638,10 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
     if (this.strandedCallers !== null && this.strandedCallers !== undefined) {
       output.writeFieldBegin('strandedCallers', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.strandedCallers.length);
-      for (let iter230 in this.strandedCallers) {
-        if (this.strandedCallers.hasOwnProperty(iter230)) {
-          iter230 = this.strandedCallers[iter230];
-          iter230[Symbol.for("write")](output);
+      for (let iter240 in this.strandedCallers) {
+        if (this.strandedCallers.hasOwnProperty(iter240)) {
+          iter240 = this.strandedCallers[iter240];
+          iter240[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7451,10 +7650,10 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
     if (this.doubts !== null && this.doubts !== undefined) {
       output.writeFieldBegin('doubts', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.doubts.length);
-      for (let iter231 in this.doubts) {
-        if (this.doubts.hasOwnProperty(iter231)) {
-          iter231 = this.doubts[iter231];
-          iter231[Symbol.for("write")](output);
+      for (let iter241 in this.doubts) {
+        if (this.doubts.hasOwnProperty(iter241)) {
+          iter241 = this.doubts[iter241];
+          iter241[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7468,10 +7667,10 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
     if (this.changedIds !== null && this.changedIds !== undefined) {
       output.writeFieldBegin('changedIds', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.changedIds.length);
-      for (let iter232 in this.changedIds) {
-        if (this.changedIds.hasOwnProperty(iter232)) {
-          iter232 = this.changedIds[iter232];
-          output.writeString(iter232);
+      for (let iter242 in this.changedIds) {
+        if (this.changedIds.hasOwnProperty(iter242)) {
+          iter242 = this.changedIds[iter242];
+          output.writeString(iter242);
         }
       }
       output.writeListEnd();
@@ -7512,12 +7711,12 @@ const WithdrawnQuery = module.exports.WithdrawnQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.instanceIds = [];
-          const _rtmp3234 = input.readListBegin();
-          const _size233 = _rtmp3234.size || 0;
-          for (let _i235 = 0; _i235 < _size233; ++_i235) {
-            let elem236 = null;
-            elem236 = input.readString();
-            this.instanceIds.push(elem236);
+          const _rtmp3244 = input.readListBegin();
+          const _size243 = _rtmp3244.size || 0;
+          for (let _i245 = 0; _i245 < _size243; ++_i245) {
+            let elem246 = null;
+            elem246 = input.readString();
+            this.instanceIds.push(elem246);
           }
           input.readListEnd();
         } else {
@@ -7546,10 +7745,10 @@ const WithdrawnQuery = module.exports.WithdrawnQuery = class {
     if (this.instanceIds !== null && this.instanceIds !== undefined) {
       output.writeFieldBegin('instanceIds', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.instanceIds.length);
-      for (let iter237 in this.instanceIds) {
-        if (this.instanceIds.hasOwnProperty(iter237)) {
-          iter237 = this.instanceIds[iter237];
-          output.writeString(iter237);
+      for (let iter247 in this.instanceIds) {
+        if (this.instanceIds.hasOwnProperty(iter247)) {
+          iter247 = this.instanceIds[iter247];
+          output.writeString(iter247);
         }
       }
       output.writeListEnd();
@@ -7733,12 +7932,12 @@ const CatalogPage = module.exports.CatalogPage = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.added = [];
-          const _rtmp3239 = input.readListBegin();
-          const _size238 = _rtmp3239.size || 0;
-          for (let _i240 = 0; _i240 < _size238; ++_i240) {
-            let elem241 = null;
-            elem241 = input.readString();
-            this.added.push(elem241);
+          const _rtmp3249 = input.readListBegin();
+          const _size248 = _rtmp3249.size || 0;
+          for (let _i250 = 0; _i250 < _size248; ++_i250) {
+            let elem251 = null;
+            elem251 = input.readString();
+            this.added.push(elem251);
           }
           input.readListEnd();
         } else {
@@ -7748,12 +7947,12 @@ const CatalogPage = module.exports.CatalogPage = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.removed = [];
-          const _rtmp3243 = input.readListBegin();
-          const _size242 = _rtmp3243.size || 0;
-          for (let _i244 = 0; _i244 < _size242; ++_i244) {
-            let elem245 = null;
-            elem245 = input.readString();
-            this.removed.push(elem245);
+          const _rtmp3253 = input.readListBegin();
+          const _size252 = _rtmp3253.size || 0;
+          for (let _i254 = 0; _i254 < _size252; ++_i254) {
+            let elem255 = null;
+            elem255 = input.readString();
+            this.removed.push(elem255);
           }
           input.readListEnd();
         } else {
@@ -7802,10 +8001,10 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.added !== null && this.added !== undefined) {
       output.writeFieldBegin('added', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.added.length);
-      for (let iter246 in this.added) {
-        if (this.added.hasOwnProperty(iter246)) {
-          iter246 = this.added[iter246];
-          output.writeString(iter246);
+      for (let iter256 in this.added) {
+        if (this.added.hasOwnProperty(iter256)) {
+          iter256 = this.added[iter256];
+          output.writeString(iter256);
         }
       }
       output.writeListEnd();
@@ -7814,10 +8013,10 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.removed !== null && this.removed !== undefined) {
       output.writeFieldBegin('removed', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.removed.length);
-      for (let iter247 in this.removed) {
-        if (this.removed.hasOwnProperty(iter247)) {
-          iter247 = this.removed[iter247];
-          output.writeString(iter247);
+      for (let iter257 in this.removed) {
+        if (this.removed.hasOwnProperty(iter257)) {
+          iter257 = this.removed[iter257];
+          output.writeString(iter257);
         }
       }
       output.writeListEnd();
@@ -7880,12 +8079,12 @@ const WatchTarget = module.exports.WatchTarget = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.serviceTags = [];
-          const _rtmp3249 = input.readListBegin();
-          const _size248 = _rtmp3249.size || 0;
-          for (let _i250 = 0; _i250 < _size248; ++_i250) {
-            let elem251 = null;
-            elem251 = input.readString();
-            this.serviceTags.push(elem251);
+          const _rtmp3259 = input.readListBegin();
+          const _size258 = _rtmp3259.size || 0;
+          for (let _i260 = 0; _i260 < _size258; ++_i260) {
+            let elem261 = null;
+            elem261 = input.readString();
+            this.serviceTags.push(elem261);
           }
           input.readListEnd();
         } else {
@@ -7922,10 +8121,10 @@ const WatchTarget = module.exports.WatchTarget = class {
     if (this.serviceTags !== null && this.serviceTags !== undefined) {
       output.writeFieldBegin('serviceTags', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.serviceTags.length);
-      for (let iter252 in this.serviceTags) {
-        if (this.serviceTags.hasOwnProperty(iter252)) {
-          iter252 = this.serviceTags[iter252];
-          output.writeString(iter252);
+      for (let iter262 in this.serviceTags) {
+        if (this.serviceTags.hasOwnProperty(iter262)) {
+          iter262 = this.serviceTags[iter262];
+          output.writeString(iter262);
         }
       }
       output.writeListEnd();
@@ -8190,13 +8389,13 @@ const WatchDelta = module.exports.WatchDelta = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.ranges = [];
-          const _rtmp3254 = input.readListBegin();
-          const _size253 = _rtmp3254.size || 0;
-          for (let _i255 = 0; _i255 < _size253; ++_i255) {
-            let elem256 = null;
-            elem256 = new ttypes.RowRange();
-            elem256[Symbol.for("read")](input);
-            this.ranges.push(elem256);
+          const _rtmp3264 = input.readListBegin();
+          const _size263 = _rtmp3264.size || 0;
+          for (let _i265 = 0; _i265 < _size263; ++_i265) {
+            let elem266 = null;
+            elem266 = new ttypes.RowRange();
+            elem266[Symbol.for("read")](input);
+            this.ranges.push(elem266);
           }
           input.readListEnd();
         } else {
@@ -8206,12 +8405,12 @@ const WatchDelta = module.exports.WatchDelta = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.removed = [];
-          const _rtmp3258 = input.readListBegin();
-          const _size257 = _rtmp3258.size || 0;
-          for (let _i259 = 0; _i259 < _size257; ++_i259) {
-            let elem260 = null;
-            elem260 = input.readString();
-            this.removed.push(elem260);
+          const _rtmp3268 = input.readListBegin();
+          const _size267 = _rtmp3268.size || 0;
+          for (let _i269 = 0; _i269 < _size267; ++_i269) {
+            let elem270 = null;
+            elem270 = input.readString();
+            this.removed.push(elem270);
           }
           input.readListEnd();
         } else {
@@ -8242,10 +8441,10 @@ const WatchDelta = module.exports.WatchDelta = class {
     if (this.ranges !== null && this.ranges !== undefined) {
       output.writeFieldBegin('ranges', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRUCT, this.ranges.length);
-      for (let iter261 in this.ranges) {
-        if (this.ranges.hasOwnProperty(iter261)) {
-          iter261 = this.ranges[iter261];
-          iter261[Symbol.for("write")](output);
+      for (let iter271 in this.ranges) {
+        if (this.ranges.hasOwnProperty(iter271)) {
+          iter271 = this.ranges[iter271];
+          iter271[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -8254,10 +8453,10 @@ const WatchDelta = module.exports.WatchDelta = class {
     if (this.removed !== null && this.removed !== undefined) {
       output.writeFieldBegin('removed', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.removed.length);
-      for (let iter262 in this.removed) {
-        if (this.removed.hasOwnProperty(iter262)) {
-          iter262 = this.removed[iter262];
-          output.writeString(iter262);
+      for (let iter272 in this.removed) {
+        if (this.removed.hasOwnProperty(iter272)) {
+          iter272 = this.removed[iter272];
+          output.writeString(iter272);
         }
       }
       output.writeListEnd();
@@ -8766,12 +8965,12 @@ const OntologyEffect = module.exports.OntologyEffect = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.examples = [];
-          const _rtmp3264 = input.readListBegin();
-          const _size263 = _rtmp3264.size || 0;
-          for (let _i265 = 0; _i265 < _size263; ++_i265) {
-            let elem266 = null;
-            elem266 = input.readString();
-            this.examples.push(elem266);
+          const _rtmp3274 = input.readListBegin();
+          const _size273 = _rtmp3274.size || 0;
+          for (let _i275 = 0; _i275 < _size273; ++_i275) {
+            let elem276 = null;
+            elem276 = input.readString();
+            this.examples.push(elem276);
           }
           input.readListEnd();
         } else {
@@ -8802,10 +9001,10 @@ const OntologyEffect = module.exports.OntologyEffect = class {
     if (this.examples !== null && this.examples !== undefined) {
       output.writeFieldBegin('examples', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.examples.length);
-      for (let iter267 in this.examples) {
-        if (this.examples.hasOwnProperty(iter267)) {
-          iter267 = this.examples[iter267];
-          output.writeString(iter267);
+      for (let iter277 in this.examples) {
+        if (this.examples.hasOwnProperty(iter277)) {
+          iter277 = this.examples[iter277];
+          output.writeString(iter277);
         }
       }
       output.writeListEnd();
@@ -8939,12 +9138,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 6:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3269 = input.readListBegin();
-          const _size268 = _rtmp3269.size || 0;
-          for (let _i270 = 0; _i270 < _size268; ++_i270) {
-            let elem271 = null;
-            elem271 = input.readString();
-            this.services.push(elem271);
+          const _rtmp3279 = input.readListBegin();
+          const _size278 = _rtmp3279.size || 0;
+          for (let _i280 = 0; _i280 < _size278; ++_i280) {
+            let elem281 = null;
+            elem281 = input.readString();
+            this.services.push(elem281);
           }
           input.readListEnd();
         } else {
@@ -8954,12 +9153,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 7:
         if (ftype == Thrift.Type.LIST) {
           this.tokens = [];
-          const _rtmp3273 = input.readListBegin();
-          const _size272 = _rtmp3273.size || 0;
-          for (let _i274 = 0; _i274 < _size272; ++_i274) {
-            let elem275 = null;
-            elem275 = input.readString();
-            this.tokens.push(elem275);
+          const _rtmp3283 = input.readListBegin();
+          const _size282 = _rtmp3283.size || 0;
+          for (let _i284 = 0; _i284 < _size282; ++_i284) {
+            let elem285 = null;
+            elem285 = input.readString();
+            this.tokens.push(elem285);
           }
           input.readListEnd();
         } else {
@@ -8969,12 +9168,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 8:
         if (ftype == Thrift.Type.LIST) {
           this.watches = [];
-          const _rtmp3277 = input.readListBegin();
-          const _size276 = _rtmp3277.size || 0;
-          for (let _i278 = 0; _i278 < _size276; ++_i278) {
-            let elem279 = null;
-            elem279 = input.readString();
-            this.watches.push(elem279);
+          const _rtmp3287 = input.readListBegin();
+          const _size286 = _rtmp3287.size || 0;
+          for (let _i288 = 0; _i288 < _size286; ++_i288) {
+            let elem289 = null;
+            elem289 = input.readString();
+            this.watches.push(elem289);
           }
           input.readListEnd();
         } else {
@@ -8984,12 +9183,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.callers = [];
-          const _rtmp3281 = input.readListBegin();
-          const _size280 = _rtmp3281.size || 0;
-          for (let _i282 = 0; _i282 < _size280; ++_i282) {
-            let elem283 = null;
-            elem283 = input.readString();
-            this.callers.push(elem283);
+          const _rtmp3291 = input.readListBegin();
+          const _size290 = _rtmp3291.size || 0;
+          for (let _i292 = 0; _i292 < _size290; ++_i292) {
+            let elem293 = null;
+            elem293 = input.readString();
+            this.callers.push(elem293);
           }
           input.readListEnd();
         } else {
@@ -9063,10 +9262,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 6);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter284 in this.services) {
-        if (this.services.hasOwnProperty(iter284)) {
-          iter284 = this.services[iter284];
-          output.writeString(iter284);
+      for (let iter294 in this.services) {
+        if (this.services.hasOwnProperty(iter294)) {
+          iter294 = this.services[iter294];
+          output.writeString(iter294);
         }
       }
       output.writeListEnd();
@@ -9075,10 +9274,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.tokens !== null && this.tokens !== undefined) {
       output.writeFieldBegin('tokens', Thrift.Type.LIST, 7);
       output.writeListBegin(Thrift.Type.STRING, this.tokens.length);
-      for (let iter285 in this.tokens) {
-        if (this.tokens.hasOwnProperty(iter285)) {
-          iter285 = this.tokens[iter285];
-          output.writeString(iter285);
+      for (let iter295 in this.tokens) {
+        if (this.tokens.hasOwnProperty(iter295)) {
+          iter295 = this.tokens[iter295];
+          output.writeString(iter295);
         }
       }
       output.writeListEnd();
@@ -9087,10 +9286,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.watches !== null && this.watches !== undefined) {
       output.writeFieldBegin('watches', Thrift.Type.LIST, 8);
       output.writeListBegin(Thrift.Type.STRING, this.watches.length);
-      for (let iter286 in this.watches) {
-        if (this.watches.hasOwnProperty(iter286)) {
-          iter286 = this.watches[iter286];
-          output.writeString(iter286);
+      for (let iter296 in this.watches) {
+        if (this.watches.hasOwnProperty(iter296)) {
+          iter296 = this.watches[iter296];
+          output.writeString(iter296);
         }
       }
       output.writeListEnd();
@@ -9099,10 +9298,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.callers !== null && this.callers !== undefined) {
       output.writeFieldBegin('callers', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRING, this.callers.length);
-      for (let iter287 in this.callers) {
-        if (this.callers.hasOwnProperty(iter287)) {
-          iter287 = this.callers[iter287];
-          output.writeString(iter287);
+      for (let iter297 in this.callers) {
+        if (this.callers.hasOwnProperty(iter297)) {
+          iter297 = this.callers[iter297];
+          output.writeString(iter297);
         }
       }
       output.writeListEnd();
@@ -9190,13 +9389,13 @@ const OntologyImpact = module.exports.OntologyImpact = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.changes = [];
-          const _rtmp3289 = input.readListBegin();
-          const _size288 = _rtmp3289.size || 0;
-          for (let _i290 = 0; _i290 < _size288; ++_i290) {
-            let elem291 = null;
-            elem291 = new ttypes.ImpactChange();
-            elem291[Symbol.for("read")](input);
-            this.changes.push(elem291);
+          const _rtmp3299 = input.readListBegin();
+          const _size298 = _rtmp3299.size || 0;
+          for (let _i300 = 0; _i300 < _size298; ++_i300) {
+            let elem301 = null;
+            elem301 = new ttypes.ImpactChange();
+            elem301[Symbol.for("read")](input);
+            this.changes.push(elem301);
           }
           input.readListEnd();
         } else {
@@ -9220,12 +9419,12 @@ const OntologyImpact = module.exports.OntologyImpact = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.incomplete = [];
-          const _rtmp3293 = input.readListBegin();
-          const _size292 = _rtmp3293.size || 0;
-          for (let _i294 = 0; _i294 < _size292; ++_i294) {
-            let elem295 = null;
-            elem295 = input.readString();
-            this.incomplete.push(elem295);
+          const _rtmp3303 = input.readListBegin();
+          const _size302 = _rtmp3303.size || 0;
+          for (let _i304 = 0; _i304 < _size302; ++_i304) {
+            let elem305 = null;
+            elem305 = input.readString();
+            this.incomplete.push(elem305);
           }
           input.readListEnd();
         } else {
@@ -9251,10 +9450,10 @@ const OntologyImpact = module.exports.OntologyImpact = class {
     if (this.changes !== null && this.changes !== undefined) {
       output.writeFieldBegin('changes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.changes.length);
-      for (let iter296 in this.changes) {
-        if (this.changes.hasOwnProperty(iter296)) {
-          iter296 = this.changes[iter296];
-          iter296[Symbol.for("write")](output);
+      for (let iter306 in this.changes) {
+        if (this.changes.hasOwnProperty(iter306)) {
+          iter306 = this.changes[iter306];
+          iter306[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -9273,10 +9472,10 @@ const OntologyImpact = module.exports.OntologyImpact = class {
     if (this.incomplete !== null && this.incomplete !== undefined) {
       output.writeFieldBegin('incomplete', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.incomplete.length);
-      for (let iter297 in this.incomplete) {
-        if (this.incomplete.hasOwnProperty(iter297)) {
-          iter297 = this.incomplete[iter297];
-          output.writeString(iter297);
+      for (let iter307 in this.incomplete) {
+        if (this.incomplete.hasOwnProperty(iter307)) {
+          iter307 = this.incomplete[iter307];
+          output.writeString(iter307);
         }
       }
       output.writeListEnd();
@@ -9339,12 +9538,12 @@ const OntologyReceipt = module.exports.OntologyReceipt = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.warnings = [];
-          const _rtmp3299 = input.readListBegin();
-          const _size298 = _rtmp3299.size || 0;
-          for (let _i300 = 0; _i300 < _size298; ++_i300) {
-            let elem301 = null;
-            elem301 = input.readString();
-            this.warnings.push(elem301);
+          const _rtmp3309 = input.readListBegin();
+          const _size308 = _rtmp3309.size || 0;
+          for (let _i310 = 0; _i310 < _size308; ++_i310) {
+            let elem311 = null;
+            elem311 = input.readString();
+            this.warnings.push(elem311);
           }
           input.readListEnd();
         } else {
@@ -9393,10 +9592,10 @@ const OntologyReceipt = module.exports.OntologyReceipt = class {
     if (this.warnings !== null && this.warnings !== undefined) {
       output.writeFieldBegin('warnings', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.warnings.length);
-      for (let iter302 in this.warnings) {
-        if (this.warnings.hasOwnProperty(iter302)) {
-          iter302 = this.warnings[iter302];
-          output.writeString(iter302);
+      for (let iter312 in this.warnings) {
+        if (this.warnings.hasOwnProperty(iter312)) {
+          iter312 = this.warnings[iter312];
+          output.writeString(iter312);
         }
       }
       output.writeListEnd();
@@ -9552,12 +9751,12 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
         case 11:
         if (ftype == Thrift.Type.LIST) {
           this.ignoreCallers = [];
-          const _rtmp3304 = input.readListBegin();
-          const _size303 = _rtmp3304.size || 0;
-          for (let _i305 = 0; _i305 < _size303; ++_i305) {
-            let elem306 = null;
-            elem306 = input.readString();
-            this.ignoreCallers.push(elem306);
+          const _rtmp3314 = input.readListBegin();
+          const _size313 = _rtmp3314.size || 0;
+          for (let _i315 = 0; _i315 < _size313; ++_i315) {
+            let elem316 = null;
+            elem316 = input.readString();
+            this.ignoreCallers.push(elem316);
           }
           input.readListEnd();
         } else {
@@ -9630,10 +9829,10 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
     if (this.ignoreCallers !== null && this.ignoreCallers !== undefined) {
       output.writeFieldBegin('ignoreCallers', Thrift.Type.LIST, 11);
       output.writeListBegin(Thrift.Type.STRING, this.ignoreCallers.length);
-      for (let iter307 in this.ignoreCallers) {
-        if (this.ignoreCallers.hasOwnProperty(iter307)) {
-          iter307 = this.ignoreCallers[iter307];
-          output.writeString(iter307);
+      for (let iter317 in this.ignoreCallers) {
+        if (this.ignoreCallers.hasOwnProperty(iter317)) {
+          iter317 = this.ignoreCallers[iter317];
+          output.writeString(iter317);
         }
       }
       output.writeListEnd();
@@ -9934,12 +10133,12 @@ const FormerName = module.exports.FormerName = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3309 = input.readListBegin();
-          const _size308 = _rtmp3309.size || 0;
-          for (let _i310 = 0; _i310 < _size308; ++_i310) {
-            let elem311 = null;
-            elem311 = input.readString();
-            this.services.push(elem311);
+          const _rtmp3319 = input.readListBegin();
+          const _size318 = _rtmp3319.size || 0;
+          for (let _i320 = 0; _i320 < _size318; ++_i320) {
+            let elem321 = null;
+            elem321 = input.readString();
+            this.services.push(elem321);
           }
           input.readListEnd();
         } else {
@@ -9965,10 +10164,10 @@ const FormerName = module.exports.FormerName = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter312 in this.services) {
-        if (this.services.hasOwnProperty(iter312)) {
-          iter312 = this.services[iter312];
-          output.writeString(iter312);
+      for (let iter322 in this.services) {
+        if (this.services.hasOwnProperty(iter322)) {
+          iter322 = this.services[iter322];
+          output.writeString(iter322);
         }
       }
       output.writeListEnd();
@@ -10061,12 +10260,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.synonyms = [];
-          const _rtmp3314 = input.readListBegin();
-          const _size313 = _rtmp3314.size || 0;
-          for (let _i315 = 0; _i315 < _size313; ++_i315) {
-            let elem316 = null;
-            elem316 = input.readString();
-            this.synonyms.push(elem316);
+          const _rtmp3324 = input.readListBegin();
+          const _size323 = _rtmp3324.size || 0;
+          for (let _i325 = 0; _i325 < _size323; ++_i325) {
+            let elem326 = null;
+            elem326 = input.readString();
+            this.synonyms.push(elem326);
           }
           input.readListEnd();
         } else {
@@ -10076,12 +10275,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.parents = [];
-          const _rtmp3318 = input.readListBegin();
-          const _size317 = _rtmp3318.size || 0;
-          for (let _i319 = 0; _i319 < _size317; ++_i319) {
-            let elem320 = null;
-            elem320 = input.readString();
-            this.parents.push(elem320);
+          const _rtmp3328 = input.readListBegin();
+          const _size327 = _rtmp3328.size || 0;
+          for (let _i329 = 0; _i329 < _size327; ++_i329) {
+            let elem330 = null;
+            elem330 = input.readString();
+            this.parents.push(elem330);
           }
           input.readListEnd();
         } else {
@@ -10091,12 +10290,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.children = [];
-          const _rtmp3322 = input.readListBegin();
-          const _size321 = _rtmp3322.size || 0;
-          for (let _i323 = 0; _i323 < _size321; ++_i323) {
-            let elem324 = null;
-            elem324 = input.readString();
-            this.children.push(elem324);
+          const _rtmp3332 = input.readListBegin();
+          const _size331 = _rtmp3332.size || 0;
+          for (let _i333 = 0; _i333 < _size331; ++_i333) {
+            let elem334 = null;
+            elem334 = input.readString();
+            this.children.push(elem334);
           }
           input.readListEnd();
         } else {
@@ -10127,13 +10326,13 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.was = [];
-          const _rtmp3326 = input.readListBegin();
-          const _size325 = _rtmp3326.size || 0;
-          for (let _i327 = 0; _i327 < _size325; ++_i327) {
-            let elem328 = null;
-            elem328 = new ttypes.FormerName();
-            elem328[Symbol.for("read")](input);
-            this.was.push(elem328);
+          const _rtmp3336 = input.readListBegin();
+          const _size335 = _rtmp3336.size || 0;
+          for (let _i337 = 0; _i337 < _size335; ++_i337) {
+            let elem338 = null;
+            elem338 = new ttypes.FormerName();
+            elem338[Symbol.for("read")](input);
+            this.was.push(elem338);
           }
           input.readListEnd();
         } else {
@@ -10164,10 +10363,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.synonyms !== null && this.synonyms !== undefined) {
       output.writeFieldBegin('synonyms', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.synonyms.length);
-      for (let iter329 in this.synonyms) {
-        if (this.synonyms.hasOwnProperty(iter329)) {
-          iter329 = this.synonyms[iter329];
-          output.writeString(iter329);
+      for (let iter339 in this.synonyms) {
+        if (this.synonyms.hasOwnProperty(iter339)) {
+          iter339 = this.synonyms[iter339];
+          output.writeString(iter339);
         }
       }
       output.writeListEnd();
@@ -10176,10 +10375,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.parents !== null && this.parents !== undefined) {
       output.writeFieldBegin('parents', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.parents.length);
-      for (let iter330 in this.parents) {
-        if (this.parents.hasOwnProperty(iter330)) {
-          iter330 = this.parents[iter330];
-          output.writeString(iter330);
+      for (let iter340 in this.parents) {
+        if (this.parents.hasOwnProperty(iter340)) {
+          iter340 = this.parents[iter340];
+          output.writeString(iter340);
         }
       }
       output.writeListEnd();
@@ -10188,10 +10387,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.children !== null && this.children !== undefined) {
       output.writeFieldBegin('children', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.children.length);
-      for (let iter331 in this.children) {
-        if (this.children.hasOwnProperty(iter331)) {
-          iter331 = this.children[iter331];
-          output.writeString(iter331);
+      for (let iter341 in this.children) {
+        if (this.children.hasOwnProperty(iter341)) {
+          iter341 = this.children[iter341];
+          output.writeString(iter341);
         }
       }
       output.writeListEnd();
@@ -10215,10 +10414,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.was !== null && this.was !== undefined) {
       output.writeFieldBegin('was', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRUCT, this.was.length);
-      for (let iter332 in this.was) {
-        if (this.was.hasOwnProperty(iter332)) {
-          iter332 = this.was[iter332];
-          iter332[Symbol.for("write")](output);
+      for (let iter342 in this.was) {
+        if (this.was.hasOwnProperty(iter342)) {
+          iter342 = this.was[iter342];
+          iter342[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -10269,13 +10468,13 @@ const ConceptList = module.exports.ConceptList = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.concepts = [];
-          const _rtmp3334 = input.readListBegin();
-          const _size333 = _rtmp3334.size || 0;
-          for (let _i335 = 0; _i335 < _size333; ++_i335) {
-            let elem336 = null;
-            elem336 = new ttypes.ConceptSummary();
-            elem336[Symbol.for("read")](input);
-            this.concepts.push(elem336);
+          const _rtmp3344 = input.readListBegin();
+          const _size343 = _rtmp3344.size || 0;
+          for (let _i345 = 0; _i345 < _size343; ++_i345) {
+            let elem346 = null;
+            elem346 = new ttypes.ConceptSummary();
+            elem346[Symbol.for("read")](input);
+            this.concepts.push(elem346);
           }
           input.readListEnd();
         } else {
@@ -10317,10 +10516,10 @@ const ConceptList = module.exports.ConceptList = class {
     if (this.concepts !== null && this.concepts !== undefined) {
       output.writeFieldBegin('concepts', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.concepts.length);
-      for (let iter337 in this.concepts) {
-        if (this.concepts.hasOwnProperty(iter337)) {
-          iter337 = this.concepts[iter337];
-          iter337[Symbol.for("write")](output);
+      for (let iter347 in this.concepts) {
+        if (this.concepts.hasOwnProperty(iter347)) {
+          iter347 = this.concepts[iter347];
+          iter347[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -10486,12 +10685,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.names = [];
-          const _rtmp3339 = input.readListBegin();
-          const _size338 = _rtmp3339.size || 0;
-          for (let _i340 = 0; _i340 < _size338; ++_i340) {
-            let elem341 = null;
-            elem341 = input.readString();
-            this.names.push(elem341);
+          const _rtmp3349 = input.readListBegin();
+          const _size348 = _rtmp3349.size || 0;
+          for (let _i350 = 0; _i350 < _size348; ++_i350) {
+            let elem351 = null;
+            elem351 = input.readString();
+            this.names.push(elem351);
           }
           input.readListEnd();
         } else {
@@ -10501,12 +10700,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.namePrefixes = [];
-          const _rtmp3343 = input.readListBegin();
-          const _size342 = _rtmp3343.size || 0;
-          for (let _i344 = 0; _i344 < _size342; ++_i344) {
-            let elem345 = null;
-            elem345 = input.readString();
-            this.namePrefixes.push(elem345);
+          const _rtmp3353 = input.readListBegin();
+          const _size352 = _rtmp3353.size || 0;
+          for (let _i354 = 0; _i354 < _size352; ++_i354) {
+            let elem355 = null;
+            elem355 = input.readString();
+            this.namePrefixes.push(elem355);
           }
           input.readListEnd();
         } else {
@@ -10516,12 +10715,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.tagPrefixes = [];
-          const _rtmp3347 = input.readListBegin();
-          const _size346 = _rtmp3347.size || 0;
-          for (let _i348 = 0; _i348 < _size346; ++_i348) {
-            let elem349 = null;
-            elem349 = input.readString();
-            this.tagPrefixes.push(elem349);
+          const _rtmp3357 = input.readListBegin();
+          const _size356 = _rtmp3357.size || 0;
+          for (let _i358 = 0; _i358 < _size356; ++_i358) {
+            let elem359 = null;
+            elem359 = input.readString();
+            this.tagPrefixes.push(elem359);
           }
           input.readListEnd();
         } else {
@@ -10531,12 +10730,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.concepts = [];
-          const _rtmp3351 = input.readListBegin();
-          const _size350 = _rtmp3351.size || 0;
-          for (let _i352 = 0; _i352 < _size350; ++_i352) {
-            let elem353 = null;
-            elem353 = input.readString();
-            this.concepts.push(elem353);
+          const _rtmp3361 = input.readListBegin();
+          const _size360 = _rtmp3361.size || 0;
+          for (let _i362 = 0; _i362 < _size360; ++_i362) {
+            let elem363 = null;
+            elem363 = input.readString();
+            this.concepts.push(elem363);
           }
           input.readListEnd();
         } else {
@@ -10557,10 +10756,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.names !== null && this.names !== undefined) {
       output.writeFieldBegin('names', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.names.length);
-      for (let iter354 in this.names) {
-        if (this.names.hasOwnProperty(iter354)) {
-          iter354 = this.names[iter354];
-          output.writeString(iter354);
+      for (let iter364 in this.names) {
+        if (this.names.hasOwnProperty(iter364)) {
+          iter364 = this.names[iter364];
+          output.writeString(iter364);
         }
       }
       output.writeListEnd();
@@ -10569,10 +10768,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.namePrefixes !== null && this.namePrefixes !== undefined) {
       output.writeFieldBegin('namePrefixes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.namePrefixes.length);
-      for (let iter355 in this.namePrefixes) {
-        if (this.namePrefixes.hasOwnProperty(iter355)) {
-          iter355 = this.namePrefixes[iter355];
-          output.writeString(iter355);
+      for (let iter365 in this.namePrefixes) {
+        if (this.namePrefixes.hasOwnProperty(iter365)) {
+          iter365 = this.namePrefixes[iter365];
+          output.writeString(iter365);
         }
       }
       output.writeListEnd();
@@ -10581,10 +10780,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.tagPrefixes !== null && this.tagPrefixes !== undefined) {
       output.writeFieldBegin('tagPrefixes', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.tagPrefixes.length);
-      for (let iter356 in this.tagPrefixes) {
-        if (this.tagPrefixes.hasOwnProperty(iter356)) {
-          iter356 = this.tagPrefixes[iter356];
-          output.writeString(iter356);
+      for (let iter366 in this.tagPrefixes) {
+        if (this.tagPrefixes.hasOwnProperty(iter366)) {
+          iter366 = this.tagPrefixes[iter366];
+          output.writeString(iter366);
         }
       }
       output.writeListEnd();
@@ -10593,10 +10792,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.concepts !== null && this.concepts !== undefined) {
       output.writeFieldBegin('concepts', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.concepts.length);
-      for (let iter357 in this.concepts) {
-        if (this.concepts.hasOwnProperty(iter357)) {
-          iter357 = this.concepts[iter357];
-          output.writeString(iter357);
+      for (let iter367 in this.concepts) {
+        if (this.concepts.hasOwnProperty(iter367)) {
+          iter367 = this.concepts[iter367];
+          output.writeString(iter367);
         }
       }
       output.writeListEnd();
@@ -10645,12 +10844,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3359 = input.readListBegin();
-          const _size358 = _rtmp3359.size || 0;
-          for (let _i360 = 0; _i360 < _size358; ++_i360) {
-            let elem361 = null;
-            elem361 = input.readI32();
-            this.scopes.push(elem361);
+          const _rtmp3369 = input.readListBegin();
+          const _size368 = _rtmp3369.size || 0;
+          for (let _i370 = 0; _i370 < _size368; ++_i370) {
+            let elem371 = null;
+            elem371 = input.readI32();
+            this.scopes.push(elem371);
           }
           input.readListEnd();
         } else {
@@ -10668,12 +10867,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.namespaces = [];
-          const _rtmp3363 = input.readListBegin();
-          const _size362 = _rtmp3363.size || 0;
-          for (let _i364 = 0; _i364 < _size362; ++_i364) {
-            let elem365 = null;
-            elem365 = input.readString();
-            this.namespaces.push(elem365);
+          const _rtmp3373 = input.readListBegin();
+          const _size372 = _rtmp3373.size || 0;
+          for (let _i374 = 0; _i374 < _size372; ++_i374) {
+            let elem375 = null;
+            elem375 = input.readString();
+            this.namespaces.push(elem375);
           }
           input.readListEnd();
         } else {
@@ -10683,12 +10882,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.tags = [];
-          const _rtmp3367 = input.readListBegin();
-          const _size366 = _rtmp3367.size || 0;
-          for (let _i368 = 0; _i368 < _size366; ++_i368) {
-            let elem369 = null;
-            elem369 = input.readString();
-            this.tags.push(elem369);
+          const _rtmp3377 = input.readListBegin();
+          const _size376 = _rtmp3377.size || 0;
+          for (let _i378 = 0; _i378 < _size376; ++_i378) {
+            let elem379 = null;
+            elem379 = input.readString();
+            this.tags.push(elem379);
           }
           input.readListEnd();
         } else {
@@ -10709,10 +10908,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter370 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter370)) {
-          iter370 = this.scopes[iter370];
-          output.writeI32(iter370);
+      for (let iter380 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter380)) {
+          iter380 = this.scopes[iter380];
+          output.writeI32(iter380);
         }
       }
       output.writeListEnd();
@@ -10726,10 +10925,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.namespaces !== null && this.namespaces !== undefined) {
       output.writeFieldBegin('namespaces', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.namespaces.length);
-      for (let iter371 in this.namespaces) {
-        if (this.namespaces.hasOwnProperty(iter371)) {
-          iter371 = this.namespaces[iter371];
-          output.writeString(iter371);
+      for (let iter381 in this.namespaces) {
+        if (this.namespaces.hasOwnProperty(iter381)) {
+          iter381 = this.namespaces[iter381];
+          output.writeString(iter381);
         }
       }
       output.writeListEnd();
@@ -10738,10 +10937,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.tags !== null && this.tags !== undefined) {
       output.writeFieldBegin('tags', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.tags.length);
-      for (let iter372 in this.tags) {
-        if (this.tags.hasOwnProperty(iter372)) {
-          iter372 = this.tags[iter372];
-          output.writeString(iter372);
+      for (let iter382 in this.tags) {
+        if (this.tags.hasOwnProperty(iter382)) {
+          iter382 = this.tags[iter382];
+          output.writeString(iter382);
         }
       }
       output.writeListEnd();
@@ -10798,12 +10997,12 @@ const TokenQuery = module.exports.TokenQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3374 = input.readListBegin();
-          const _size373 = _rtmp3374.size || 0;
-          for (let _i375 = 0; _i375 < _size373; ++_i375) {
-            let elem376 = null;
-            elem376 = input.readI32();
-            this.scopes.push(elem376);
+          const _rtmp3384 = input.readListBegin();
+          const _size383 = _rtmp3384.size || 0;
+          for (let _i385 = 0; _i385 < _size383; ++_i385) {
+            let elem386 = null;
+            elem386 = input.readI32();
+            this.scopes.push(elem386);
           }
           input.readListEnd();
         } else {
@@ -10835,13 +11034,13 @@ const TokenQuery = module.exports.TokenQuery = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.rules = [];
-          const _rtmp3378 = input.readListBegin();
-          const _size377 = _rtmp3378.size || 0;
-          for (let _i379 = 0; _i379 < _size377; ++_i379) {
-            let elem380 = null;
-            elem380 = new ttypes.TokenRule();
-            elem380[Symbol.for("read")](input);
-            this.rules.push(elem380);
+          const _rtmp3388 = input.readListBegin();
+          const _size387 = _rtmp3388.size || 0;
+          for (let _i389 = 0; _i389 < _size387; ++_i389) {
+            let elem390 = null;
+            elem390 = new ttypes.TokenRule();
+            elem390[Symbol.for("read")](input);
+            this.rules.push(elem390);
           }
           input.readListEnd();
         } else {
@@ -10870,10 +11069,10 @@ const TokenQuery = module.exports.TokenQuery = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter381 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter381)) {
-          iter381 = this.scopes[iter381];
-          output.writeI32(iter381);
+      for (let iter391 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter391)) {
+          iter391 = this.scopes[iter391];
+          output.writeI32(iter391);
         }
       }
       output.writeListEnd();
@@ -10897,10 +11096,10 @@ const TokenQuery = module.exports.TokenQuery = class {
     if (this.rules !== null && this.rules !== undefined) {
       output.writeFieldBegin('rules', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRUCT, this.rules.length);
-      for (let iter382 in this.rules) {
-        if (this.rules.hasOwnProperty(iter382)) {
-          iter382 = this.rules[iter382];
-          iter382[Symbol.for("write")](output);
+      for (let iter392 in this.rules) {
+        if (this.rules.hasOwnProperty(iter392)) {
+          iter392 = this.rules[iter392];
+          iter392[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -10997,12 +11196,12 @@ const TokenInfo = module.exports.TokenInfo = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3384 = input.readListBegin();
-          const _size383 = _rtmp3384.size || 0;
-          for (let _i385 = 0; _i385 < _size383; ++_i385) {
-            let elem386 = null;
-            elem386 = input.readI32();
-            this.scopes.push(elem386);
+          const _rtmp3394 = input.readListBegin();
+          const _size393 = _rtmp3394.size || 0;
+          for (let _i395 = 0; _i395 < _size393; ++_i395) {
+            let elem396 = null;
+            elem396 = input.readI32();
+            this.scopes.push(elem396);
           }
           input.readListEnd();
         } else {
@@ -11055,13 +11254,13 @@ const TokenInfo = module.exports.TokenInfo = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.rules = [];
-          const _rtmp3388 = input.readListBegin();
-          const _size387 = _rtmp3388.size || 0;
-          for (let _i389 = 0; _i389 < _size387; ++_i389) {
-            let elem390 = null;
-            elem390 = new ttypes.TokenRule();
-            elem390[Symbol.for("read")](input);
-            this.rules.push(elem390);
+          const _rtmp3398 = input.readListBegin();
+          const _size397 = _rtmp3398.size || 0;
+          for (let _i399 = 0; _i399 < _size397; ++_i399) {
+            let elem400 = null;
+            elem400 = new ttypes.TokenRule();
+            elem400[Symbol.for("read")](input);
+            this.rules.push(elem400);
           }
           input.readListEnd();
         } else {
@@ -11101,10 +11300,10 @@ const TokenInfo = module.exports.TokenInfo = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter391 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter391)) {
-          iter391 = this.scopes[iter391];
-          output.writeI32(iter391);
+      for (let iter401 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter401)) {
+          iter401 = this.scopes[iter401];
+          output.writeI32(iter401);
         }
       }
       output.writeListEnd();
@@ -11143,10 +11342,10 @@ const TokenInfo = module.exports.TokenInfo = class {
     if (this.rules !== null && this.rules !== undefined) {
       output.writeFieldBegin('rules', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRUCT, this.rules.length);
-      for (let iter392 in this.rules) {
-        if (this.rules.hasOwnProperty(iter392)) {
-          iter392 = this.rules[iter392];
-          iter392[Symbol.for("write")](output);
+      for (let iter402 in this.rules) {
+        if (this.rules.hasOwnProperty(iter402)) {
+          iter402 = this.rules[iter402];
+          iter402[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -11220,12 +11419,12 @@ const NewToken = module.exports.NewToken = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.warnings = [];
-          const _rtmp3394 = input.readListBegin();
-          const _size393 = _rtmp3394.size || 0;
-          for (let _i395 = 0; _i395 < _size393; ++_i395) {
-            let elem396 = null;
-            elem396 = input.readString();
-            this.warnings.push(elem396);
+          const _rtmp3404 = input.readListBegin();
+          const _size403 = _rtmp3404.size || 0;
+          for (let _i405 = 0; _i405 < _size403; ++_i405) {
+            let elem406 = null;
+            elem406 = input.readString();
+            this.warnings.push(elem406);
           }
           input.readListEnd();
         } else {
@@ -11256,10 +11455,10 @@ const NewToken = module.exports.NewToken = class {
     if (this.warnings !== null && this.warnings !== undefined) {
       output.writeFieldBegin('warnings', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.warnings.length);
-      for (let iter397 in this.warnings) {
-        if (this.warnings.hasOwnProperty(iter397)) {
-          iter397 = this.warnings[iter397];
-          output.writeString(iter397);
+      for (let iter407 in this.warnings) {
+        if (this.warnings.hasOwnProperty(iter407)) {
+          iter407 = this.warnings[iter407];
+          output.writeString(iter407);
         }
       }
       output.writeListEnd();
@@ -11379,12 +11578,12 @@ const NamespaceDefinition = module.exports.NamespaceDefinition = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.fallback = [];
-          const _rtmp3399 = input.readListBegin();
-          const _size398 = _rtmp3399.size || 0;
-          for (let _i400 = 0; _i400 < _size398; ++_i400) {
-            let elem401 = null;
-            elem401 = input.readString();
-            this.fallback.push(elem401);
+          const _rtmp3409 = input.readListBegin();
+          const _size408 = _rtmp3409.size || 0;
+          for (let _i410 = 0; _i410 < _size408; ++_i410) {
+            let elem411 = null;
+            elem411 = input.readString();
+            this.fallback.push(elem411);
           }
           input.readListEnd();
         } else {
@@ -11417,10 +11616,10 @@ const NamespaceDefinition = module.exports.NamespaceDefinition = class {
     if (this.fallback !== null && this.fallback !== undefined) {
       output.writeFieldBegin('fallback', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.fallback.length);
-      for (let iter402 in this.fallback) {
-        if (this.fallback.hasOwnProperty(iter402)) {
-          iter402 = this.fallback[iter402];
-          output.writeString(iter402);
+      for (let iter412 in this.fallback) {
+        if (this.fallback.hasOwnProperty(iter412)) {
+          iter412 = this.fallback[iter412];
+          output.writeString(iter412);
         }
       }
       output.writeListEnd();
@@ -11782,13 +11981,13 @@ const PersistentListing = module.exports.PersistentListing = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.registrations = [];
-          const _rtmp3404 = input.readListBegin();
-          const _size403 = _rtmp3404.size || 0;
-          for (let _i405 = 0; _i405 < _size403; ++_i405) {
-            let elem406 = null;
-            elem406 = new ttypes.RegisterQuery();
-            elem406[Symbol.for("read")](input);
-            this.registrations.push(elem406);
+          const _rtmp3414 = input.readListBegin();
+          const _size413 = _rtmp3414.size || 0;
+          for (let _i415 = 0; _i415 < _size413; ++_i415) {
+            let elem416 = null;
+            elem416 = new ttypes.RegisterQuery();
+            elem416[Symbol.for("read")](input);
+            this.registrations.push(elem416);
           }
           input.readListEnd();
         } else {
@@ -11816,10 +12015,10 @@ const PersistentListing = module.exports.PersistentListing = class {
     if (this.registrations !== null && this.registrations !== undefined) {
       output.writeFieldBegin('registrations', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.registrations.length);
-      for (let iter407 in this.registrations) {
-        if (this.registrations.hasOwnProperty(iter407)) {
-          iter407 = this.registrations[iter407];
-          iter407[Symbol.for("write")](output);
+      for (let iter417 in this.registrations) {
+        if (this.registrations.hasOwnProperty(iter417)) {
+          iter417 = this.registrations[iter417];
+          iter417[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -11879,12 +12078,12 @@ const AdminState = module.exports.AdminState = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.tokens = [];
-          const _rtmp3409 = input.readListBegin();
-          const _size408 = _rtmp3409.size || 0;
-          for (let _i410 = 0; _i410 < _size408; ++_i410) {
-            let elem411 = null;
-            elem411 = input.readString();
-            this.tokens.push(elem411);
+          const _rtmp3419 = input.readListBegin();
+          const _size418 = _rtmp3419.size || 0;
+          for (let _i420 = 0; _i420 < _size418; ++_i420) {
+            let elem421 = null;
+            elem421 = input.readString();
+            this.tokens.push(elem421);
           }
           input.readListEnd();
         } else {
@@ -11894,13 +12093,13 @@ const AdminState = module.exports.AdminState = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.overrides = [];
-          const _rtmp3413 = input.readListBegin();
-          const _size412 = _rtmp3413.size || 0;
-          for (let _i414 = 0; _i414 < _size412; ++_i414) {
-            let elem415 = null;
-            elem415 = new ttypes.StatusQuery();
-            elem415[Symbol.for("read")](input);
-            this.overrides.push(elem415);
+          const _rtmp3423 = input.readListBegin();
+          const _size422 = _rtmp3423.size || 0;
+          for (let _i424 = 0; _i424 < _size422; ++_i424) {
+            let elem425 = null;
+            elem425 = new ttypes.StatusQuery();
+            elem425[Symbol.for("read")](input);
+            this.overrides.push(elem425);
           }
           input.readListEnd();
         } else {
@@ -11917,13 +12116,13 @@ const AdminState = module.exports.AdminState = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.weights = [];
-          const _rtmp3417 = input.readListBegin();
-          const _size416 = _rtmp3417.size || 0;
-          for (let _i418 = 0; _i418 < _size416; ++_i418) {
-            let elem419 = null;
-            elem419 = new ttypes.WeightQuery();
-            elem419[Symbol.for("read")](input);
-            this.weights.push(elem419);
+          const _rtmp3427 = input.readListBegin();
+          const _size426 = _rtmp3427.size || 0;
+          for (let _i428 = 0; _i428 < _size426; ++_i428) {
+            let elem429 = null;
+            elem429 = new ttypes.WeightQuery();
+            elem429[Symbol.for("read")](input);
+            this.weights.push(elem429);
           }
           input.readListEnd();
         } else {
@@ -11933,14 +12132,14 @@ const AdminState = module.exports.AdminState = class {
         case 5:
         if (ftype == Thrift.Type.MAP) {
           this.serviceNames = {};
-          const _rtmp3421 = input.readMapBegin();
-          const _size420 = _rtmp3421.size || 0;
-          for (let _i422 = 0; _i422 < _size420; ++_i422) {
-            let key423 = null;
-            let val424 = null;
-            key423 = input.readString();
-            val424 = input.readString();
-            Object.defineProperty(this.serviceNames, key423, { value: val424, configurable: true, enumerable: true, writable: true });
+          const _rtmp3431 = input.readMapBegin();
+          const _size430 = _rtmp3431.size || 0;
+          for (let _i432 = 0; _i432 < _size430; ++_i432) {
+            let key433 = null;
+            let val434 = null;
+            key433 = input.readString();
+            val434 = input.readString();
+            Object.defineProperty(this.serviceNames, key433, { value: val434, configurable: true, enumerable: true, writable: true });
           }
           input.readMapEnd();
         } else {
@@ -11961,10 +12160,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.tokens !== null && this.tokens !== undefined) {
       output.writeFieldBegin('tokens', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.tokens.length);
-      for (let iter425 in this.tokens) {
-        if (this.tokens.hasOwnProperty(iter425)) {
-          iter425 = this.tokens[iter425];
-          output.writeString(iter425);
+      for (let iter435 in this.tokens) {
+        if (this.tokens.hasOwnProperty(iter435)) {
+          iter435 = this.tokens[iter435];
+          output.writeString(iter435);
         }
       }
       output.writeListEnd();
@@ -11973,10 +12172,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.overrides !== null && this.overrides !== undefined) {
       output.writeFieldBegin('overrides', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.overrides.length);
-      for (let iter426 in this.overrides) {
-        if (this.overrides.hasOwnProperty(iter426)) {
-          iter426 = this.overrides[iter426];
-          iter426[Symbol.for("write")](output);
+      for (let iter436 in this.overrides) {
+        if (this.overrides.hasOwnProperty(iter436)) {
+          iter436 = this.overrides[iter436];
+          iter436[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -11990,10 +12189,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.weights !== null && this.weights !== undefined) {
       output.writeFieldBegin('weights', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRUCT, this.weights.length);
-      for (let iter427 in this.weights) {
-        if (this.weights.hasOwnProperty(iter427)) {
-          iter427 = this.weights[iter427];
-          iter427[Symbol.for("write")](output);
+      for (let iter437 in this.weights) {
+        if (this.weights.hasOwnProperty(iter437)) {
+          iter437 = this.weights[iter437];
+          iter437[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -12002,11 +12201,11 @@ const AdminState = module.exports.AdminState = class {
     if (this.serviceNames !== null && this.serviceNames !== undefined) {
       output.writeFieldBegin('serviceNames', Thrift.Type.MAP, 5);
       output.writeMapBegin(Thrift.Type.STRING, Thrift.Type.STRING, Thrift.objectLength(this.serviceNames));
-      for (let kiter428 in this.serviceNames) {
-        if (Object.hasOwn(this.serviceNames, kiter428)) {
-          let viter429 = this.serviceNames[kiter428];
-          output.writeString(kiter428);
-          output.writeString(viter429);
+      for (let kiter438 in this.serviceNames) {
+        if (Object.hasOwn(this.serviceNames, kiter438)) {
+          let viter439 = this.serviceNames[kiter438];
+          output.writeString(kiter438);
+          output.writeString(viter439);
         }
       }
       output.writeMapEnd();
@@ -12350,12 +12549,12 @@ const NodeStatus = module.exports.NodeStatus = class {
         case 10:
         if (ftype == Thrift.Type.LIST) {
           this.voters = [];
-          const _rtmp3431 = input.readListBegin();
-          const _size430 = _rtmp3431.size || 0;
-          for (let _i432 = 0; _i432 < _size430; ++_i432) {
-            let elem433 = null;
-            elem433 = input.readString();
-            this.voters.push(elem433);
+          const _rtmp3441 = input.readListBegin();
+          const _size440 = _rtmp3441.size || 0;
+          for (let _i442 = 0; _i442 < _size440; ++_i442) {
+            let elem443 = null;
+            elem443 = input.readString();
+            this.voters.push(elem443);
           }
           input.readListEnd();
         } else {
@@ -12435,10 +12634,10 @@ const NodeStatus = module.exports.NodeStatus = class {
     if (this.voters !== null && this.voters !== undefined) {
       output.writeFieldBegin('voters', Thrift.Type.LIST, 10);
       output.writeListBegin(Thrift.Type.STRING, this.voters.length);
-      for (let iter434 in this.voters) {
-        if (this.voters.hasOwnProperty(iter434)) {
-          iter434 = this.voters[iter434];
-          output.writeString(iter434);
+      for (let iter444 in this.voters) {
+        if (this.voters.hasOwnProperty(iter444)) {
+          iter444 = this.voters[iter444];
+          output.writeString(iter444);
         }
       }
       output.writeListEnd();

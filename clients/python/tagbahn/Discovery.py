@@ -35,6 +35,37 @@ class Iface(object):
         """
         pass
 
+    def serviceNames(self, query):
+        """
+        (T) Lists service names and tags, one page at a time.
+
+        Parameters:
+         - query
+
+        """
+        pass
+
+    def tagDiscover(self, query):
+        """
+        (T) Returns the live instances of each tag. Throws NoPeersAvailable only if no tag has any.
+
+        Parameters:
+         - query
+
+        """
+        pass
+
+    def toTags(self, query):
+        """
+        Converts a provider's RDF description to the tags to register, and stores nothing. Requires REGISTER. The same document
+        always has the same tags, so convert it once.
+
+        Parameters:
+         - query
+
+        """
+        pass
+
     def heartbeat(self, query):
         """
         Renews leases.
@@ -90,26 +121,6 @@ class Iface(object):
     def discover(self, query):
         """
         (H) Returns the live instances of a service.
-
-        Parameters:
-         - query
-
-        """
-        pass
-
-    def tagDiscover(self, query):
-        """
-        (T) Returns the live instances of each tag. Throws NoPeersAvailable only if no tag has any.
-
-        Parameters:
-         - query
-
-        """
-        pass
-
-    def serviceNames(self, query):
-        """
-        (T) Lists service names and tags, one page at a time.
 
         Parameters:
          - query
@@ -492,6 +503,135 @@ class Client(Iface):
             raise result.notFound
         raise TApplicationException(TApplicationException.MISSING_RESULT, "advertise failed: unknown result")
 
+    def serviceNames(self, query):
+        """
+        (T) Lists service names and tags, one page at a time.
+
+        Parameters:
+         - query
+
+        """
+        self.send_serviceNames(query)
+        return self.recv_serviceNames()
+
+    def send_serviceNames(self, query):
+        self._oprot.writeMessageBegin('serviceNames', TMessageType.CALL, self._seqid)
+        args = serviceNames_args()
+        args.query = query
+        args.write(self._oprot)
+        self._oprot.writeMessageEnd()
+        self._oprot.trans.flush()
+
+    def recv_serviceNames(self):
+        iprot = self._iprot
+        (fname, mtype, rseqid) = iprot.readMessageBegin()
+        if mtype == TMessageType.EXCEPTION:
+            x = TApplicationException()
+            x.read(iprot)
+            iprot.readMessageEnd()
+            raise x
+        result = serviceNames_result()
+        result.read(iprot)
+        iprot.readMessageEnd()
+        if result.success is not None:
+            return result.success
+        if result.invalidArgument is not None:
+            raise result.invalidArgument
+        if result.notReady is not None:
+            raise result.notReady
+        if result.overloaded is not None:
+            raise result.overloaded
+        if result.unauthorized is not None:
+            raise result.unauthorized
+        raise TApplicationException(TApplicationException.MISSING_RESULT, "serviceNames failed: unknown result")
+
+    def tagDiscover(self, query):
+        """
+        (T) Returns the live instances of each tag. Throws NoPeersAvailable only if no tag has any.
+
+        Parameters:
+         - query
+
+        """
+        self.send_tagDiscover(query)
+        return self.recv_tagDiscover()
+
+    def send_tagDiscover(self, query):
+        self._oprot.writeMessageBegin('tagDiscover', TMessageType.CALL, self._seqid)
+        args = tagDiscover_args()
+        args.query = query
+        args.write(self._oprot)
+        self._oprot.writeMessageEnd()
+        self._oprot.trans.flush()
+
+    def recv_tagDiscover(self):
+        iprot = self._iprot
+        (fname, mtype, rseqid) = iprot.readMessageBegin()
+        if mtype == TMessageType.EXCEPTION:
+            x = TApplicationException()
+            x.read(iprot)
+            iprot.readMessageEnd()
+            raise x
+        result = tagDiscover_result()
+        result.read(iprot)
+        iprot.readMessageEnd()
+        if result.success is not None:
+            return result.success
+        if result.noPeersAvailable is not None:
+            raise result.noPeersAvailable
+        if result.invalidArgument is not None:
+            raise result.invalidArgument
+        if result.notReady is not None:
+            raise result.notReady
+        if result.overloaded is not None:
+            raise result.overloaded
+        if result.unauthorized is not None:
+            raise result.unauthorized
+        raise TApplicationException(TApplicationException.MISSING_RESULT, "tagDiscover failed: unknown result")
+
+    def toTags(self, query):
+        """
+        Converts a provider's RDF description to the tags to register, and stores nothing. Requires REGISTER. The same document
+        always has the same tags, so convert it once.
+
+        Parameters:
+         - query
+
+        """
+        self.send_toTags(query)
+        return self.recv_toTags()
+
+    def send_toTags(self, query):
+        self._oprot.writeMessageBegin('toTags', TMessageType.CALL, self._seqid)
+        args = toTags_args()
+        args.query = query
+        args.write(self._oprot)
+        self._oprot.writeMessageEnd()
+        self._oprot.trans.flush()
+
+    def recv_toTags(self):
+        iprot = self._iprot
+        (fname, mtype, rseqid) = iprot.readMessageBegin()
+        if mtype == TMessageType.EXCEPTION:
+            x = TApplicationException()
+            x.read(iprot)
+            iprot.readMessageEnd()
+            raise x
+        result = toTags_result()
+        result.read(iprot)
+        iprot.readMessageEnd()
+        if result.success is not None:
+            return result.success
+        if result.invalidArgument is not None:
+            raise result.invalidArgument
+        if result.notReady is not None:
+            raise result.notReady
+        if result.overloaded is not None:
+            raise result.overloaded
+        if result.unauthorized is not None:
+            raise result.unauthorized
+        raise TApplicationException(TApplicationException.MISSING_RESULT, "toTags failed: unknown result")
+
     def heartbeat(self, query):
         """
         Renews leases.
@@ -749,92 +889,6 @@ class Client(Iface):
         if result.unauthorized is not None:
             raise result.unauthorized
         raise TApplicationException(TApplicationException.MISSING_RESULT, "discover failed: unknown result")
-
-    def tagDiscover(self, query):
-        """
-        (T) Returns the live instances of each tag. Throws NoPeersAvailable only if no tag has any.
-
-        Parameters:
-         - query
-
-        """
-        self.send_tagDiscover(query)
-        return self.recv_tagDiscover()
-
-    def send_tagDiscover(self, query):
-        self._oprot.writeMessageBegin('tagDiscover', TMessageType.CALL, self._seqid)
-        args = tagDiscover_args()
-        args.query = query
-        args.write(self._oprot)
-        self._oprot.writeMessageEnd()
-        self._oprot.trans.flush()
-
-    def recv_tagDiscover(self):
-        iprot = self._iprot
-        (fname, mtype, rseqid) = iprot.readMessageBegin()
-        if mtype == TMessageType.EXCEPTION:
-            x = TApplicationException()
-            x.read(iprot)
-            iprot.readMessageEnd()
-            raise x
-        result = tagDiscover_result()
-        result.read(iprot)
-        iprot.readMessageEnd()
-        if result.success is not None:
-            return result.success
-        if result.noPeersAvailable is not None:
-            raise result.noPeersAvailable
-        if result.invalidArgument is not None:
-            raise result.invalidArgument
-        if result.notReady is not None:
-            raise result.notReady
-        if result.overloaded is not None:
-            raise result.overloaded
-        if result.unauthorized is not None:
-            raise result.unauthorized
-        raise TApplicationException(TApplicationException.MISSING_RESULT, "tagDiscover failed: unknown result")
-
-    def serviceNames(self, query):
-        """
-        (T) Lists service names and tags, one page at a time.
-
-        Parameters:
-         - query
-
-        """
-        self.send_serviceNames(query)
-        return self.recv_serviceNames()
-
-    def send_serviceNames(self, query):
-        self._oprot.writeMessageBegin('serviceNames', TMessageType.CALL, self._seqid)
-        args = serviceNames_args()
-        args.query = query
-        args.write(self._oprot)
-        self._oprot.writeMessageEnd()
-        self._oprot.trans.flush()
-
-    def recv_serviceNames(self):
-        iprot = self._iprot
-        (fname, mtype, rseqid) = iprot.readMessageBegin()
-        if mtype == TMessageType.EXCEPTION:
-            x = TApplicationException()
-            x.read(iprot)
-            iprot.readMessageEnd()
-            raise x
-        result = serviceNames_result()
-        result.read(iprot)
-        iprot.readMessageEnd()
-        if result.success is not None:
-            return result.success
-        if result.invalidArgument is not None:
-            raise result.invalidArgument
-        if result.notReady is not None:
-            raise result.notReady
-        if result.overloaded is not None:
-            raise result.overloaded
-        if result.unauthorized is not None:
-            raise result.unauthorized
-        raise TApplicationException(TApplicationException.MISSING_RESULT, "serviceNames failed: unknown result")
 
     def listServices(self, query):
         """
@@ -2169,14 +2223,15 @@ class Processor(Iface, TProcessor):
         self._handler = handler
         self._processMap = {}
         self._processMap["advertise"] = Processor.process_advertise
+        self._processMap["serviceNames"] = Processor.process_serviceNames
+        self._processMap["tagDiscover"] = Processor.process_tagDiscover
+        self._processMap["toTags"] = Processor.process_toTags
         self._processMap["heartbeat"] = Processor.process_heartbeat
         self._processMap["deregister"] = Processor.process_deregister
         self._processMap["setStatus"] = Processor.process_setStatus
         self._processMap["setWeight"] = Processor.process_setWeight
         self._processMap["changeInstances"] = Processor.process_changeInstances
         self._processMap["discover"] = Processor.process_discover
-        self._processMap["tagDiscover"] = Processor.process_tagDiscover
-        self._processMap["serviceNames"] = Processor.process_serviceNames
         self._processMap["listServices"] = Processor.process_listServices
         self._processMap["listInstances"] = Processor.process_listInstances
         self._processMap["listOverrides"] = Processor.process_listOverrides
@@ -2271,6 +2326,114 @@ class Processor(Iface, TProcessor):
             msg_type = TMessageType.EXCEPTION
             result = TApplicationException(TApplicationException.INTERNAL_ERROR, 'Internal error')
         oprot.writeMessageBegin("advertise", msg_type, seqid)
+        result.write(oprot)
+        oprot.writeMessageEnd()
+        oprot.trans.flush()
+
+    def process_serviceNames(self, seqid, iprot, oprot):
+        args = serviceNames_args()
+        args.read(iprot)
+        iprot.readMessageEnd()
+        result = serviceNames_result()
+        try:
+            result.success = self._handler.serviceNames(args.query)
+            msg_type = TMessageType.REPLY
+        except TTransport.TTransportException:
+            raise
+        except InvalidArgument as invalidArgument:
+            msg_type = TMessageType.REPLY
+            result.invalidArgument = invalidArgument
+        except NotReady as notReady:
+            msg_type = TMessageType.REPLY
+            result.notReady = notReady
+        except Overloaded as overloaded:
+            msg_type = TMessageType.REPLY
+            result.overloaded = overloaded
+        except Unauthorized as unauthorized:
+            msg_type = TMessageType.REPLY
+            result.unauthorized = unauthorized
+        except TApplicationException as ex:
+            logging.exception('TApplication exception in handler')
+            msg_type = TMessageType.EXCEPTION
+            result = ex
+        except Exception:
+            logging.exception('Unexpected exception in handler')
+            msg_type = TMessageType.EXCEPTION
+            result = TApplicationException(TApplicationException.INTERNAL_ERROR, 'Internal error')
+        oprot.writeMessageBegin("serviceNames", msg_type, seqid)
+        result.write(oprot)
+        oprot.writeMessageEnd()
+        oprot.trans.flush()
+
+    def process_tagDiscover(self, seqid, iprot, oprot):
+        args = tagDiscover_args()
+        args.read(iprot)
+        iprot.readMessageEnd()
+        result = tagDiscover_result()
+        try:
+            result.success = self._handler.tagDiscover(args.query)
+            msg_type = TMessageType.REPLY
+        except TTransport.TTransportException:
+            raise
+        except NoPeersAvailable as noPeersAvailable:
+            msg_type = TMessageType.REPLY
+            result.noPeersAvailable = noPeersAvailable
+        except InvalidArgument as invalidArgument:
+            msg_type = TMessageType.REPLY
+            result.invalidArgument = invalidArgument
+        except NotReady as notReady:
+            msg_type = TMessageType.REPLY
+            result.notReady = notReady
+        except Overloaded as overloaded:
+            msg_type = TMessageType.REPLY
+            result.overloaded = overloaded
+        except Unauthorized as unauthorized:
+            msg_type = TMessageType.REPLY
+            result.unauthorized = unauthorized
+        except TApplicationException as ex:
+            logging.exception('TApplication exception in handler')
+            msg_type = TMessageType.EXCEPTION
+            result = ex
+        except Exception:
+            logging.exception('Unexpected exception in handler')
+            msg_type = TMessageType.EXCEPTION
+            result = TApplicationException(TApplicationException.INTERNAL_ERROR, 'Internal error')
+        oprot.writeMessageBegin("tagDiscover", msg_type, seqid)
+        result.write(oprot)
+        oprot.writeMessageEnd()
+        oprot.trans.flush()
+
+    def process_toTags(self, seqid, iprot, oprot):
+        args = toTags_args()
+        args.read(iprot)
+        iprot.readMessageEnd()
+        result = toTags_result()
+        try:
+            result.success = self._handler.toTags(args.query)
+            msg_type = TMessageType.REPLY
+        except TTransport.TTransportException:
+            raise
+        except InvalidArgument as invalidArgument:
+            msg_type = TMessageType.REPLY
+            result.invalidArgument = invalidArgument
+        except NotReady as notReady:
+            msg_type = TMessageType.REPLY
+            result.notReady = notReady
+        except Overloaded as overloaded:
+            msg_type = TMessageType.REPLY
+            result.overloaded = overloaded
+        except Unauthorized as unauthorized:
+            msg_type = TMessageType.REPLY
+            result.unauthorized = unauthorized
+        except TApplicationException as ex:
+            logging.exception('TApplication exception in handler')
+            msg_type = TMessageType.EXCEPTION
+            result = ex
+        except Exception:
+            logging.exception('Unexpected exception in handler')
+            msg_type = TMessageType.EXCEPTION
+            result = TApplicationException(TApplicationException.INTERNAL_ERROR, 'Internal error')
+        oprot.writeMessageBegin("toTags", msg_type, seqid)
         result.write(oprot)
         oprot.writeMessageEnd()
         oprot.trans.flush()
@@ -2496,79 +2659,6 @@ class Processor(Iface, TProcessor):
             msg_type = TMessageType.EXCEPTION
             result = TApplicationException(TApplicationException.INTERNAL_ERROR, 'Internal error')
         oprot.writeMessageBegin("discover", msg_type, seqid)
-        result.write(oprot)
-        oprot.writeMessageEnd()
-        oprot.trans.flush()
-
-    def process_tagDiscover(self, seqid, iprot, oprot):
-        args = tagDiscover_args()
-        args.read(iprot)
-        iprot.readMessageEnd()
-        result = tagDiscover_result()
-        try:
-            result.success = self._handler.tagDiscover(args.query)
-            msg_type = TMessageType.REPLY
-        except TTransport.TTransportException:
-            raise
-        except NoPeersAvailable as noPeersAvailable:
-            msg_type = TMessageType.REPLY
-            result.noPeersAvailable = noPeersAvailable
-        except InvalidArgument as invalidArgument:
-            msg_type = TMessageType.REPLY
-            result.invalidArgument = invalidArgument
-        except NotReady as notReady:
-            msg_type = TMessageType.REPLY
-            result.notReady = notReady
-        except Overloaded as overloaded:
-            msg_type = TMessageType.REPLY
-            result.overloaded = overloaded
-        except Unauthorized as unauthorized:
-            msg_type = TMessageType.REPLY
-            result.unauthorized = unauthorized
-        except TApplicationException as ex:
-            logging.exception('TApplication exception in handler')
-            msg_type = TMessageType.EXCEPTION
-            result = ex
-        except Exception:
-            logging.exception('Unexpected exception in handler')
-            msg_type = TMessageType.EXCEPTION
-            result = TApplicationException(TApplicationException.INTERNAL_ERROR, 'Internal error')
-        oprot.writeMessageBegin("tagDiscover", msg_type, seqid)
-        result.write(oprot)
-        oprot.writeMessageEnd()
-        oprot.trans.flush()
-
-    def process_serviceNames(self, seqid, iprot, oprot):
-        args = serviceNames_args()
-        args.read(iprot)
-        iprot.readMessageEnd()
-        result = serviceNames_result()
-        try:
-            result.success = self._handler.serviceNames(args.query)
-            msg_type = TMessageType.REPLY
-        except TTransport.TTransportException:
-            raise
-        except InvalidArgument as invalidArgument:
-            msg_type = TMessageType.REPLY
-            result.invalidArgument = invalidArgument
-        except NotReady as notReady:
-            msg_type = TMessageType.REPLY
-            result.notReady = notReady
-        except Overloaded as overloaded:
-            msg_type = TMessageType.REPLY
-            result.overloaded = overloaded
-        except Unauthorized as unauthorized:
-            msg_type = TMessageType.REPLY
-            result.unauthorized = unauthorized
-        except TApplicationException as ex:
-            logging.exception('TApplication exception in handler')
-            msg_type = TMessageType.EXCEPTION
-            result = ex
-        except Exception:
-            logging.exception('Unexpected exception in handler')
-            msg_type = TMessageType.EXCEPTION
-            result = TApplicationException(TApplicationException.INTERNAL_ERROR, 'Internal error')
-        oprot.writeMessageBegin("serviceNames", msg_type, seqid)
         result.write(oprot)
         oprot.writeMessageEnd()
         oprot.trans.flush()
@@ -3902,6 +3992,557 @@ advertise_result.thrift_spec = (
 )
 
 
+class serviceNames_args(object):
+    """
+    Attributes:
+     - query
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, query = None,):
+        self.query = query
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.STRUCT:
+                    self.query = ServiceNamesQuery()
+                    self.query.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('serviceNames_args')
+        if self.query is not None:
+            oprot.writeFieldBegin('query', TType.STRUCT, 1)
+            self.query.write(oprot)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.query is None:
+            raise TProtocolException(message='Required field query is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+all_structs.append(serviceNames_args)
+serviceNames_args.thrift_spec = (
+    None,  # 0
+    (1, TType.STRUCT, 'query', [ServiceNamesQuery, None], None, ),  # 1
+)
+
+
+class serviceNames_result(object):
+    """
+    Attributes:
+     - success
+     - invalidArgument
+     - notReady
+     - overloaded
+     - unauthorized
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, success = None, invalidArgument = None, notReady = None, overloaded = None, unauthorized = None,):
+        self.success = success
+        self.invalidArgument = invalidArgument
+        self.notReady = notReady
+        self.overloaded = overloaded
+        self.unauthorized = unauthorized
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 0:
+                if ftype == TType.STRUCT:
+                    self.success = ServiceNamesResult()
+                    self.success.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.STRUCT:
+                    self.invalidArgument = InvalidArgument.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.STRUCT:
+                    self.notReady = NotReady.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 4:
+                if ftype == TType.STRUCT:
+                    self.overloaded = Overloaded.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 5:
+                if ftype == TType.STRUCT:
+                    self.unauthorized = Unauthorized.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('serviceNames_result')
+        if self.success is not None:
+            oprot.writeFieldBegin('success', TType.STRUCT, 0)
+            self.success.write(oprot)
+            oprot.writeFieldEnd()
+        if self.invalidArgument is not None:
+            oprot.writeFieldBegin('invalidArgument', TType.STRUCT, 2)
+            self.invalidArgument.write(oprot)
+            oprot.writeFieldEnd()
+        if self.notReady is not None:
+            oprot.writeFieldBegin('notReady', TType.STRUCT, 3)
+            self.notReady.write(oprot)
+            oprot.writeFieldEnd()
+        if self.overloaded is not None:
+            oprot.writeFieldBegin('overloaded', TType.STRUCT, 4)
+            self.overloaded.write(oprot)
+            oprot.writeFieldEnd()
+        if self.unauthorized is not None:
+            oprot.writeFieldBegin('unauthorized', TType.STRUCT, 5)
+            self.unauthorized.write(oprot)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+all_structs.append(serviceNames_result)
+serviceNames_result.thrift_spec = (
+    (0, TType.STRUCT, 'success', [ServiceNamesResult, None], None, ),  # 0
+    None,  # 1
+    (2, TType.STRUCT, 'invalidArgument', [InvalidArgument, None], None, ),  # 2
+    (3, TType.STRUCT, 'notReady', [NotReady, None], None, ),  # 3
+    (4, TType.STRUCT, 'overloaded', [Overloaded, None], None, ),  # 4
+    (5, TType.STRUCT, 'unauthorized', [Unauthorized, None], None, ),  # 5
+)
+
+
+class tagDiscover_args(object):
+    """
+    Attributes:
+     - query
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, query = None,):
+        self.query = query
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.STRUCT:
+                    self.query = TagDiscoveryQuery()
+                    self.query.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('tagDiscover_args')
+        if self.query is not None:
+            oprot.writeFieldBegin('query', TType.STRUCT, 1)
+            self.query.write(oprot)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.query is None:
+            raise TProtocolException(message='Required field query is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+all_structs.append(tagDiscover_args)
+tagDiscover_args.thrift_spec = (
+    None,  # 0
+    (1, TType.STRUCT, 'query', [TagDiscoveryQuery, None], None, ),  # 1
+)
+
+
+class tagDiscover_result(object):
+    """
+    Attributes:
+     - success
+     - noPeersAvailable
+     - invalidArgument
+     - notReady
+     - overloaded
+     - unauthorized
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, success = None, noPeersAvailable = None, invalidArgument = None, notReady = None, overloaded = None, unauthorized = None,):
+        self.success = success
+        self.noPeersAvailable = noPeersAvailable
+        self.invalidArgument = invalidArgument
+        self.notReady = notReady
+        self.overloaded = overloaded
+        self.unauthorized = unauthorized
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 0:
+                if ftype == TType.STRUCT:
+                    self.success = TagDiscoveryResult()
+                    self.success.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 1:
+                if ftype == TType.STRUCT:
+                    self.noPeersAvailable = NoPeersAvailable.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.STRUCT:
+                    self.invalidArgument = InvalidArgument.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.STRUCT:
+                    self.notReady = NotReady.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 4:
+                if ftype == TType.STRUCT:
+                    self.overloaded = Overloaded.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 5:
+                if ftype == TType.STRUCT:
+                    self.unauthorized = Unauthorized.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('tagDiscover_result')
+        if self.success is not None:
+            oprot.writeFieldBegin('success', TType.STRUCT, 0)
+            self.success.write(oprot)
+            oprot.writeFieldEnd()
+        if self.noPeersAvailable is not None:
+            oprot.writeFieldBegin('noPeersAvailable', TType.STRUCT, 1)
+            self.noPeersAvailable.write(oprot)
+            oprot.writeFieldEnd()
+        if self.invalidArgument is not None:
+            oprot.writeFieldBegin('invalidArgument', TType.STRUCT, 2)
+            self.invalidArgument.write(oprot)
+            oprot.writeFieldEnd()
+        if self.notReady is not None:
+            oprot.writeFieldBegin('notReady', TType.STRUCT, 3)
+            self.notReady.write(oprot)
+            oprot.writeFieldEnd()
+        if self.overloaded is not None:
+            oprot.writeFieldBegin('overloaded', TType.STRUCT, 4)
+            self.overloaded.write(oprot)
+            oprot.writeFieldEnd()
+        if self.unauthorized is not None:
+            oprot.writeFieldBegin('unauthorized', TType.STRUCT, 5)
+            self.unauthorized.write(oprot)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+all_structs.append(tagDiscover_result)
+tagDiscover_result.thrift_spec = (
+    (0, TType.STRUCT, 'success', [TagDiscoveryResult, None], None, ),  # 0
+    (1, TType.STRUCT, 'noPeersAvailable', [NoPeersAvailable, None], None, ),  # 1
+    (2, TType.STRUCT, 'invalidArgument', [InvalidArgument, None], None, ),  # 2
+    (3, TType.STRUCT, 'notReady', [NotReady, None], None, ),  # 3
+    (4, TType.STRUCT, 'overloaded', [Overloaded, None], None, ),  # 4
+    (5, TType.STRUCT, 'unauthorized', [Unauthorized, None], None, ),  # 5
+)
+
+
+class toTags_args(object):
+    """
+    Attributes:
+     - query
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, query = None,):
+        self.query = query
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.STRUCT:
+                    self.query = ToTagsQuery()
+                    self.query.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('toTags_args')
+        if self.query is not None:
+            oprot.writeFieldBegin('query', TType.STRUCT, 1)
+            self.query.write(oprot)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.query is None:
+            raise TProtocolException(message='Required field query is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+all_structs.append(toTags_args)
+toTags_args.thrift_spec = (
+    None,  # 0
+    (1, TType.STRUCT, 'query', [ToTagsQuery, None], None, ),  # 1
+)
+
+
+class toTags_result(object):
+    """
+    Attributes:
+     - success
+     - invalidArgument
+     - notReady
+     - overloaded
+     - unauthorized
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, success = None, invalidArgument = None, notReady = None, overloaded = None, unauthorized = None,):
+        self.success = success
+        self.invalidArgument = invalidArgument
+        self.notReady = notReady
+        self.overloaded = overloaded
+        self.unauthorized = unauthorized
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 0:
+                if ftype == TType.STRUCT:
+                    self.success = ToTagsResult()
+                    self.success.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.STRUCT:
+                    self.invalidArgument = InvalidArgument.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.STRUCT:
+                    self.notReady = NotReady.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 4:
+                if ftype == TType.STRUCT:
+                    self.overloaded = Overloaded.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 5:
+                if ftype == TType.STRUCT:
+                    self.unauthorized = Unauthorized.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('toTags_result')
+        if self.success is not None:
+            oprot.writeFieldBegin('success', TType.STRUCT, 0)
+            self.success.write(oprot)
+            oprot.writeFieldEnd()
+        if self.invalidArgument is not None:
+            oprot.writeFieldBegin('invalidArgument', TType.STRUCT, 2)
+            self.invalidArgument.write(oprot)
+            oprot.writeFieldEnd()
+        if self.notReady is not None:
+            oprot.writeFieldBegin('notReady', TType.STRUCT, 3)
+            self.notReady.write(oprot)
+            oprot.writeFieldEnd()
+        if self.overloaded is not None:
+            oprot.writeFieldBegin('overloaded', TType.STRUCT, 4)
+            self.overloaded.write(oprot)
+            oprot.writeFieldEnd()
+        if self.unauthorized is not None:
+            oprot.writeFieldBegin('unauthorized', TType.STRUCT, 5)
+            self.unauthorized.write(oprot)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+all_structs.append(toTags_result)
+toTags_result.thrift_spec = (
+    (0, TType.STRUCT, 'success', [ToTagsResult, None], None, ),  # 0
+    None,  # 1
+    (2, TType.STRUCT, 'invalidArgument', [InvalidArgument, None], None, ),  # 2
+    (3, TType.STRUCT, 'notReady', [NotReady, None], None, ),  # 3
+    (4, TType.STRUCT, 'overloaded', [Overloaded, None], None, ),  # 4
+    (5, TType.STRUCT, 'unauthorized', [Unauthorized, None], None, ),  # 5
+)
+
+
 class heartbeat_args(object):
     """
     Attributes:
@@ -5002,377 +5643,6 @@ discover_result.thrift_spec = (
 )
 
 
-class tagDiscover_args(object):
-    """
-    Attributes:
-     - query
-
-    """
-    thrift_spec = None
-
-
-    def __init__(self, query = None,):
-        self.query = query
-
-    def read(self, iprot):
-        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
-            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
-            return
-        iprot.readStructBegin()
-        while True:
-            (fname, ftype, fid) = iprot.readFieldBegin()
-            if ftype == TType.STOP:
-                break
-            if fid == 1:
-                if ftype == TType.STRUCT:
-                    self.query = TagDiscoveryQuery()
-                    self.query.read(iprot)
-                else:
-                    iprot.skip(ftype)
-            else:
-                iprot.skip(ftype)
-            iprot.readFieldEnd()
-        iprot.readStructEnd()
-
-    def write(self, oprot):
-        self.validate()
-        if oprot._fast_encode is not None and self.thrift_spec is not None:
-            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
-            return
-        oprot.writeStructBegin('tagDiscover_args')
-        if self.query is not None:
-            oprot.writeFieldBegin('query', TType.STRUCT, 1)
-            self.query.write(oprot)
-            oprot.writeFieldEnd()
-        oprot.writeFieldStop()
-        oprot.writeStructEnd()
-
-    def validate(self):
-        if self.query is None:
-            raise TProtocolException(message='Required field query is unset!')
-        return
-
-    def __repr__(self):
-        L = ['%s=%r' % (key, value)
-             for key, value in self.__dict__.items()]
-        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
-
-    def __eq__(self, other):
-        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
-
-    def __ne__(self, other):
-        return not (self == other)
-all_structs.append(tagDiscover_args)
-tagDiscover_args.thrift_spec = (
-    None,  # 0
-    (1, TType.STRUCT, 'query', [TagDiscoveryQuery, None], None, ),  # 1
-)
-
-
-class tagDiscover_result(object):
-    """
-    Attributes:
-     - success
-     - noPeersAvailable
-     - invalidArgument
-     - notReady
-     - overloaded
-     - unauthorized
-
-    """
-    thrift_spec = None
-
-
-    def __init__(self, success = None, noPeersAvailable = None, invalidArgument = None, notReady = None, overloaded = None, unauthorized = None,):
-        self.success = success
-        self.noPeersAvailable = noPeersAvailable
-        self.invalidArgument = invalidArgument
-        self.notReady = notReady
-        self.overloaded = overloaded
-        self.unauthorized = unauthorized
-
-    def read(self, iprot):
-        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
-            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
-            return
-        iprot.readStructBegin()
-        while True:
-            (fname, ftype, fid) = iprot.readFieldBegin()
-            if ftype == TType.STOP:
-                break
-            if fid == 0:
-                if ftype == TType.STRUCT:
-                    self.success = TagDiscoveryResult()
-                    self.success.read(iprot)
-                else:
-                    iprot.skip(ftype)
-            elif fid == 1:
-                if ftype == TType.STRUCT:
-                    self.noPeersAvailable = NoPeersAvailable.read(iprot)
-                else:
-                    iprot.skip(ftype)
-            elif fid == 2:
-                if ftype == TType.STRUCT:
-                    self.invalidArgument = InvalidArgument.read(iprot)
-                else:
-                    iprot.skip(ftype)
-            elif fid == 3:
-                if ftype == TType.STRUCT:
-                    self.notReady = NotReady.read(iprot)
-                else:
-                    iprot.skip(ftype)
-            elif fid == 4:
-                if ftype == TType.STRUCT:
-                    self.overloaded = Overloaded.read(iprot)
-                else:
-                    iprot.skip(ftype)
-            elif fid == 5:
-                if ftype == TType.STRUCT:
-                    self.unauthorized = Unauthorized.read(iprot)
-                else:
-                    iprot.skip(ftype)
-            else:
-                iprot.skip(ftype)
-            iprot.readFieldEnd()
-        iprot.readStructEnd()
-
-    def write(self, oprot):
-        self.validate()
-        if oprot._fast_encode is not None and self.thrift_spec is not None:
-            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
-            return
-        oprot.writeStructBegin('tagDiscover_result')
-        if self.success is not None:
-            oprot.writeFieldBegin('success', TType.STRUCT, 0)
-            self.success.write(oprot)
-            oprot.writeFieldEnd()
-        if self.noPeersAvailable is not None:
-            oprot.writeFieldBegin('noPeersAvailable', TType.STRUCT, 1)
-            self.noPeersAvailable.write(oprot)
-            oprot.writeFieldEnd()
-        if self.invalidArgument is not None:
-            oprot.writeFieldBegin('invalidArgument', TType.STRUCT, 2)
-            self.invalidArgument.write(oprot)
-            oprot.writeFieldEnd()
-        if self.notReady is not None:
-            oprot.writeFieldBegin('notReady', TType.STRUCT, 3)
-            self.notReady.write(oprot)
-            oprot.writeFieldEnd()
-        if self.overloaded is not None:
-            oprot.writeFieldBegin('overloaded', TType.STRUCT, 4)
-            self.overloaded.write(oprot)
-            oprot.writeFieldEnd()
-        if self.unauthorized is not None:
-            oprot.writeFieldBegin('unauthorized', TType.STRUCT, 5)
-            self.unauthorized.write(oprot)
-            oprot.writeFieldEnd()
-        oprot.writeFieldStop()
-        oprot.writeStructEnd()
-
-    def validate(self):
-        return
-
-    def __repr__(self):
-        L = ['%s=%r' % (key, value)
-             for key, value in self.__dict__.items()]
-        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
-
-    def __eq__(self, other):
-        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
-
-    def __ne__(self, other):
-        return not (self == other)
-all_structs.append(tagDiscover_result)
-tagDiscover_result.thrift_spec = (
-    (0, TType.STRUCT, 'success', [TagDiscoveryResult, None], None, ),  # 0
-    (1, TType.STRUCT, 'noPeersAvailable', [NoPeersAvailable, None], None, ),  # 1
-    (2, TType.STRUCT, 'invalidArgument', [InvalidArgument, None], None, ),  # 2
-    (3, TType.STRUCT, 'notReady', [NotReady, None], None, ),  # 3
-    (4, TType.STRUCT, 'overloaded', [Overloaded, None], None, ),  # 4
-    (5, TType.STRUCT, 'unauthorized', [Unauthorized, None], None, ),  # 5
-)
-
-
-class serviceNames_args(object):
-    """
-    Attributes:
-     - query
-
-    """
-    thrift_spec = None
-
-
-    def __init__(self, query = None,):
-        self.query = query
-
-    def read(self, iprot):
-        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
-            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
-            return
-        iprot.readStructBegin()
-        while True:
-            (fname, ftype, fid) = iprot.readFieldBegin()
-            if ftype == TType.STOP:
-                break
-            if fid == 1:
-                if ftype == TType.STRUCT:
-                    self.query = ServiceNamesQuery()
-                    self.query.read(iprot)
-                else:
-                    iprot.skip(ftype)
-            else:
-                iprot.skip(ftype)
-            iprot.readFieldEnd()
-        iprot.readStructEnd()
-
-    def write(self, oprot):
-        self.validate()
-        if oprot._fast_encode is not None and self.thrift_spec is not None:
-            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
-            return
-        oprot.writeStructBegin('serviceNames_args')
-        if self.query is not None:
-            oprot.writeFieldBegin('query', TType.STRUCT, 1)
-            self.query.write(oprot)
-            oprot.writeFieldEnd()
-        oprot.writeFieldStop()
-        oprot.writeStructEnd()
-
-    def validate(self):
-        if self.query is None:
-            raise TProtocolException(message='Required field query is unset!')
-        return
-
-    def __repr__(self):
-        L = ['%s=%r' % (key, value)
-             for key, value in self.__dict__.items()]
-        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
-
-    def __eq__(self, other):
-        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
-
-    def __ne__(self, other):
-        return not (self == other)
-all_structs.append(serviceNames_args)
-serviceNames_args.thrift_spec = (
-    None,  # 0
-    (1, TType.STRUCT, 'query', [ServiceNamesQuery, None], None, ),  # 1
-)
-
-
-class serviceNames_result(object):
-    """
-    Attributes:
-     - success
-     - invalidArgument
-     - notReady
-     - overloaded
-     - unauthorized
-
-    """
-    thrift_spec = None
-
-
-    def __init__(self, success = None, invalidArgument = None, notReady = None, overloaded = None, unauthorized = None,):
-        self.success = success
-        self.invalidArgument = invalidArgument
-        self.notReady = notReady
-        self.overloaded = overloaded
-        self.unauthorized = unauthorized
-
-    def read(self, iprot):
-        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
-            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
-            return
-        iprot.readStructBegin()
-        while True:
-            (fname, ftype, fid) = iprot.readFieldBegin()
-            if ftype == TType.STOP:
-                break
-            if fid == 0:
-                if ftype == TType.STRUCT:
-                    self.success = ServiceNamesResult()
-                    self.success.read(iprot)
-                else:
-                    iprot.skip(ftype)
-            elif fid == 2:
-                if ftype == TType.STRUCT:
-                    self.invalidArgument = InvalidArgument.read(iprot)
-                else:
-                    iprot.skip(ftype)
-            elif fid == 3:
-                if ftype == TType.STRUCT:
-                    self.notReady = NotReady.read(iprot)
-                else:
-                    iprot.skip(ftype)
-            elif fid == 4:
-                if ftype == TType.STRUCT:
-                    self.overloaded = Overloaded.read(iprot)
-                else:
-                    iprot.skip(ftype)
-            elif fid == 5:
-                if ftype == TType.STRUCT:
-                    self.unauthorized = Unauthorized.read(iprot)
-                else:
-                    iprot.skip(ftype)
-            else:
-                iprot.skip(ftype)
-            iprot.readFieldEnd()
-        iprot.readStructEnd()
-
-    def write(self, oprot):
-        self.validate()
-        if oprot._fast_encode is not None and self.thrift_spec is not None:
-            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
-            return
-        oprot.writeStructBegin('serviceNames_result')
-        if self.success is not None:
-            oprot.writeFieldBegin('success', TType.STRUCT, 0)
-            self.success.write(oprot)
-            oprot.writeFieldEnd()
-        if self.invalidArgument is not None:
-            oprot.writeFieldBegin('invalidArgument', TType.STRUCT, 2)
-            self.invalidArgument.write(oprot)
-            oprot.writeFieldEnd()
-        if self.notReady is not None:
-            oprot.writeFieldBegin('notReady', TType.STRUCT, 3)
-            self.notReady.write(oprot)
-            oprot.writeFieldEnd()
-        if self.overloaded is not None:
-            oprot.writeFieldBegin('overloaded', TType.STRUCT, 4)
-            self.overloaded.write(oprot)
-            oprot.writeFieldEnd()
-        if self.unauthorized is not None:
-            oprot.writeFieldBegin('unauthorized', TType.STRUCT, 5)
-            self.unauthorized.write(oprot)
-            oprot.writeFieldEnd()
-        oprot.writeFieldStop()
-        oprot.writeStructEnd()
-
-    def validate(self):
-        return
-
-    def __repr__(self):
-        L = ['%s=%r' % (key, value)
-             for key, value in self.__dict__.items()]
-        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
-
-    def __eq__(self, other):
-        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
-
-    def __ne__(self, other):
-        return not (self == other)
-all_structs.append(serviceNames_result)
-serviceNames_result.thrift_spec = (
-    (0, TType.STRUCT, 'success', [ServiceNamesResult, None], None, ),  # 0
-    None,  # 1
-    (2, TType.STRUCT, 'invalidArgument', [InvalidArgument, None], None, ),  # 2
-    (3, TType.STRUCT, 'notReady', [NotReady, None], None, ),  # 3
-    (4, TType.STRUCT, 'overloaded', [Overloaded, None], None, ),  # 4
-    (5, TType.STRUCT, 'unauthorized', [Unauthorized, None], None, ),  # 5
-)
-
-
 class listServices_args(object):
     """
     Attributes:
@@ -6034,10 +6304,10 @@ class findWithdrawn_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype608, _size605) = iprot.readListBegin()
-                    for _i609 in range(_size605):
-                        _elem610 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem610)
+                    (_etype622, _size619) = iprot.readListBegin()
+                    for _i623 in range(_size619):
+                        _elem624 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem624)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6075,8 +6345,8 @@ class findWithdrawn_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter611 in self.success:
-                oprot.writeString(iter611.encode('utf-8') if sys.version_info[0] == 2 else iter611)
+            for iter625 in self.success:
+                oprot.writeString(iter625.encode('utf-8') if sys.version_info[0] == 2 else iter625)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -6940,10 +7210,10 @@ class explain_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype615, _size612) = iprot.readListBegin()
-                    for _i616 in range(_size612):
-                        _elem617 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem617)
+                    (_etype629, _size626) = iprot.readListBegin()
+                    for _i630 in range(_size626):
+                        _elem631 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem631)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6981,8 +7251,8 @@ class explain_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter618 in self.success:
-                oprot.writeString(iter618.encode('utf-8') if sys.version_info[0] == 2 else iter618)
+            for iter632 in self.success:
+                oprot.writeString(iter632.encode('utf-8') if sys.version_info[0] == 2 else iter632)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -7843,11 +8113,11 @@ class listOntologies_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype622, _size619) = iprot.readListBegin()
-                    for _i623 in range(_size619):
-                        _elem624 = OntologyInfo()
-                        _elem624.read(iprot)
-                        self.success.append(_elem624)
+                    (_etype636, _size633) = iprot.readListBegin()
+                    for _i637 in range(_size633):
+                        _elem638 = OntologyInfo()
+                        _elem638.read(iprot)
+                        self.success.append(_elem638)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7880,8 +8150,8 @@ class listOntologies_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter625 in self.success:
-                iter625.write(oprot)
+            for iter639 in self.success:
+                iter639.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -8557,11 +8827,11 @@ class members_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype629, _size626) = iprot.readListBegin()
-                    for _i630 in range(_size626):
-                        _elem631 = MemberInfo()
-                        _elem631.read(iprot)
-                        self.success.append(_elem631)
+                    (_etype643, _size640) = iprot.readListBegin()
+                    for _i644 in range(_size640):
+                        _elem645 = MemberInfo()
+                        _elem645.read(iprot)
+                        self.success.append(_elem645)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8594,8 +8864,8 @@ class members_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter632 in self.success:
-                iter632.write(oprot)
+            for iter646 in self.success:
+                iter646.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -8748,10 +9018,10 @@ class owners_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype636, _size633) = iprot.readListBegin()
-                    for _i637 in range(_size633):
-                        _elem638 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem638)
+                    (_etype650, _size647) = iprot.readListBegin()
+                    for _i651 in range(_size647):
+                        _elem652 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem652)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8789,8 +9059,8 @@ class owners_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter639 in self.success:
-                oprot.writeString(iter639.encode('utf-8') if sys.version_info[0] == 2 else iter639)
+            for iter653 in self.success:
+                oprot.writeString(iter653.encode('utf-8') if sys.version_info[0] == 2 else iter653)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -9783,10 +10053,10 @@ class importConceptHistory_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype643, _size640) = iprot.readListBegin()
-                    for _i644 in range(_size640):
-                        _elem645 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem645)
+                    (_etype657, _size654) = iprot.readListBegin()
+                    for _i658 in range(_size654):
+                        _elem659 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem659)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9824,8 +10094,8 @@ class importConceptHistory_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter646 in self.success:
-                oprot.writeString(iter646.encode('utf-8') if sys.version_info[0] == 2 else iter646)
+            for iter660 in self.success:
+                oprot.writeString(iter660.encode('utf-8') if sys.version_info[0] == 2 else iter660)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -9970,11 +10240,11 @@ class listNamespaces_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype650, _size647) = iprot.readListBegin()
-                    for _i651 in range(_size647):
-                        _elem652 = NamespaceStatus()
-                        _elem652.read(iprot)
-                        self.success.append(_elem652)
+                    (_etype664, _size661) = iprot.readListBegin()
+                    for _i665 in range(_size661):
+                        _elem666 = NamespaceStatus()
+                        _elem666.read(iprot)
+                        self.success.append(_elem666)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10012,8 +10282,8 @@ class listNamespaces_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter653 in self.success:
-                iter653.write(oprot)
+            for iter667 in self.success:
+                iter667.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -10266,11 +10536,11 @@ class putNamespaces_args(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.definitions = []
-                    (_etype657, _size654) = iprot.readListBegin()
-                    for _i658 in range(_size654):
-                        _elem659 = NamespaceDefinition()
-                        _elem659.read(iprot)
-                        self.definitions.append(_elem659)
+                    (_etype671, _size668) = iprot.readListBegin()
+                    for _i672 in range(_size668):
+                        _elem673 = NamespaceDefinition()
+                        _elem673.read(iprot)
+                        self.definitions.append(_elem673)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10294,8 +10564,8 @@ class putNamespaces_args(object):
         if self.definitions is not None:
             oprot.writeFieldBegin('definitions', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.definitions))
-            for iter660 in self.definitions:
-                iter660.write(oprot)
+            for iter674 in self.definitions:
+                iter674.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -10883,11 +11153,11 @@ class listTokens_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype664, _size661) = iprot.readListBegin()
-                    for _i665 in range(_size661):
-                        _elem666 = TokenInfo()
-                        _elem666.read(iprot)
-                        self.success.append(_elem666)
+                    (_etype678, _size675) = iprot.readListBegin()
+                    for _i679 in range(_size675):
+                        _elem680 = TokenInfo()
+                        _elem680.read(iprot)
+                        self.success.append(_elem680)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10920,8 +11190,8 @@ class listTokens_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter667 in self.success:
-                iter667.write(oprot)
+            for iter681 in self.success:
+                iter681.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -11064,10 +11334,10 @@ class revokeToken_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype671, _size668) = iprot.readListBegin()
-                    for _i672 in range(_size668):
-                        _elem673 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem673)
+                    (_etype685, _size682) = iprot.readListBegin()
+                    for _i686 in range(_size682):
+                        _elem687 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem687)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -11110,8 +11380,8 @@ class revokeToken_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter674 in self.success:
-                oprot.writeString(iter674.encode('utf-8') if sys.version_info[0] == 2 else iter674)
+            for iter688 in self.success:
+                oprot.writeString(iter688.encode('utf-8') if sys.version_info[0] == 2 else iter688)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notFound is not None:

@@ -1783,6 +1783,191 @@ class RegisterQuery(object):
         return not (self == other)
 
 
+class ToTagsQuery(object):
+    """
+    Attributes:
+     - document: An RDF document. The node fetches nothing that it refers to.
+     - mediaType: An RDF type; the default is `text/turtle`. The content decides if it shows another format.
+     - provider: The provider's IRI, which may use the document's prefixes. The default is `<>`, or else the document's only root.
+     - context
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, document = None, mediaType = None, provider = None, context = None,):
+        self.document = document
+        self.mediaType = mediaType
+        self.provider = provider
+        self.context = context
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.STRING:
+                    self.document = iprot.readBinary()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.STRING:
+                    self.mediaType = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 3:
+                if ftype == TType.STRING:
+                    self.provider = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 10:
+                if ftype == TType.STRUCT:
+                    self.context = CallContext()
+                    self.context.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('ToTagsQuery')
+        if self.document is not None:
+            oprot.writeFieldBegin('document', TType.STRING, 1)
+            oprot.writeBinary(self.document)
+            oprot.writeFieldEnd()
+        if self.mediaType is not None:
+            oprot.writeFieldBegin('mediaType', TType.STRING, 2)
+            oprot.writeString(self.mediaType.encode('utf-8') if sys.version_info[0] == 2 else self.mediaType)
+            oprot.writeFieldEnd()
+        if self.provider is not None:
+            oprot.writeFieldBegin('provider', TType.STRING, 3)
+            oprot.writeString(self.provider.encode('utf-8') if sys.version_info[0] == 2 else self.provider)
+            oprot.writeFieldEnd()
+        if self.context is not None:
+            oprot.writeFieldBegin('context', TType.STRUCT, 10)
+            self.context.write(oprot)
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.document is None:
+            raise TProtocolException(message='Required field document is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+
+
+class ToTagsResult(object):
+    """
+    Attributes:
+     - tags: Register all of them, unchanged.
+     - warnings: Human-readable warnings about statements that are shared or left out, and about likely mistakes.
+
+    """
+    thrift_spec = None
+
+
+    def __init__(self, tags = None, warnings = None,):
+        self.tags = tags
+        self.warnings = warnings
+
+    def read(self, iprot):
+        if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
+            iprot._fast_decode(self, iprot, [self.__class__, self.thrift_spec])
+            return
+        iprot.readStructBegin()
+        while True:
+            (fname, ftype, fid) = iprot.readFieldBegin()
+            if ftype == TType.STOP:
+                break
+            if fid == 1:
+                if ftype == TType.LIST:
+                    self.tags = []
+                    (_etype28, _size25) = iprot.readListBegin()
+                    for _i29 in range(_size25):
+                        _elem30 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tags.append(_elem30)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.LIST:
+                    self.warnings = []
+                    (_etype34, _size31) = iprot.readListBegin()
+                    for _i35 in range(_size31):
+                        _elem36 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.warnings.append(_elem36)
+                    iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            else:
+                iprot.skip(ftype)
+            iprot.readFieldEnd()
+        iprot.readStructEnd()
+
+    def write(self, oprot):
+        self.validate()
+        if oprot._fast_encode is not None and self.thrift_spec is not None:
+            oprot.trans.write(oprot._fast_encode(self, [self.__class__, self.thrift_spec]))
+            return
+        oprot.writeStructBegin('ToTagsResult')
+        if self.tags is not None:
+            oprot.writeFieldBegin('tags', TType.LIST, 1)
+            oprot.writeListBegin(TType.STRING, len(self.tags))
+            for iter37 in self.tags:
+                oprot.writeString(iter37.encode('utf-8') if sys.version_info[0] == 2 else iter37)
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.warnings is not None:
+            oprot.writeFieldBegin('warnings', TType.LIST, 2)
+            oprot.writeListBegin(TType.STRING, len(self.warnings))
+            for iter38 in self.warnings:
+                oprot.writeString(iter38.encode('utf-8') if sys.version_info[0] == 2 else iter38)
+            oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        oprot.writeFieldStop()
+        oprot.writeStructEnd()
+
+    def validate(self):
+        if self.tags is None:
+            raise TProtocolException(message='Required field tags is unset!')
+        if self.warnings is None:
+            raise TProtocolException(message='Required field warnings is unset!')
+        return
+
+    def __repr__(self):
+        L = ['%s=%r' % (key, value)
+             for key, value in self.__dict__.items()]
+        return '%s(%s)' % (self.__class__.__name__, ', '.join(L))
+
+    def __eq__(self, other):
+        return isinstance(other, self.__class__) and self.__dict__ == other.__dict__
+
+    def __ne__(self, other):
+        return not (self == other)
+
+
 class TagWarning(object):
     """
     Attributes:
@@ -1925,11 +2110,11 @@ class LeaseGrant(object):
             elif fid == 7:
                 if ftype == TType.LIST:
                     self.warnings = []
-                    (_etype28, _size25) = iprot.readListBegin()
-                    for _i29 in range(_size25):
-                        _elem30 = TagWarning()
-                        _elem30.read(iprot)
-                        self.warnings.append(_elem30)
+                    (_etype42, _size39) = iprot.readListBegin()
+                    for _i43 in range(_size39):
+                        _elem44 = TagWarning()
+                        _elem44.read(iprot)
+                        self.warnings.append(_elem44)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -1976,8 +2161,8 @@ class LeaseGrant(object):
         if self.warnings is not None:
             oprot.writeFieldBegin('warnings', TType.LIST, 7)
             oprot.writeListBegin(TType.STRUCT, len(self.warnings))
-            for iter31 in self.warnings:
-                iter31.write(oprot)
+            for iter45 in self.warnings:
+                iter45.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.persistent is not None:
@@ -2115,11 +2300,11 @@ class HeartbeatQuery(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.leases = []
-                    (_etype35, _size32) = iprot.readListBegin()
-                    for _i36 in range(_size32):
-                        _elem37 = LeaseRef()
-                        _elem37.read(iprot)
-                        self.leases.append(_elem37)
+                    (_etype49, _size46) = iprot.readListBegin()
+                    for _i50 in range(_size46):
+                        _elem51 = LeaseRef()
+                        _elem51.read(iprot)
+                        self.leases.append(_elem51)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -2143,8 +2328,8 @@ class HeartbeatQuery(object):
         if self.leases is not None:
             oprot.writeFieldBegin('leases', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.leases))
-            for iter38 in self.leases:
-                iter38.write(oprot)
+            for iter52 in self.leases:
+                iter52.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -2197,22 +2382,22 @@ class HeartbeatResult(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.unknown = []
-                    (_etype42, _size39) = iprot.readListBegin()
-                    for _i43 in range(_size39):
-                        _elem44 = LeaseRef()
-                        _elem44.read(iprot)
-                        self.unknown.append(_elem44)
+                    (_etype56, _size53) = iprot.readListBegin()
+                    for _i57 in range(_size53):
+                        _elem58 = LeaseRef()
+                        _elem58.read(iprot)
+                        self.unknown.append(_elem58)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.superseded = []
-                    (_etype48, _size45) = iprot.readListBegin()
-                    for _i49 in range(_size45):
-                        _elem50 = LeaseRef()
-                        _elem50.read(iprot)
-                        self.superseded.append(_elem50)
+                    (_etype62, _size59) = iprot.readListBegin()
+                    for _i63 in range(_size59):
+                        _elem64 = LeaseRef()
+                        _elem64.read(iprot)
+                        self.superseded.append(_elem64)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -2230,15 +2415,15 @@ class HeartbeatResult(object):
         if self.unknown is not None:
             oprot.writeFieldBegin('unknown', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.unknown))
-            for iter51 in self.unknown:
-                iter51.write(oprot)
+            for iter65 in self.unknown:
+                iter65.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.superseded is not None:
             oprot.writeFieldBegin('superseded', TType.LIST, 2)
             oprot.writeListBegin(TType.STRUCT, len(self.superseded))
-            for iter52 in self.superseded:
-                iter52.write(oprot)
+            for iter66 in self.superseded:
+                iter66.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -2797,11 +2982,11 @@ class DiscoveryResult(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.peers = []
-                    (_etype56, _size53) = iprot.readListBegin()
-                    for _i57 in range(_size53):
-                        _elem58 = ServicePeer()
-                        _elem58.read(iprot)
-                        self.peers.append(_elem58)
+                    (_etype70, _size67) = iprot.readListBegin()
+                    for _i71 in range(_size67):
+                        _elem72 = ServicePeer()
+                        _elem72.read(iprot)
+                        self.peers.append(_elem72)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -2829,8 +3014,8 @@ class DiscoveryResult(object):
         if self.peers is not None:
             oprot.writeFieldBegin('peers', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.peers))
-            for iter59 in self.peers:
-                iter59.write(oprot)
+            for iter73 in self.peers:
+                iter73.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.degraded is not None:
@@ -2889,10 +3074,10 @@ class TagDiscoveryQuery(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.serviceTags = []
-                    (_etype63, _size60) = iprot.readListBegin()
-                    for _i64 in range(_size60):
-                        _elem65 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.serviceTags.append(_elem65)
+                    (_etype77, _size74) = iprot.readListBegin()
+                    for _i78 in range(_size74):
+                        _elem79 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.serviceTags.append(_elem79)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -2916,8 +3101,8 @@ class TagDiscoveryQuery(object):
         if self.serviceTags is not None:
             oprot.writeFieldBegin('serviceTags', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.serviceTags))
-            for iter66 in self.serviceTags:
-                oprot.writeString(iter66.encode('utf-8') if sys.version_info[0] == 2 else iter66)
+            for iter80 in self.serviceTags:
+                oprot.writeString(iter80.encode('utf-8') if sys.version_info[0] == 2 else iter80)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -2974,17 +3159,17 @@ class TagDiscoveryResult(object):
             if fid == 1:
                 if ftype == TType.MAP:
                     self.peers = {}
-                    (_ktype68, _vtype69, _size67) = iprot.readMapBegin()
-                    for _i71 in range(_size67):
-                        _key72 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        _val73 = []
-                        (_etype77, _size74) = iprot.readListBegin()
-                        for _i78 in range(_size74):
-                            _elem79 = ServicePeer()
-                            _elem79.read(iprot)
-                            _val73.append(_elem79)
+                    (_ktype82, _vtype83, _size81) = iprot.readMapBegin()
+                    for _i85 in range(_size81):
+                        _key86 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        _val87 = []
+                        (_etype91, _size88) = iprot.readListBegin()
+                        for _i92 in range(_size88):
+                            _elem93 = ServicePeer()
+                            _elem93.read(iprot)
+                            _val87.append(_elem93)
                         iprot.readListEnd()
-                        self.peers[_key72] = _val73
+                        self.peers[_key86] = _val87
                     iprot.readMapEnd()
                 else:
                     iprot.skip(ftype)
@@ -3012,11 +3197,11 @@ class TagDiscoveryResult(object):
         if self.peers is not None:
             oprot.writeFieldBegin('peers', TType.MAP, 1)
             oprot.writeMapBegin(TType.STRING, TType.LIST, len(self.peers))
-            for kiter80, viter81 in self.peers.items():
-                oprot.writeString(kiter80.encode('utf-8') if sys.version_info[0] == 2 else kiter80)
-                oprot.writeListBegin(TType.STRUCT, len(viter81))
-                for iter82 in viter81:
-                    iter82.write(oprot)
+            for kiter94, viter95 in self.peers.items():
+                oprot.writeString(kiter94.encode('utf-8') if sys.version_info[0] == 2 else kiter94)
+                oprot.writeListBegin(TType.STRUCT, len(viter95))
+                for iter96 in viter95:
+                    iter96.write(oprot)
                 oprot.writeListEnd()
             oprot.writeMapEnd()
             oprot.writeFieldEnd()
@@ -3173,10 +3358,10 @@ class ServiceNamesResult(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.serviceNames = []
-                    (_etype86, _size83) = iprot.readListBegin()
-                    for _i87 in range(_size83):
-                        _elem88 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.serviceNames.append(_elem88)
+                    (_etype100, _size97) = iprot.readListBegin()
+                    for _i101 in range(_size97):
+                        _elem102 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.serviceNames.append(_elem102)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -3209,8 +3394,8 @@ class ServiceNamesResult(object):
         if self.serviceNames is not None:
             oprot.writeFieldBegin('serviceNames', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.serviceNames))
-            for iter89 in self.serviceNames:
-                oprot.writeString(iter89.encode('utf-8') if sys.version_info[0] == 2 else iter89)
+            for iter103 in self.serviceNames:
+                oprot.writeString(iter103.encode('utf-8') if sys.version_info[0] == 2 else iter103)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.nextCursor is not None:
@@ -3421,21 +3606,21 @@ class SemanticMatch(object):
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.peers = []
-                    (_etype93, _size90) = iprot.readListBegin()
-                    for _i94 in range(_size90):
-                        _elem95 = ServicePeer()
-                        _elem95.read(iprot)
-                        self.peers.append(_elem95)
+                    (_etype107, _size104) = iprot.readListBegin()
+                    for _i108 in range(_size104):
+                        _elem109 = ServicePeer()
+                        _elem109.read(iprot)
+                        self.peers.append(_elem109)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.explanation = []
-                    (_etype99, _size96) = iprot.readListBegin()
-                    for _i100 in range(_size96):
-                        _elem101 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.explanation.append(_elem101)
+                    (_etype113, _size110) = iprot.readListBegin()
+                    for _i114 in range(_size110):
+                        _elem115 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.explanation.append(_elem115)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -3465,15 +3650,15 @@ class SemanticMatch(object):
         if self.peers is not None:
             oprot.writeFieldBegin('peers', TType.LIST, 4)
             oprot.writeListBegin(TType.STRUCT, len(self.peers))
-            for iter102 in self.peers:
-                iter102.write(oprot)
+            for iter116 in self.peers:
+                iter116.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.explanation is not None:
             oprot.writeFieldBegin('explanation', TType.LIST, 5)
             oprot.writeListBegin(TType.STRING, len(self.explanation))
-            for iter103 in self.explanation:
-                oprot.writeString(iter103.encode('utf-8') if sys.version_info[0] == 2 else iter103)
+            for iter117 in self.explanation:
+                oprot.writeString(iter117.encode('utf-8') if sys.version_info[0] == 2 else iter117)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -3534,11 +3719,11 @@ class SemanticResult(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.matches = []
-                    (_etype107, _size104) = iprot.readListBegin()
-                    for _i108 in range(_size104):
-                        _elem109 = SemanticMatch()
-                        _elem109.read(iprot)
-                        self.matches.append(_elem109)
+                    (_etype121, _size118) = iprot.readListBegin()
+                    for _i122 in range(_size118):
+                        _elem123 = SemanticMatch()
+                        _elem123.read(iprot)
+                        self.matches.append(_elem123)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -3555,10 +3740,10 @@ class SemanticResult(object):
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.diagnostics = []
-                    (_etype113, _size110) = iprot.readListBegin()
-                    for _i114 in range(_size110):
-                        _elem115 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.diagnostics.append(_elem115)
+                    (_etype127, _size124) = iprot.readListBegin()
+                    for _i128 in range(_size124):
+                        _elem129 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.diagnostics.append(_elem129)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -3581,8 +3766,8 @@ class SemanticResult(object):
         if self.matches is not None:
             oprot.writeFieldBegin('matches', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.matches))
-            for iter116 in self.matches:
-                iter116.write(oprot)
+            for iter130 in self.matches:
+                iter130.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.ontologyVersion is not None:
@@ -3596,8 +3781,8 @@ class SemanticResult(object):
         if self.diagnostics is not None:
             oprot.writeFieldBegin('diagnostics', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.diagnostics))
-            for iter117 in self.diagnostics:
-                oprot.writeString(iter117.encode('utf-8') if sys.version_info[0] == 2 else iter117)
+            for iter131 in self.diagnostics:
+                oprot.writeString(iter131.encode('utf-8') if sys.version_info[0] == 2 else iter131)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.degradedReason is not None:
@@ -3675,51 +3860,51 @@ class InstanceQuery(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.allOf = []
-                    (_etype121, _size118) = iprot.readListBegin()
-                    for _i122 in range(_size118):
-                        _elem123 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.allOf.append(_elem123)
+                    (_etype135, _size132) = iprot.readListBegin()
+                    for _i136 in range(_size132):
+                        _elem137 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.allOf.append(_elem137)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.anyOf = []
-                    (_etype127, _size124) = iprot.readListBegin()
-                    for _i128 in range(_size124):
-                        _elem129 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.anyOf.append(_elem129)
+                    (_etype141, _size138) = iprot.readListBegin()
+                    for _i142 in range(_size138):
+                        _elem143 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.anyOf.append(_elem143)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.noneOf = []
-                    (_etype133, _size130) = iprot.readListBegin()
-                    for _i134 in range(_size130):
-                        _elem135 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.noneOf.append(_elem135)
+                    (_etype147, _size144) = iprot.readListBegin()
+                    for _i148 in range(_size144):
+                        _elem149 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.noneOf.append(_elem149)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.prefer = []
-                    (_etype139, _size136) = iprot.readListBegin()
-                    for _i140 in range(_size136):
-                        _elem141 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.prefer.append(_elem141)
+                    (_etype153, _size150) = iprot.readListBegin()
+                    for _i154 in range(_size150):
+                        _elem155 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.prefer.append(_elem155)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 5:
                 if ftype == TType.MAP:
                     self.where = {}
-                    (_ktype143, _vtype144, _size142) = iprot.readMapBegin()
-                    for _i146 in range(_size142):
-                        _key147 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        _val148 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.where[_key147] = _val148
+                    (_ktype157, _vtype158, _size156) = iprot.readMapBegin()
+                    for _i160 in range(_size156):
+                        _key161 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        _val162 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.where[_key161] = _val162
                     iprot.readMapEnd()
                 else:
                     iprot.skip(ftype)
@@ -3774,37 +3959,37 @@ class InstanceQuery(object):
         if self.allOf is not None:
             oprot.writeFieldBegin('allOf', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.allOf))
-            for iter149 in self.allOf:
-                oprot.writeString(iter149.encode('utf-8') if sys.version_info[0] == 2 else iter149)
+            for iter163 in self.allOf:
+                oprot.writeString(iter163.encode('utf-8') if sys.version_info[0] == 2 else iter163)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.anyOf is not None:
             oprot.writeFieldBegin('anyOf', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.anyOf))
-            for iter150 in self.anyOf:
-                oprot.writeString(iter150.encode('utf-8') if sys.version_info[0] == 2 else iter150)
+            for iter164 in self.anyOf:
+                oprot.writeString(iter164.encode('utf-8') if sys.version_info[0] == 2 else iter164)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.noneOf is not None:
             oprot.writeFieldBegin('noneOf', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.noneOf))
-            for iter151 in self.noneOf:
-                oprot.writeString(iter151.encode('utf-8') if sys.version_info[0] == 2 else iter151)
+            for iter165 in self.noneOf:
+                oprot.writeString(iter165.encode('utf-8') if sys.version_info[0] == 2 else iter165)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.prefer is not None:
             oprot.writeFieldBegin('prefer', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.prefer))
-            for iter152 in self.prefer:
-                oprot.writeString(iter152.encode('utf-8') if sys.version_info[0] == 2 else iter152)
+            for iter166 in self.prefer:
+                oprot.writeString(iter166.encode('utf-8') if sys.version_info[0] == 2 else iter166)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.where is not None:
             oprot.writeFieldBegin('where', TType.MAP, 5)
             oprot.writeMapBegin(TType.STRING, TType.STRING, len(self.where))
-            for kiter153, viter154 in self.where.items():
-                oprot.writeString(kiter153.encode('utf-8') if sys.version_info[0] == 2 else kiter153)
-                oprot.writeString(viter154.encode('utf-8') if sys.version_info[0] == 2 else viter154)
+            for kiter167, viter168 in self.where.items():
+                oprot.writeString(kiter167.encode('utf-8') if sys.version_info[0] == 2 else kiter167)
+                oprot.writeString(viter168.encode('utf-8') if sys.version_info[0] == 2 else viter168)
             oprot.writeMapEnd()
             oprot.writeFieldEnd()
         if self.substitutes is not None:
@@ -3911,10 +4096,10 @@ class TermMatch(object):
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.explanation = []
-                    (_etype158, _size155) = iprot.readListBegin()
-                    for _i159 in range(_size155):
-                        _elem160 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.explanation.append(_elem160)
+                    (_etype172, _size169) = iprot.readListBegin()
+                    for _i173 in range(_size169):
+                        _elem174 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.explanation.append(_elem174)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -3958,8 +4143,8 @@ class TermMatch(object):
         if self.explanation is not None:
             oprot.writeFieldBegin('explanation', TType.LIST, 5)
             oprot.writeListBegin(TType.STRING, len(self.explanation))
-            for iter161 in self.explanation:
-                oprot.writeString(iter161.encode('utf-8') if sys.version_info[0] == 2 else iter161)
+            for iter175 in self.explanation:
+                oprot.writeString(iter175.encode('utf-8') if sys.version_info[0] == 2 else iter175)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.ancestor is not None:
@@ -4034,11 +4219,11 @@ class RankedPeer(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.matches = []
-                    (_etype165, _size162) = iprot.readListBegin()
-                    for _i166 in range(_size162):
-                        _elem167 = TermMatch()
-                        _elem167.read(iprot)
-                        self.matches.append(_elem167)
+                    (_etype179, _size176) = iprot.readListBegin()
+                    for _i180 in range(_size176):
+                        _elem181 = TermMatch()
+                        _elem181.read(iprot)
+                        self.matches.append(_elem181)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -4075,8 +4260,8 @@ class RankedPeer(object):
         if self.matches is not None:
             oprot.writeFieldBegin('matches', TType.LIST, 2)
             oprot.writeListBegin(TType.STRUCT, len(self.matches))
-            for iter168 in self.matches:
-                iter168.write(oprot)
+            for iter182 in self.matches:
+                iter182.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.preferred is not None:
@@ -4153,11 +4338,11 @@ class QueryResult(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.instances = []
-                    (_etype172, _size169) = iprot.readListBegin()
-                    for _i173 in range(_size169):
-                        _elem174 = RankedPeer()
-                        _elem174.read(iprot)
-                        self.instances.append(_elem174)
+                    (_etype186, _size183) = iprot.readListBegin()
+                    for _i187 in range(_size183):
+                        _elem188 = RankedPeer()
+                        _elem188.read(iprot)
+                        self.instances.append(_elem188)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -4174,10 +4359,10 @@ class QueryResult(object):
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.diagnostics = []
-                    (_etype178, _size175) = iprot.readListBegin()
-                    for _i179 in range(_size175):
-                        _elem180 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.diagnostics.append(_elem180)
+                    (_etype192, _size189) = iprot.readListBegin()
+                    for _i193 in range(_size189):
+                        _elem194 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.diagnostics.append(_elem194)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -4210,8 +4395,8 @@ class QueryResult(object):
         if self.instances is not None:
             oprot.writeFieldBegin('instances', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.instances))
-            for iter181 in self.instances:
-                iter181.write(oprot)
+            for iter195 in self.instances:
+                iter195.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.total is not None:
@@ -4225,8 +4410,8 @@ class QueryResult(object):
         if self.diagnostics is not None:
             oprot.writeFieldBegin('diagnostics', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.diagnostics))
-            for iter182 in self.diagnostics:
-                oprot.writeString(iter182.encode('utf-8') if sys.version_info[0] == 2 else iter182)
+            for iter196 in self.diagnostics:
+                oprot.writeString(iter196.encode('utf-8') if sys.version_info[0] == 2 else iter196)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.degraded is not None:
@@ -4302,10 +4487,10 @@ class ExplainTarget(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.serviceTags = []
-                    (_etype186, _size183) = iprot.readListBegin()
-                    for _i187 in range(_size183):
-                        _elem188 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.serviceTags.append(_elem188)
+                    (_etype200, _size197) = iprot.readListBegin()
+                    for _i201 in range(_size197):
+                        _elem202 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.serviceTags.append(_elem202)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -4339,8 +4524,8 @@ class ExplainTarget(object):
         if self.serviceTags is not None:
             oprot.writeFieldBegin('serviceTags', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.serviceTags))
-            for iter189 in self.serviceTags:
-                oprot.writeString(iter189.encode('utf-8') if sys.version_info[0] == 2 else iter189)
+            for iter203 in self.serviceTags:
+                oprot.writeString(iter203.encode('utf-8') if sys.version_info[0] == 2 else iter203)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.semantic is not None:
@@ -4869,11 +5054,11 @@ class ListServicesResult(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.services = []
-                    (_etype193, _size190) = iprot.readListBegin()
-                    for _i194 in range(_size190):
-                        _elem195 = ServiceInfo()
-                        _elem195.read(iprot)
-                        self.services.append(_elem195)
+                    (_etype207, _size204) = iprot.readListBegin()
+                    for _i208 in range(_size204):
+                        _elem209 = ServiceInfo()
+                        _elem209.read(iprot)
+                        self.services.append(_elem209)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -4917,8 +5102,8 @@ class ListServicesResult(object):
         if self.services is not None:
             oprot.writeFieldBegin('services', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.services))
-            for iter196 in self.services:
-                iter196.write(oprot)
+            for iter210 in self.services:
+                iter210.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.total is not None:
@@ -5097,10 +5282,10 @@ class ListInstancesQuery(object):
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.instanceIds = []
-                    (_etype200, _size197) = iprot.readListBegin()
-                    for _i201 in range(_size197):
-                        _elem202 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.instanceIds.append(_elem202)
+                    (_etype214, _size211) = iprot.readListBegin()
+                    for _i215 in range(_size211):
+                        _elem216 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.instanceIds.append(_elem216)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -5136,8 +5321,8 @@ class ListInstancesQuery(object):
         if self.instanceIds is not None:
             oprot.writeFieldBegin('instanceIds', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.instanceIds))
-            for iter203 in self.instanceIds:
-                oprot.writeString(iter203.encode('utf-8') if sys.version_info[0] == 2 else iter203)
+            for iter217 in self.instanceIds:
+                oprot.writeString(iter217.encode('utf-8') if sys.version_info[0] == 2 else iter217)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -5400,10 +5585,10 @@ class InstanceInfo(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.tags = []
-                    (_etype207, _size204) = iprot.readListBegin()
-                    for _i208 in range(_size204):
-                        _elem209 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tags.append(_elem209)
+                    (_etype221, _size218) = iprot.readListBegin()
+                    for _i222 in range(_size218):
+                        _elem223 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tags.append(_elem223)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -5462,8 +5647,8 @@ class InstanceInfo(object):
         if self.tags is not None:
             oprot.writeFieldBegin('tags', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.tags))
-            for iter210 in self.tags:
-                oprot.writeString(iter210.encode('utf-8') if sys.version_info[0] == 2 else iter210)
+            for iter224 in self.tags:
+                oprot.writeString(iter224.encode('utf-8') if sys.version_info[0] == 2 else iter224)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.failing is not None:
@@ -5548,11 +5733,11 @@ class ListInstancesResult(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.instances = []
-                    (_etype214, _size211) = iprot.readListBegin()
-                    for _i215 in range(_size211):
-                        _elem216 = InstanceInfo()
-                        _elem216.read(iprot)
-                        self.instances.append(_elem216)
+                    (_etype228, _size225) = iprot.readListBegin()
+                    for _i229 in range(_size225):
+                        _elem230 = InstanceInfo()
+                        _elem230.read(iprot)
+                        self.instances.append(_elem230)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -5585,8 +5770,8 @@ class ListInstancesResult(object):
         if self.instances is not None:
             oprot.writeFieldBegin('instances', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.instances))
-            for iter217 in self.instances:
-                iter217.write(oprot)
+            for iter231 in self.instances:
+                iter231.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.nextCursor is not None:
@@ -5849,11 +6034,11 @@ class ListOverridesResult(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.overrides = []
-                    (_etype221, _size218) = iprot.readListBegin()
-                    for _i222 in range(_size218):
-                        _elem223 = InstanceOverride()
-                        _elem223.read(iprot)
-                        self.overrides.append(_elem223)
+                    (_etype235, _size232) = iprot.readListBegin()
+                    for _i236 in range(_size232):
+                        _elem237 = InstanceOverride()
+                        _elem237.read(iprot)
+                        self.overrides.append(_elem237)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -5876,8 +6061,8 @@ class ListOverridesResult(object):
         if self.overrides is not None:
             oprot.writeFieldBegin('overrides', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.overrides))
-            for iter224 in self.overrides:
-                iter224.write(oprot)
+            for iter238 in self.overrides:
+                iter238.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.nextCursor is not None:
@@ -5962,10 +6147,10 @@ class CallersQuery(object):
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.withoutInstances = []
-                    (_etype228, _size225) = iprot.readListBegin()
-                    for _i229 in range(_size225):
-                        _elem230 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.withoutInstances.append(_elem230)
+                    (_etype242, _size239) = iprot.readListBegin()
+                    for _i243 in range(_size239):
+                        _elem244 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.withoutInstances.append(_elem244)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6010,8 +6195,8 @@ class CallersQuery(object):
         if self.withoutInstances is not None:
             oprot.writeFieldBegin('withoutInstances', TType.LIST, 5)
             oprot.writeListBegin(TType.STRING, len(self.withoutInstances))
-            for iter231 in self.withoutInstances:
-                oprot.writeString(iter231.encode('utf-8') if sys.version_info[0] == 2 else iter231)
+            for iter245 in self.withoutInstances:
+                oprot.writeString(iter245.encode('utf-8') if sys.version_info[0] == 2 else iter245)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limit is not None:
@@ -6110,20 +6295,20 @@ class CallerInfo(object):
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.services = []
-                    (_etype235, _size232) = iprot.readListBegin()
-                    for _i236 in range(_size232):
-                        _elem237 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.services.append(_elem237)
+                    (_etype249, _size246) = iprot.readListBegin()
+                    for _i250 in range(_size246):
+                        _elem251 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.services.append(_elem251)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 6:
                 if ftype == TType.LIST:
                     self.unavailableServices = []
-                    (_etype241, _size238) = iprot.readListBegin()
-                    for _i242 in range(_size238):
-                        _elem243 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.unavailableServices.append(_elem243)
+                    (_etype255, _size252) = iprot.readListBegin()
+                    for _i256 in range(_size252):
+                        _elem257 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.unavailableServices.append(_elem257)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6192,15 +6377,15 @@ class CallerInfo(object):
         if self.services is not None:
             oprot.writeFieldBegin('services', TType.LIST, 5)
             oprot.writeListBegin(TType.STRING, len(self.services))
-            for iter244 in self.services:
-                oprot.writeString(iter244.encode('utf-8') if sys.version_info[0] == 2 else iter244)
+            for iter258 in self.services:
+                oprot.writeString(iter258.encode('utf-8') if sys.version_info[0] == 2 else iter258)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.unavailableServices is not None:
             oprot.writeFieldBegin('unavailableServices', TType.LIST, 6)
             oprot.writeListBegin(TType.STRING, len(self.unavailableServices))
-            for iter245 in self.unavailableServices:
-                oprot.writeString(iter245.encode('utf-8') if sys.version_info[0] == 2 else iter245)
+            for iter259 in self.unavailableServices:
+                oprot.writeString(iter259.encode('utf-8') if sys.version_info[0] == 2 else iter259)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.servicesOmitted is not None:
@@ -6337,30 +6522,30 @@ class ReportedSelection(object):
             elif fid == 6:
                 if ftype == TType.LIST:
                     self.tags = []
-                    (_etype249, _size246) = iprot.readListBegin()
-                    for _i250 in range(_size246):
-                        _elem251 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tags.append(_elem251)
+                    (_etype263, _size260) = iprot.readListBegin()
+                    for _i264 in range(_size260):
+                        _elem265 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tags.append(_elem265)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 7:
                 if ftype == TType.LIST:
                     self.terms = []
-                    (_etype255, _size252) = iprot.readListBegin()
-                    for _i256 in range(_size252):
-                        _elem257 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.terms.append(_elem257)
+                    (_etype269, _size266) = iprot.readListBegin()
+                    for _i270 in range(_size266):
+                        _elem271 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.terms.append(_elem271)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 8:
                 if ftype == TType.LIST:
                     self.judged = []
-                    (_etype261, _size258) = iprot.readListBegin()
-                    for _i262 in range(_size258):
-                        _elem263 = iprot.readI64()
-                        self.judged.append(_elem263)
+                    (_etype275, _size272) = iprot.readListBegin()
+                    for _i276 in range(_size272):
+                        _elem277 = iprot.readI64()
+                        self.judged.append(_elem277)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6398,22 +6583,22 @@ class ReportedSelection(object):
         if self.tags is not None:
             oprot.writeFieldBegin('tags', TType.LIST, 6)
             oprot.writeListBegin(TType.STRING, len(self.tags))
-            for iter264 in self.tags:
-                oprot.writeString(iter264.encode('utf-8') if sys.version_info[0] == 2 else iter264)
+            for iter278 in self.tags:
+                oprot.writeString(iter278.encode('utf-8') if sys.version_info[0] == 2 else iter278)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.terms is not None:
             oprot.writeFieldBegin('terms', TType.LIST, 7)
             oprot.writeListBegin(TType.STRING, len(self.terms))
-            for iter265 in self.terms:
-                oprot.writeString(iter265.encode('utf-8') if sys.version_info[0] == 2 else iter265)
+            for iter279 in self.terms:
+                oprot.writeString(iter279.encode('utf-8') if sys.version_info[0] == 2 else iter279)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.judged is not None:
             oprot.writeFieldBegin('judged', TType.LIST, 8)
             oprot.writeListBegin(TType.I64, len(self.judged))
-            for iter266 in self.judged:
-                oprot.writeI64(iter266)
+            for iter280 in self.judged:
+                oprot.writeI64(iter280)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -6486,10 +6671,10 @@ class ReportSelectionQuery(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.services = []
-                    (_etype270, _size267) = iprot.readListBegin()
-                    for _i271 in range(_size267):
-                        _elem272 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.services.append(_elem272)
+                    (_etype284, _size281) = iprot.readListBegin()
+                    for _i285 in range(_size281):
+                        _elem286 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.services.append(_elem286)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6527,8 +6712,8 @@ class ReportSelectionQuery(object):
         if self.services is not None:
             oprot.writeFieldBegin('services', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.services))
-            for iter273 in self.services:
-                oprot.writeString(iter273.encode('utf-8') if sys.version_info[0] == 2 else iter273)
+            for iter287 in self.services:
+                oprot.writeString(iter287.encode('utf-8') if sys.version_info[0] == 2 else iter287)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.idleMillis is not None:
@@ -6595,11 +6780,11 @@ class CallersResult(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.callers = []
-                    (_etype277, _size274) = iprot.readListBegin()
-                    for _i278 in range(_size274):
-                        _elem279 = CallerInfo()
-                        _elem279.read(iprot)
-                        self.callers.append(_elem279)
+                    (_etype291, _size288) = iprot.readListBegin()
+                    for _i292 in range(_size288):
+                        _elem293 = CallerInfo()
+                        _elem293.read(iprot)
+                        self.callers.append(_elem293)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6616,10 +6801,10 @@ class CallersResult(object):
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.incomplete = []
-                    (_etype283, _size280) = iprot.readListBegin()
-                    for _i284 in range(_size280):
-                        _elem285 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.incomplete.append(_elem285)
+                    (_etype297, _size294) = iprot.readListBegin()
+                    for _i298 in range(_size294):
+                        _elem299 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.incomplete.append(_elem299)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6637,8 +6822,8 @@ class CallersResult(object):
         if self.callers is not None:
             oprot.writeFieldBegin('callers', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.callers))
-            for iter286 in self.callers:
-                iter286.write(oprot)
+            for iter300 in self.callers:
+                iter300.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.total is not None:
@@ -6652,8 +6837,8 @@ class CallersResult(object):
         if self.incomplete is not None:
             oprot.writeFieldBegin('incomplete', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.incomplete))
-            for iter287 in self.incomplete:
-                oprot.writeString(iter287.encode('utf-8') if sys.version_info[0] == 2 else iter287)
+            for iter301 in self.incomplete:
+                oprot.writeString(iter301.encode('utf-8') if sys.version_info[0] == 2 else iter301)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -6728,10 +6913,10 @@ class ChangeInstancesQuery(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.instanceIds = []
-                    (_etype291, _size288) = iprot.readListBegin()
-                    for _i292 in range(_size288):
-                        _elem293 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.instanceIds.append(_elem293)
+                    (_etype305, _size302) = iprot.readListBegin()
+                    for _i306 in range(_size302):
+                        _elem307 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.instanceIds.append(_elem307)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6779,10 +6964,10 @@ class ChangeInstancesQuery(object):
             elif fid == 11:
                 if ftype == TType.LIST:
                     self.ignoreCallers = []
-                    (_etype297, _size294) = iprot.readListBegin()
-                    for _i298 in range(_size294):
-                        _elem299 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.ignoreCallers.append(_elem299)
+                    (_etype311, _size308) = iprot.readListBegin()
+                    for _i312 in range(_size308):
+                        _elem313 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.ignoreCallers.append(_elem313)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6805,8 +6990,8 @@ class ChangeInstancesQuery(object):
         if self.instanceIds is not None:
             oprot.writeFieldBegin('instanceIds', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.instanceIds))
-            for iter300 in self.instanceIds:
-                oprot.writeString(iter300.encode('utf-8') if sys.version_info[0] == 2 else iter300)
+            for iter314 in self.instanceIds:
+                oprot.writeString(iter314.encode('utf-8') if sys.version_info[0] == 2 else iter314)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.status is not None:
@@ -6844,8 +7029,8 @@ class ChangeInstancesQuery(object):
         if self.ignoreCallers is not None:
             oprot.writeFieldBegin('ignoreCallers', TType.LIST, 11)
             oprot.writeListBegin(TType.STRING, len(self.ignoreCallers))
-            for iter301 in self.ignoreCallers:
-                oprot.writeString(iter301.encode('utf-8') if sys.version_info[0] == 2 else iter301)
+            for iter315 in self.ignoreCallers:
+                oprot.writeString(iter315.encode('utf-8') if sys.version_info[0] == 2 else iter315)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.allowIncomplete is not None:
@@ -6976,22 +7161,22 @@ class ChangeInstancesResult(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.strandedCallers = []
-                    (_etype305, _size302) = iprot.readListBegin()
-                    for _i306 in range(_size302):
-                        _elem307 = CallerInfo()
-                        _elem307.read(iprot)
-                        self.strandedCallers.append(_elem307)
+                    (_etype319, _size316) = iprot.readListBegin()
+                    for _i320 in range(_size316):
+                        _elem321 = CallerInfo()
+                        _elem321.read(iprot)
+                        self.strandedCallers.append(_elem321)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.doubts = []
-                    (_etype311, _size308) = iprot.readListBegin()
-                    for _i312 in range(_size308):
-                        _elem313 = ChangeDoubt()
-                        _elem313.read(iprot)
-                        self.doubts.append(_elem313)
+                    (_etype325, _size322) = iprot.readListBegin()
+                    for _i326 in range(_size322):
+                        _elem327 = ChangeDoubt()
+                        _elem327.read(iprot)
+                        self.doubts.append(_elem327)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7003,10 +7188,10 @@ class ChangeInstancesResult(object):
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.changedIds = []
-                    (_etype317, _size314) = iprot.readListBegin()
-                    for _i318 in range(_size314):
-                        _elem319 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.changedIds.append(_elem319)
+                    (_etype331, _size328) = iprot.readListBegin()
+                    for _i332 in range(_size328):
+                        _elem333 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.changedIds.append(_elem333)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7024,15 +7209,15 @@ class ChangeInstancesResult(object):
         if self.strandedCallers is not None:
             oprot.writeFieldBegin('strandedCallers', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.strandedCallers))
-            for iter320 in self.strandedCallers:
-                iter320.write(oprot)
+            for iter334 in self.strandedCallers:
+                iter334.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.doubts is not None:
             oprot.writeFieldBegin('doubts', TType.LIST, 2)
             oprot.writeListBegin(TType.STRUCT, len(self.doubts))
-            for iter321 in self.doubts:
-                iter321.write(oprot)
+            for iter335 in self.doubts:
+                iter335.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.omitted is not None:
@@ -7042,8 +7227,8 @@ class ChangeInstancesResult(object):
         if self.changedIds is not None:
             oprot.writeFieldBegin('changedIds', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.changedIds))
-            for iter322 in self.changedIds:
-                oprot.writeString(iter322.encode('utf-8') if sys.version_info[0] == 2 else iter322)
+            for iter336 in self.changedIds:
+                oprot.writeString(iter336.encode('utf-8') if sys.version_info[0] == 2 else iter336)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -7098,10 +7283,10 @@ class WithdrawnQuery(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.instanceIds = []
-                    (_etype326, _size323) = iprot.readListBegin()
-                    for _i327 in range(_size323):
-                        _elem328 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.instanceIds.append(_elem328)
+                    (_etype340, _size337) = iprot.readListBegin()
+                    for _i341 in range(_size337):
+                        _elem342 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.instanceIds.append(_elem342)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7125,8 +7310,8 @@ class WithdrawnQuery(object):
         if self.instanceIds is not None:
             oprot.writeFieldBegin('instanceIds', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.instanceIds))
-            for iter329 in self.instanceIds:
-                oprot.writeString(iter329.encode('utf-8') if sys.version_info[0] == 2 else iter329)
+            for iter343 in self.instanceIds:
+                oprot.writeString(iter343.encode('utf-8') if sys.version_info[0] == 2 else iter343)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -7294,20 +7479,20 @@ class CatalogPage(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.added = []
-                    (_etype333, _size330) = iprot.readListBegin()
-                    for _i334 in range(_size330):
-                        _elem335 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.added.append(_elem335)
+                    (_etype347, _size344) = iprot.readListBegin()
+                    for _i348 in range(_size344):
+                        _elem349 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.added.append(_elem349)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.removed = []
-                    (_etype339, _size336) = iprot.readListBegin()
-                    for _i340 in range(_size336):
-                        _elem341 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.removed.append(_elem341)
+                    (_etype353, _size350) = iprot.readListBegin()
+                    for _i354 in range(_size350):
+                        _elem355 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.removed.append(_elem355)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7345,15 +7530,15 @@ class CatalogPage(object):
         if self.added is not None:
             oprot.writeFieldBegin('added', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.added))
-            for iter342 in self.added:
-                oprot.writeString(iter342.encode('utf-8') if sys.version_info[0] == 2 else iter342)
+            for iter356 in self.added:
+                oprot.writeString(iter356.encode('utf-8') if sys.version_info[0] == 2 else iter356)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.removed is not None:
             oprot.writeFieldBegin('removed', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.removed))
-            for iter343 in self.removed:
-                oprot.writeString(iter343.encode('utf-8') if sys.version_info[0] == 2 else iter343)
+            for iter357 in self.removed:
+                oprot.writeString(iter357.encode('utf-8') if sys.version_info[0] == 2 else iter357)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.token is not None:
@@ -7428,10 +7613,10 @@ class WatchTarget(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.serviceTags = []
-                    (_etype347, _size344) = iprot.readListBegin()
-                    for _i348 in range(_size344):
-                        _elem349 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.serviceTags.append(_elem349)
+                    (_etype361, _size358) = iprot.readListBegin()
+                    for _i362 in range(_size358):
+                        _elem363 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.serviceTags.append(_elem363)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7461,8 +7646,8 @@ class WatchTarget(object):
         if self.serviceTags is not None:
             oprot.writeFieldBegin('serviceTags', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.serviceTags))
-            for iter350 in self.serviceTags:
-                oprot.writeString(iter350.encode('utf-8') if sys.version_info[0] == 2 else iter350)
+            for iter364 in self.serviceTags:
+                oprot.writeString(iter364.encode('utf-8') if sys.version_info[0] == 2 else iter364)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.semantic is not None:
@@ -7721,21 +7906,21 @@ class WatchDelta(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.ranges = []
-                    (_etype354, _size351) = iprot.readListBegin()
-                    for _i355 in range(_size351):
-                        _elem356 = RowRange()
-                        _elem356.read(iprot)
-                        self.ranges.append(_elem356)
+                    (_etype368, _size365) = iprot.readListBegin()
+                    for _i369 in range(_size365):
+                        _elem370 = RowRange()
+                        _elem370.read(iprot)
+                        self.ranges.append(_elem370)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.removed = []
-                    (_etype360, _size357) = iprot.readListBegin()
-                    for _i361 in range(_size357):
-                        _elem362 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.removed.append(_elem362)
+                    (_etype374, _size371) = iprot.readListBegin()
+                    for _i375 in range(_size371):
+                        _elem376 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.removed.append(_elem376)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7761,15 +7946,15 @@ class WatchDelta(object):
         if self.ranges is not None:
             oprot.writeFieldBegin('ranges', TType.LIST, 3)
             oprot.writeListBegin(TType.STRUCT, len(self.ranges))
-            for iter363 in self.ranges:
-                iter363.write(oprot)
+            for iter377 in self.ranges:
+                iter377.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.removed is not None:
             oprot.writeFieldBegin('removed', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.removed))
-            for iter364 in self.removed:
-                oprot.writeString(iter364.encode('utf-8') if sys.version_info[0] == 2 else iter364)
+            for iter378 in self.removed:
+                oprot.writeString(iter378.encode('utf-8') if sys.version_info[0] == 2 else iter378)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -8229,10 +8414,10 @@ class OntologyEffect(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.examples = []
-                    (_etype368, _size365) = iprot.readListBegin()
-                    for _i369 in range(_size365):
-                        _elem370 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.examples.append(_elem370)
+                    (_etype382, _size379) = iprot.readListBegin()
+                    for _i383 in range(_size379):
+                        _elem384 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.examples.append(_elem384)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8258,8 +8443,8 @@ class OntologyEffect(object):
         if self.examples is not None:
             oprot.writeFieldBegin('examples', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.examples))
-            for iter371 in self.examples:
-                oprot.writeString(iter371.encode('utf-8') if sys.version_info[0] == 2 else iter371)
+            for iter385 in self.examples:
+                oprot.writeString(iter385.encode('utf-8') if sys.version_info[0] == 2 else iter385)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -8361,40 +8546,40 @@ class ImpactChange(object):
             elif fid == 6:
                 if ftype == TType.LIST:
                     self.services = []
-                    (_etype375, _size372) = iprot.readListBegin()
-                    for _i376 in range(_size372):
-                        _elem377 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.services.append(_elem377)
+                    (_etype389, _size386) = iprot.readListBegin()
+                    for _i390 in range(_size386):
+                        _elem391 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.services.append(_elem391)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 7:
                 if ftype == TType.LIST:
                     self.tokens = []
-                    (_etype381, _size378) = iprot.readListBegin()
-                    for _i382 in range(_size378):
-                        _elem383 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tokens.append(_elem383)
+                    (_etype395, _size392) = iprot.readListBegin()
+                    for _i396 in range(_size392):
+                        _elem397 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tokens.append(_elem397)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 8:
                 if ftype == TType.LIST:
                     self.watches = []
-                    (_etype387, _size384) = iprot.readListBegin()
-                    for _i388 in range(_size384):
-                        _elem389 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.watches.append(_elem389)
+                    (_etype401, _size398) = iprot.readListBegin()
+                    for _i402 in range(_size398):
+                        _elem403 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.watches.append(_elem403)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.callers = []
-                    (_etype393, _size390) = iprot.readListBegin()
-                    for _i394 in range(_size390):
-                        _elem395 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.callers.append(_elem395)
+                    (_etype407, _size404) = iprot.readListBegin()
+                    for _i408 in range(_size404):
+                        _elem409 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.callers.append(_elem409)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8452,29 +8637,29 @@ class ImpactChange(object):
         if self.services is not None:
             oprot.writeFieldBegin('services', TType.LIST, 6)
             oprot.writeListBegin(TType.STRING, len(self.services))
-            for iter396 in self.services:
-                oprot.writeString(iter396.encode('utf-8') if sys.version_info[0] == 2 else iter396)
+            for iter410 in self.services:
+                oprot.writeString(iter410.encode('utf-8') if sys.version_info[0] == 2 else iter410)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.tokens is not None:
             oprot.writeFieldBegin('tokens', TType.LIST, 7)
             oprot.writeListBegin(TType.STRING, len(self.tokens))
-            for iter397 in self.tokens:
-                oprot.writeString(iter397.encode('utf-8') if sys.version_info[0] == 2 else iter397)
+            for iter411 in self.tokens:
+                oprot.writeString(iter411.encode('utf-8') if sys.version_info[0] == 2 else iter411)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.watches is not None:
             oprot.writeFieldBegin('watches', TType.LIST, 8)
             oprot.writeListBegin(TType.STRING, len(self.watches))
-            for iter398 in self.watches:
-                oprot.writeString(iter398.encode('utf-8') if sys.version_info[0] == 2 else iter398)
+            for iter412 in self.watches:
+                oprot.writeString(iter412.encode('utf-8') if sys.version_info[0] == 2 else iter412)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.callers is not None:
             oprot.writeFieldBegin('callers', TType.LIST, 9)
             oprot.writeListBegin(TType.STRING, len(self.callers))
-            for iter399 in self.callers:
-                oprot.writeString(iter399.encode('utf-8') if sys.version_info[0] == 2 else iter399)
+            for iter413 in self.callers:
+                oprot.writeString(iter413.encode('utf-8') if sys.version_info[0] == 2 else iter413)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.omitted is not None:
@@ -8564,11 +8749,11 @@ class OntologyImpact(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.changes = []
-                    (_etype403, _size400) = iprot.readListBegin()
-                    for _i404 in range(_size400):
-                        _elem405 = ImpactChange()
-                        _elem405.read(iprot)
-                        self.changes.append(_elem405)
+                    (_etype417, _size414) = iprot.readListBegin()
+                    for _i418 in range(_size414):
+                        _elem419 = ImpactChange()
+                        _elem419.read(iprot)
+                        self.changes.append(_elem419)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8585,10 +8770,10 @@ class OntologyImpact(object):
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.incomplete = []
-                    (_etype409, _size406) = iprot.readListBegin()
-                    for _i410 in range(_size406):
-                        _elem411 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.incomplete.append(_elem411)
+                    (_etype423, _size420) = iprot.readListBegin()
+                    for _i424 in range(_size420):
+                        _elem425 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.incomplete.append(_elem425)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8610,8 +8795,8 @@ class OntologyImpact(object):
         if self.changes is not None:
             oprot.writeFieldBegin('changes', TType.LIST, 2)
             oprot.writeListBegin(TType.STRUCT, len(self.changes))
-            for iter412 in self.changes:
-                iter412.write(oprot)
+            for iter426 in self.changes:
+                iter426.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.omitted is not None:
@@ -8625,8 +8810,8 @@ class OntologyImpact(object):
         if self.incomplete is not None:
             oprot.writeFieldBegin('incomplete', TType.LIST, 5)
             oprot.writeListBegin(TType.STRING, len(self.incomplete))
-            for iter413 in self.incomplete:
-                oprot.writeString(iter413.encode('utf-8') if sys.version_info[0] == 2 else iter413)
+            for iter427 in self.incomplete:
+                oprot.writeString(iter427.encode('utf-8') if sys.version_info[0] == 2 else iter427)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -8695,10 +8880,10 @@ class OntologyReceipt(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.warnings = []
-                    (_etype417, _size414) = iprot.readListBegin()
-                    for _i418 in range(_size414):
-                        _elem419 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.warnings.append(_elem419)
+                    (_etype431, _size428) = iprot.readListBegin()
+                    for _i432 in range(_size428):
+                        _elem433 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.warnings.append(_elem433)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8737,8 +8922,8 @@ class OntologyReceipt(object):
         if self.warnings is not None:
             oprot.writeFieldBegin('warnings', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.warnings))
-            for iter420 in self.warnings:
-                oprot.writeString(iter420.encode('utf-8') if sys.version_info[0] == 2 else iter420)
+            for iter434 in self.warnings:
+                oprot.writeString(iter434.encode('utf-8') if sys.version_info[0] == 2 else iter434)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.effect is not None:
@@ -8867,10 +9052,10 @@ class ChangeOntologyQuery(object):
             elif fid == 11:
                 if ftype == TType.LIST:
                     self.ignoreCallers = []
-                    (_etype424, _size421) = iprot.readListBegin()
-                    for _i425 in range(_size421):
-                        _elem426 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.ignoreCallers.append(_elem426)
+                    (_etype438, _size435) = iprot.readListBegin()
+                    for _i439 in range(_size435):
+                        _elem440 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.ignoreCallers.append(_elem440)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8929,8 +9114,8 @@ class ChangeOntologyQuery(object):
         if self.ignoreCallers is not None:
             oprot.writeFieldBegin('ignoreCallers', TType.LIST, 11)
             oprot.writeListBegin(TType.STRING, len(self.ignoreCallers))
-            for iter427 in self.ignoreCallers:
-                oprot.writeString(iter427.encode('utf-8') if sys.version_info[0] == 2 else iter427)
+            for iter441 in self.ignoreCallers:
+                oprot.writeString(iter441.encode('utf-8') if sys.version_info[0] == 2 else iter441)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.allowIncomplete is not None:
@@ -9213,10 +9398,10 @@ class FormerName(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.services = []
-                    (_etype431, _size428) = iprot.readListBegin()
-                    for _i432 in range(_size428):
-                        _elem433 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.services.append(_elem433)
+                    (_etype445, _size442) = iprot.readListBegin()
+                    for _i446 in range(_size442):
+                        _elem447 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.services.append(_elem447)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9238,8 +9423,8 @@ class FormerName(object):
         if self.services is not None:
             oprot.writeFieldBegin('services', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.services))
-            for iter434 in self.services:
-                oprot.writeString(iter434.encode('utf-8') if sys.version_info[0] == 2 else iter434)
+            for iter448 in self.services:
+                oprot.writeString(iter448.encode('utf-8') if sys.version_info[0] == 2 else iter448)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -9314,30 +9499,30 @@ class ConceptSummary(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.synonyms = []
-                    (_etype438, _size435) = iprot.readListBegin()
-                    for _i439 in range(_size435):
-                        _elem440 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.synonyms.append(_elem440)
+                    (_etype452, _size449) = iprot.readListBegin()
+                    for _i453 in range(_size449):
+                        _elem454 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.synonyms.append(_elem454)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.parents = []
-                    (_etype444, _size441) = iprot.readListBegin()
-                    for _i445 in range(_size441):
-                        _elem446 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.parents.append(_elem446)
+                    (_etype458, _size455) = iprot.readListBegin()
+                    for _i459 in range(_size455):
+                        _elem460 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.parents.append(_elem460)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.children = []
-                    (_etype450, _size447) = iprot.readListBegin()
-                    for _i451 in range(_size447):
-                        _elem452 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.children.append(_elem452)
+                    (_etype464, _size461) = iprot.readListBegin()
+                    for _i465 in range(_size461):
+                        _elem466 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.children.append(_elem466)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9359,11 +9544,11 @@ class ConceptSummary(object):
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.was = []
-                    (_etype456, _size453) = iprot.readListBegin()
-                    for _i457 in range(_size453):
-                        _elem458 = FormerName()
-                        _elem458.read(iprot)
-                        self.was.append(_elem458)
+                    (_etype470, _size467) = iprot.readListBegin()
+                    for _i471 in range(_size467):
+                        _elem472 = FormerName()
+                        _elem472.read(iprot)
+                        self.was.append(_elem472)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9389,22 +9574,22 @@ class ConceptSummary(object):
         if self.synonyms is not None:
             oprot.writeFieldBegin('synonyms', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.synonyms))
-            for iter459 in self.synonyms:
-                oprot.writeString(iter459.encode('utf-8') if sys.version_info[0] == 2 else iter459)
+            for iter473 in self.synonyms:
+                oprot.writeString(iter473.encode('utf-8') if sys.version_info[0] == 2 else iter473)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.parents is not None:
             oprot.writeFieldBegin('parents', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.parents))
-            for iter460 in self.parents:
-                oprot.writeString(iter460.encode('utf-8') if sys.version_info[0] == 2 else iter460)
+            for iter474 in self.parents:
+                oprot.writeString(iter474.encode('utf-8') if sys.version_info[0] == 2 else iter474)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.children is not None:
             oprot.writeFieldBegin('children', TType.LIST, 5)
             oprot.writeListBegin(TType.STRING, len(self.children))
-            for iter461 in self.children:
-                oprot.writeString(iter461.encode('utf-8') if sys.version_info[0] == 2 else iter461)
+            for iter475 in self.children:
+                oprot.writeString(iter475.encode('utf-8') if sys.version_info[0] == 2 else iter475)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.childCount is not None:
@@ -9422,8 +9607,8 @@ class ConceptSummary(object):
         if self.was is not None:
             oprot.writeFieldBegin('was', TType.LIST, 9)
             oprot.writeListBegin(TType.STRUCT, len(self.was))
-            for iter462 in self.was:
-                iter462.write(oprot)
+            for iter476 in self.was:
+                iter476.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -9486,11 +9671,11 @@ class ConceptList(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.concepts = []
-                    (_etype466, _size463) = iprot.readListBegin()
-                    for _i467 in range(_size463):
-                        _elem468 = ConceptSummary()
-                        _elem468.read(iprot)
-                        self.concepts.append(_elem468)
+                    (_etype480, _size477) = iprot.readListBegin()
+                    for _i481 in range(_size477):
+                        _elem482 = ConceptSummary()
+                        _elem482.read(iprot)
+                        self.concepts.append(_elem482)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9523,8 +9708,8 @@ class ConceptList(object):
         if self.concepts is not None:
             oprot.writeFieldBegin('concepts', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.concepts))
-            for iter469 in self.concepts:
-                iter469.write(oprot)
+            for iter483 in self.concepts:
+                iter483.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.total is not None:
@@ -9692,40 +9877,40 @@ class TokenLimits(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.names = []
-                    (_etype473, _size470) = iprot.readListBegin()
-                    for _i474 in range(_size470):
-                        _elem475 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.names.append(_elem475)
+                    (_etype487, _size484) = iprot.readListBegin()
+                    for _i488 in range(_size484):
+                        _elem489 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.names.append(_elem489)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.namePrefixes = []
-                    (_etype479, _size476) = iprot.readListBegin()
-                    for _i480 in range(_size476):
-                        _elem481 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.namePrefixes.append(_elem481)
+                    (_etype493, _size490) = iprot.readListBegin()
+                    for _i494 in range(_size490):
+                        _elem495 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.namePrefixes.append(_elem495)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.tagPrefixes = []
-                    (_etype485, _size482) = iprot.readListBegin()
-                    for _i486 in range(_size482):
-                        _elem487 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tagPrefixes.append(_elem487)
+                    (_etype499, _size496) = iprot.readListBegin()
+                    for _i500 in range(_size496):
+                        _elem501 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tagPrefixes.append(_elem501)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.concepts = []
-                    (_etype491, _size488) = iprot.readListBegin()
-                    for _i492 in range(_size488):
-                        _elem493 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.concepts.append(_elem493)
+                    (_etype505, _size502) = iprot.readListBegin()
+                    for _i506 in range(_size502):
+                        _elem507 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.concepts.append(_elem507)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9743,29 +9928,29 @@ class TokenLimits(object):
         if self.names is not None:
             oprot.writeFieldBegin('names', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.names))
-            for iter494 in self.names:
-                oprot.writeString(iter494.encode('utf-8') if sys.version_info[0] == 2 else iter494)
+            for iter508 in self.names:
+                oprot.writeString(iter508.encode('utf-8') if sys.version_info[0] == 2 else iter508)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.namePrefixes is not None:
             oprot.writeFieldBegin('namePrefixes', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.namePrefixes))
-            for iter495 in self.namePrefixes:
-                oprot.writeString(iter495.encode('utf-8') if sys.version_info[0] == 2 else iter495)
+            for iter509 in self.namePrefixes:
+                oprot.writeString(iter509.encode('utf-8') if sys.version_info[0] == 2 else iter509)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.tagPrefixes is not None:
             oprot.writeFieldBegin('tagPrefixes', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.tagPrefixes))
-            for iter496 in self.tagPrefixes:
-                oprot.writeString(iter496.encode('utf-8') if sys.version_info[0] == 2 else iter496)
+            for iter510 in self.tagPrefixes:
+                oprot.writeString(iter510.encode('utf-8') if sys.version_info[0] == 2 else iter510)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.concepts is not None:
             oprot.writeFieldBegin('concepts', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.concepts))
-            for iter497 in self.concepts:
-                oprot.writeString(iter497.encode('utf-8') if sys.version_info[0] == 2 else iter497)
+            for iter511 in self.concepts:
+                oprot.writeString(iter511.encode('utf-8') if sys.version_info[0] == 2 else iter511)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -9818,10 +10003,10 @@ class TokenRule(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.scopes = []
-                    (_etype501, _size498) = iprot.readListBegin()
-                    for _i502 in range(_size498):
-                        _elem503 = iprot.readI32()
-                        self.scopes.append(_elem503)
+                    (_etype515, _size512) = iprot.readListBegin()
+                    for _i516 in range(_size512):
+                        _elem517 = iprot.readI32()
+                        self.scopes.append(_elem517)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9834,20 +10019,20 @@ class TokenRule(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.namespaces = []
-                    (_etype507, _size504) = iprot.readListBegin()
-                    for _i508 in range(_size504):
-                        _elem509 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.namespaces.append(_elem509)
+                    (_etype521, _size518) = iprot.readListBegin()
+                    for _i522 in range(_size518):
+                        _elem523 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.namespaces.append(_elem523)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.tags = []
-                    (_etype513, _size510) = iprot.readListBegin()
-                    for _i514 in range(_size510):
-                        _elem515 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tags.append(_elem515)
+                    (_etype527, _size524) = iprot.readListBegin()
+                    for _i528 in range(_size524):
+                        _elem529 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tags.append(_elem529)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9865,8 +10050,8 @@ class TokenRule(object):
         if self.scopes is not None:
             oprot.writeFieldBegin('scopes', TType.LIST, 1)
             oprot.writeListBegin(TType.I32, len(self.scopes))
-            for iter516 in self.scopes:
-                oprot.writeI32(iter516)
+            for iter530 in self.scopes:
+                oprot.writeI32(iter530)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limits is not None:
@@ -9876,15 +10061,15 @@ class TokenRule(object):
         if self.namespaces is not None:
             oprot.writeFieldBegin('namespaces', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.namespaces))
-            for iter517 in self.namespaces:
-                oprot.writeString(iter517.encode('utf-8') if sys.version_info[0] == 2 else iter517)
+            for iter531 in self.namespaces:
+                oprot.writeString(iter531.encode('utf-8') if sys.version_info[0] == 2 else iter531)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.tags is not None:
             oprot.writeFieldBegin('tags', TType.LIST, 4)
             oprot.writeListBegin(TType.STRING, len(self.tags))
-            for iter518 in self.tags:
-                oprot.writeString(iter518.encode('utf-8') if sys.version_info[0] == 2 else iter518)
+            for iter532 in self.tags:
+                oprot.writeString(iter532.encode('utf-8') if sys.version_info[0] == 2 else iter532)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -9941,10 +10126,10 @@ class TokenQuery(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.scopes = []
-                    (_etype522, _size519) = iprot.readListBegin()
-                    for _i523 in range(_size519):
-                        _elem524 = iprot.readI32()
-                        self.scopes.append(_elem524)
+                    (_etype536, _size533) = iprot.readListBegin()
+                    for _i537 in range(_size533):
+                        _elem538 = iprot.readI32()
+                        self.scopes.append(_elem538)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9967,11 +10152,11 @@ class TokenQuery(object):
             elif fid == 5:
                 if ftype == TType.LIST:
                     self.rules = []
-                    (_etype528, _size525) = iprot.readListBegin()
-                    for _i529 in range(_size525):
-                        _elem530 = TokenRule()
-                        _elem530.read(iprot)
-                        self.rules.append(_elem530)
+                    (_etype542, _size539) = iprot.readListBegin()
+                    for _i543 in range(_size539):
+                        _elem544 = TokenRule()
+                        _elem544.read(iprot)
+                        self.rules.append(_elem544)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9995,8 +10180,8 @@ class TokenQuery(object):
         if self.scopes is not None:
             oprot.writeFieldBegin('scopes', TType.LIST, 1)
             oprot.writeListBegin(TType.I32, len(self.scopes))
-            for iter531 in self.scopes:
-                oprot.writeI32(iter531)
+            for iter545 in self.scopes:
+                oprot.writeI32(iter545)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limits is not None:
@@ -10014,8 +10199,8 @@ class TokenQuery(object):
         if self.rules is not None:
             oprot.writeFieldBegin('rules', TType.LIST, 5)
             oprot.writeListBegin(TType.STRUCT, len(self.rules))
-            for iter532 in self.rules:
-                iter532.write(oprot)
+            for iter546 in self.rules:
+                iter546.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -10092,10 +10277,10 @@ class TokenInfo(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.scopes = []
-                    (_etype536, _size533) = iprot.readListBegin()
-                    for _i537 in range(_size533):
-                        _elem538 = iprot.readI32()
-                        self.scopes.append(_elem538)
+                    (_etype550, _size547) = iprot.readListBegin()
+                    for _i551 in range(_size547):
+                        _elem552 = iprot.readI32()
+                        self.scopes.append(_elem552)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10133,11 +10318,11 @@ class TokenInfo(object):
             elif fid == 9:
                 if ftype == TType.LIST:
                     self.rules = []
-                    (_etype542, _size539) = iprot.readListBegin()
-                    for _i543 in range(_size539):
-                        _elem544 = TokenRule()
-                        _elem544.read(iprot)
-                        self.rules.append(_elem544)
+                    (_etype556, _size553) = iprot.readListBegin()
+                    for _i557 in range(_size553):
+                        _elem558 = TokenRule()
+                        _elem558.read(iprot)
+                        self.rules.append(_elem558)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10169,8 +10354,8 @@ class TokenInfo(object):
         if self.scopes is not None:
             oprot.writeFieldBegin('scopes', TType.LIST, 2)
             oprot.writeListBegin(TType.I32, len(self.scopes))
-            for iter545 in self.scopes:
-                oprot.writeI32(iter545)
+            for iter559 in self.scopes:
+                oprot.writeI32(iter559)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.limits is not None:
@@ -10200,8 +10385,8 @@ class TokenInfo(object):
         if self.rules is not None:
             oprot.writeFieldBegin('rules', TType.LIST, 9)
             oprot.writeListBegin(TType.STRUCT, len(self.rules))
-            for iter546 in self.rules:
-                iter546.write(oprot)
+            for iter560 in self.rules:
+                iter560.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.lastUsedMillis is not None:
@@ -10279,10 +10464,10 @@ class NewToken(object):
             elif fid == 3:
                 if ftype == TType.LIST:
                     self.warnings = []
-                    (_etype550, _size547) = iprot.readListBegin()
-                    for _i551 in range(_size547):
-                        _elem552 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.warnings.append(_elem552)
+                    (_etype564, _size561) = iprot.readListBegin()
+                    for _i565 in range(_size561):
+                        _elem566 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.warnings.append(_elem566)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10308,8 +10493,8 @@ class NewToken(object):
         if self.warnings is not None:
             oprot.writeFieldBegin('warnings', TType.LIST, 3)
             oprot.writeListBegin(TType.STRING, len(self.warnings))
-            for iter553 in self.warnings:
-                oprot.writeString(iter553.encode('utf-8') if sys.version_info[0] == 2 else iter553)
+            for iter567 in self.warnings:
+                oprot.writeString(iter567.encode('utf-8') if sys.version_info[0] == 2 else iter567)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -10442,10 +10627,10 @@ class NamespaceDefinition(object):
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.fallback = []
-                    (_etype557, _size554) = iprot.readListBegin()
-                    for _i558 in range(_size554):
-                        _elem559 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.fallback.append(_elem559)
+                    (_etype571, _size568) = iprot.readListBegin()
+                    for _i572 in range(_size568):
+                        _elem573 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.fallback.append(_elem573)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10472,8 +10657,8 @@ class NamespaceDefinition(object):
         if self.fallback is not None:
             oprot.writeFieldBegin('fallback', TType.LIST, 2)
             oprot.writeListBegin(TType.STRING, len(self.fallback))
-            for iter560 in self.fallback:
-                oprot.writeString(iter560.encode('utf-8') if sys.version_info[0] == 2 else iter560)
+            for iter574 in self.fallback:
+                oprot.writeString(iter574.encode('utf-8') if sys.version_info[0] == 2 else iter574)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.instancesMax is not None:
@@ -10847,11 +11032,11 @@ class PersistentListing(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.registrations = []
-                    (_etype564, _size561) = iprot.readListBegin()
-                    for _i565 in range(_size561):
-                        _elem566 = RegisterQuery()
-                        _elem566.read(iprot)
-                        self.registrations.append(_elem566)
+                    (_etype578, _size575) = iprot.readListBegin()
+                    for _i579 in range(_size575):
+                        _elem580 = RegisterQuery()
+                        _elem580.read(iprot)
+                        self.registrations.append(_elem580)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10874,8 +11059,8 @@ class PersistentListing(object):
         if self.registrations is not None:
             oprot.writeFieldBegin('registrations', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.registrations))
-            for iter567 in self.registrations:
-                iter567.write(oprot)
+            for iter581 in self.registrations:
+                iter581.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.nextCursor is not None:
@@ -10936,21 +11121,21 @@ class AdminState(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.tokens = []
-                    (_etype571, _size568) = iprot.readListBegin()
-                    for _i572 in range(_size568):
-                        _elem573 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.tokens.append(_elem573)
+                    (_etype585, _size582) = iprot.readListBegin()
+                    for _i586 in range(_size582):
+                        _elem587 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.tokens.append(_elem587)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 2:
                 if ftype == TType.LIST:
                     self.overrides = []
-                    (_etype577, _size574) = iprot.readListBegin()
-                    for _i578 in range(_size574):
-                        _elem579 = StatusQuery()
-                        _elem579.read(iprot)
-                        self.overrides.append(_elem579)
+                    (_etype591, _size588) = iprot.readListBegin()
+                    for _i592 in range(_size588):
+                        _elem593 = StatusQuery()
+                        _elem593.read(iprot)
+                        self.overrides.append(_elem593)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10962,22 +11147,22 @@ class AdminState(object):
             elif fid == 4:
                 if ftype == TType.LIST:
                     self.weights = []
-                    (_etype583, _size580) = iprot.readListBegin()
-                    for _i584 in range(_size580):
-                        _elem585 = WeightQuery()
-                        _elem585.read(iprot)
-                        self.weights.append(_elem585)
+                    (_etype597, _size594) = iprot.readListBegin()
+                    for _i598 in range(_size594):
+                        _elem599 = WeightQuery()
+                        _elem599.read(iprot)
+                        self.weights.append(_elem599)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
             elif fid == 5:
                 if ftype == TType.MAP:
                     self.serviceNames = {}
-                    (_ktype587, _vtype588, _size586) = iprot.readMapBegin()
-                    for _i590 in range(_size586):
-                        _key591 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        _val592 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.serviceNames[_key591] = _val592
+                    (_ktype601, _vtype602, _size600) = iprot.readMapBegin()
+                    for _i604 in range(_size600):
+                        _key605 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        _val606 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.serviceNames[_key605] = _val606
                     iprot.readMapEnd()
                 else:
                     iprot.skip(ftype)
@@ -10995,15 +11180,15 @@ class AdminState(object):
         if self.tokens is not None:
             oprot.writeFieldBegin('tokens', TType.LIST, 1)
             oprot.writeListBegin(TType.STRING, len(self.tokens))
-            for iter593 in self.tokens:
-                oprot.writeString(iter593.encode('utf-8') if sys.version_info[0] == 2 else iter593)
+            for iter607 in self.tokens:
+                oprot.writeString(iter607.encode('utf-8') if sys.version_info[0] == 2 else iter607)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.overrides is not None:
             oprot.writeFieldBegin('overrides', TType.LIST, 2)
             oprot.writeListBegin(TType.STRUCT, len(self.overrides))
-            for iter594 in self.overrides:
-                iter594.write(oprot)
+            for iter608 in self.overrides:
+                iter608.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.nextCursor is not None:
@@ -11013,16 +11198,16 @@ class AdminState(object):
         if self.weights is not None:
             oprot.writeFieldBegin('weights', TType.LIST, 4)
             oprot.writeListBegin(TType.STRUCT, len(self.weights))
-            for iter595 in self.weights:
-                iter595.write(oprot)
+            for iter609 in self.weights:
+                iter609.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.serviceNames is not None:
             oprot.writeFieldBegin('serviceNames', TType.MAP, 5)
             oprot.writeMapBegin(TType.STRING, TType.STRING, len(self.serviceNames))
-            for kiter596, viter597 in self.serviceNames.items():
-                oprot.writeString(kiter596.encode('utf-8') if sys.version_info[0] == 2 else kiter596)
-                oprot.writeString(viter597.encode('utf-8') if sys.version_info[0] == 2 else viter597)
+            for kiter610, viter611 in self.serviceNames.items():
+                oprot.writeString(kiter610.encode('utf-8') if sys.version_info[0] == 2 else kiter610)
+                oprot.writeString(viter611.encode('utf-8') if sys.version_info[0] == 2 else viter611)
             oprot.writeMapEnd()
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
@@ -11294,10 +11479,10 @@ class NodeStatus(object):
             elif fid == 10:
                 if ftype == TType.LIST:
                     self.voters = []
-                    (_etype601, _size598) = iprot.readListBegin()
-                    for _i602 in range(_size598):
-                        _elem603 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.voters.append(_elem603)
+                    (_etype615, _size612) = iprot.readListBegin()
+                    for _i616 in range(_size612):
+                        _elem617 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.voters.append(_elem617)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -11361,8 +11546,8 @@ class NodeStatus(object):
         if self.voters is not None:
             oprot.writeFieldBegin('voters', TType.LIST, 10)
             oprot.writeListBegin(TType.STRING, len(self.voters))
-            for iter604 in self.voters:
-                oprot.writeString(iter604.encode('utf-8') if sys.version_info[0] == 2 else iter604)
+            for iter618 in self.voters:
+                oprot.writeString(iter618.encode('utf-8') if sys.version_info[0] == 2 else iter618)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.pingMillis is not None:
@@ -11518,6 +11703,26 @@ RegisterQuery.thrift_spec = (
     None,  # 8
     None,  # 9
     (10, TType.STRUCT, 'context', [CallContext, None], None, ),  # 10
+)
+all_structs.append(ToTagsQuery)
+ToTagsQuery.thrift_spec = (
+    None,  # 0
+    (1, TType.STRING, 'document', 'BINARY', None, ),  # 1
+    (2, TType.STRING, 'mediaType', 'UTF8', None, ),  # 2
+    (3, TType.STRING, 'provider', 'UTF8', None, ),  # 3
+    None,  # 4
+    None,  # 5
+    None,  # 6
+    None,  # 7
+    None,  # 8
+    None,  # 9
+    (10, TType.STRUCT, 'context', [CallContext, None], None, ),  # 10
+)
+all_structs.append(ToTagsResult)
+ToTagsResult.thrift_spec = (
+    None,  # 0
+    (1, TType.LIST, 'tags', (TType.STRING, 'UTF8', False), None, ),  # 1
+    (2, TType.LIST, 'warnings', (TType.STRING, 'UTF8', False), None, ),  # 2
 )
 all_structs.append(TagWarning)
 TagWarning.thrift_spec = (

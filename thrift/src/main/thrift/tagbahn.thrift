@@ -1,6 +1,11 @@
 /**
  * Tagbahn: semantic service discovery.
  *
+ * Start with the first three methods of `service Discovery`, at the end of this file:
+ * - `advertise`, which registry.thrift also offers as `register`, registers an instance with all its tags
+ * - `serviceNames` lists the names and tags, from which a caller selects those that it wants
+ * - `tagDiscover` returns the live instances of those tags
+ *
  * The public API of a registry node: framed Thrift, binary or compact protocol, default port 21300. Field ids, field
  * names and method names never change meaning and are never reused. Optional fields and methods may be added.
  *
@@ -253,6 +258,23 @@ struct RegisterQuery {
    */
   6: optional bool persistent
   10: optional CallContext context
+}
+
+struct ToTagsQuery {
+  /** An RDF document. The node fetches nothing that it refers to. */
+  1: required binary document
+  /** An RDF type; the default is `text/turtle`. The content decides if it shows another format. */
+  2: optional string mediaType
+  /** The provider's IRI, which may use the document's prefixes. The default is `<>`, or else the document's only root. */
+  3: optional string provider
+  10: optional CallContext context
+}
+
+struct ToTagsResult {
+  /** Register all of them, unchanged. */
+  1: required list<string> tags
+  /** Human-readable warnings about statements that are shared or left out, and about likely mistakes. */
+  2: required list<string> warnings
 }
 
 struct TagWarning {
@@ -1253,6 +1275,22 @@ service Discovery {
             3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized,
             6: StaleGeneration staleGeneration, 7: NotFound notFound)
 
+  /** (T) Lists service names and tags, one page at a time. */
+  ServiceNamesResult serviceNames(1: required ServiceNamesQuery query)
+    throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+
+  /** (T) Returns the live instances of each tag. Throws NoPeersAvailable only if no tag has any. */
+  TagDiscoveryResult tagDiscover(1: required TagDiscoveryQuery query)
+    throws (1: NoPeersAvailable noPeersAvailable, 2: InvalidArgument invalidArgument,
+            3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+
+  /**
+   * Converts a provider's RDF description to the tags to register, and stores nothing. Requires REGISTER. The same document
+   * always has the same tags, so convert it once.
+   */
+  ToTagsResult toTags(1: required ToTagsQuery query)
+    throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
+
   /** Renews leases. */
   HeartbeatResult heartbeat(1: required HeartbeatQuery query)
     throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
@@ -1282,15 +1320,6 @@ service Discovery {
   DiscoveryResult discover(1: required DiscoveryQuery query)
     throws (1: NoPeersAvailable noPeersAvailable, 2: InvalidServiceName invalidServiceName,
             3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
-
-  /** (T) Returns the live instances of each tag. Throws NoPeersAvailable only if no tag has any. */
-  TagDiscoveryResult tagDiscover(1: required TagDiscoveryQuery query)
-    throws (1: NoPeersAvailable noPeersAvailable, 2: InvalidArgument invalidArgument,
-            3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
-
-  /** (T) Lists service names and tags, one page at a time. */
-  ServiceNamesResult serviceNames(1: required ServiceNamesQuery query)
-    throws (2: InvalidArgument invalidArgument, 3: NotReady notReady, 4: Overloaded overloaded, 5: Unauthorized unauthorized)
 
   /** Lists services with their numbers of instances by health. Plain tags are not services. */
   ListServicesResult listServices(1: required ListServicesQuery query)

@@ -42,6 +42,7 @@ public enum Operation {
     REMOVE_ONTOLOGY("removeOntology", Criticality.NORMAL, false),
     CHANGE_ONTOLOGY("changeOntology", Criticality.NORMAL, false),
     CHANGE_INSTANCES("changeInstances", Criticality.NORMAL, false),
+    TO_TAGS("toTags", Criticality.NORMAL, false),
     REPORT_SELECTION("reportSelection", Criticality.NORMAL, false),
 
     SERVICE_NAMES("serviceNames", Criticality.SHEDDABLE, false),

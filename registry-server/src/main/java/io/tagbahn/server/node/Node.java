@@ -52,6 +52,7 @@ import io.tagbahn.server.service.lookup.DiscoveryService;
 import io.tagbahn.server.service.lookup.QueryService;
 import io.tagbahn.server.service.lookup.RegistrationsService;
 import io.tagbahn.server.service.lookup.WatchService;
+import io.tagbahn.server.service.ontology.DescriptionService;
 import io.tagbahn.server.service.ontology.OntologyService;
 import io.tagbahn.server.service.registration.NodeInfo;
 import io.tagbahn.server.service.registration.RegistryService;
@@ -329,6 +330,7 @@ public final class Node implements AutoCloseable {
                 access.backup(guard),
                 new QueryService(guard),
                 new OntologyService(guard, limits),
+                opened.add(new DescriptionService(guard, limits)),
                 new WatchService(guard, limits),
                 access.service(guard, limits),
                 new NamespaceService(guard, () -> joined.parts().namespaces()),

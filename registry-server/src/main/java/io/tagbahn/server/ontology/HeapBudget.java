@@ -52,17 +52,24 @@ public final class HeapBudget implements MemoryBudget {
 
     /** Returns the budget for activating an accepted change. It refuses with {@link Overloaded}. */
     static HeapBudget forStored() {
-        return new HeapBudget(STORED_RESERVE_DIVISOR, HeapBudget::overloaded);
+        return new HeapBudget(STORED_RESERVE_DIVISOR, overloaded("ontology"));
     }
 
     /** Returns the budget for a copy of an active document. It refuses with {@link Overloaded}. */
     static HeapBudget forCopy() {
-        return new HeapBudget(RESERVE_DIVISOR, HeapBudget::overloaded);
+        return new HeapBudget(RESERVE_DIVISOR, overloaded("ontology"));
     }
 
-    private static Overloaded overloaded(String reason) {
-        return new Overloaded(
-                "the ontology " + reason + "; raise the heap with -Xmx", Signal.TRY_ELSEWHERE, Optional.empty());
+    /** Returns the budget for converting a description. It refuses with {@link Overloaded}. */
+    public static HeapBudget forDescription() {
+        return new HeapBudget(RESERVE_DIVISOR, overloaded("description"));
+    }
+
+    private static Function<String, RegistryException> overloaded(String document) {
+        return reason -> new Overloaded(
+                "the " + document + " " + reason + "; raise the heap with -Xmx",
+                Signal.TRY_ELSEWHERE,
+                Optional.empty());
     }
 
     /** Returns whether an error is the refusal of a budget, and not a full queue. */

@@ -11,6 +11,7 @@ import io.tagbahn.server.service.lookup.ExplanationService;
 import io.tagbahn.server.service.lookup.QueryService;
 import io.tagbahn.server.service.lookup.RegistrationsService;
 import io.tagbahn.server.service.lookup.WatchService;
+import io.tagbahn.server.service.ontology.DescriptionService;
 import io.tagbahn.server.service.ontology.OntologyService;
 import io.tagbahn.server.service.registration.RegistryService;
 import io.tagbahn.server.service.registration.SafeChangeService;
@@ -24,6 +25,7 @@ public record Services(
         BackupService backup,
         QueryService queries,
         OntologyService ontologies,
+        DescriptionService descriptions,
         WatchService watches,
         AccessService access,
         NamespaceService namespaces,

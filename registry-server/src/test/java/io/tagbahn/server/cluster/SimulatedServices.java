@@ -20,6 +20,7 @@ import io.tagbahn.server.service.lookup.DiscoveryService;
 import io.tagbahn.server.service.lookup.QueryService;
 import io.tagbahn.server.service.lookup.RegistrationsService;
 import io.tagbahn.server.service.lookup.WatchService;
+import io.tagbahn.server.service.ontology.DescriptionService;
 import io.tagbahn.server.service.ontology.OntologyService;
 import io.tagbahn.server.service.registration.NodeInfo;
 import io.tagbahn.server.service.registration.RegistryService;
@@ -71,6 +72,7 @@ record SimulatedServices(NamespaceReplicator replicator, WatchHub hub, Services 
                         new BackupService(guard, tokens, () -> node.tokens),
                         new QueryService(guard),
                         new OntologyService(guard, limits),
+                        new DescriptionService(guard, limits),
                         new WatchService(guard, limits),
                         new AccessService(guard, tokens, () -> node.tokens, limits, cluster.hybridClock(), secrets),
                         new NamespaceService(guard, () -> replicator),

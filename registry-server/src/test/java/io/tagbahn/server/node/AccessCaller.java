@@ -42,6 +42,7 @@ import io.tagbahn.thrift.ServiceNamesQuery;
 import io.tagbahn.thrift.ServiceNamesResult;
 import io.tagbahn.thrift.StatusQuery;
 import io.tagbahn.thrift.TagDiscoveryQuery;
+import io.tagbahn.thrift.ToTagsQuery;
 import io.tagbahn.thrift.TokenIdQuery;
 import io.tagbahn.thrift.TokenInfo;
 import io.tagbahn.thrift.TokenQuery;
@@ -119,6 +120,14 @@ final class AccessCaller implements AutoCloseable {
                                 new ReportSelectionQuery(selection, List.of()).setContext(caller.context())),
                         Discovery.reportSelection_result::new,
                         Discovery.reportSelection_result::getSuccess));
+        all.put(
+                "toTags",
+                caller -> caller.calls.call(
+                        "toTags",
+                        new Discovery.toTags_args(new ToTagsQuery(StandardCharsets.UTF_8.encode("<> a <urn:payment> ."))
+                                .setContext(caller.context())),
+                        Discovery.toTags_result::new,
+                        Discovery.toTags_result::getSuccess));
         all.put("findWithdrawn", caller -> caller.findWithdrawn("svc-1"));
         all.put("serviceNames", AccessCaller::names);
         all.put("semanticDiscover", caller -> caller.semantic(AccessTest.NS + "Book"));

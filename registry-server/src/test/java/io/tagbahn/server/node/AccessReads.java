@@ -225,6 +225,8 @@ final class AccessReads {
                     "/v1/ontologies/{}",
                     "/v1/openapi.json",
                     "/v1/vocabulary"),
+            "It returns only what the caller has sent.",
+            List.of("toTags"),
             "They need every scope in all namespaces.",
             List.of("exportAdminState", "exportConceptHistory"),
             "They also serve tokens that may only operate, and have tests of their own.",

@@ -264,7 +264,7 @@ class AccessTest {
                         "concepts",
                         "listOntologies"),
                 Scope.REGISTER,
-                List.of("advertise", "heartbeat", "deregister"),
+                List.of("advertise", "heartbeat", "deregister", "toTags"),
                 Scope.OPERATE,
                 List.of(
                         "setStatus",

@@ -111,6 +111,7 @@ final class HttpAccessTest {
                 new Call("GET /v1/summary", "", "", 401, 200, 200),
                 new Call("GET /v1/overrides", "", "", 401, 200, 200),
                 new Call("POST /v1/plan", "", topology, 401, 200, 200),
+                new Call("POST /v1/tags", "", "<> a <urn:payment> .", 401, 200, 200),
                 new Call("GET /v1/callers", "", "", 401, 200, 200),
                 new Call("GET /v1/services", "", "", 401, 200, 200),
                 new Call("GET /v1/services/{name}/instances", "", "", 401, 403, 200),

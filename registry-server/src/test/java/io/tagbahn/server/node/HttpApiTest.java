@@ -538,6 +538,7 @@ final class HttpApiTest {
         check(factory, document, seen, "get", "/v1/watch", web.get("/v1/watch?concept=" + encoded(NS + "Obra")));
         check(factory, document, seen, "get", "/v1/instances/{id}", web.get("/v1/instances/a"));
         String topology = "{'entry':'a','services':{'a':{'image':'a','port':1}},'nodes':[{'hostname':'n'}]}";
+        check(factory, document, seen, "post", "/v1/tags", web.post("/v1/tags", "<> a <urn:payment> ."));
         check(factory, document, seen, "post", "/v1/plan", web.post("/v1/plan", topology));
         check(factory, document, seen, "get", "/v1/services/{name}/instances", web.get("/v1/services/s/instances"));
         Answer asked = web.send(web.request("/v1/sparql")

@@ -14,6 +14,7 @@ import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.edge.ThriftMethods;
 import io.tagbahn.server.service.lookup.QueryService;
 import io.tagbahn.server.service.lookup.SemanticDiscoverResult;
+import io.tagbahn.server.service.ontology.DescriptionService;
 import io.tagbahn.server.service.ontology.OntologyPut;
 import io.tagbahn.server.service.ontology.OntologyService;
 import io.tagbahn.thrift.ChangeOntologyQuery;
@@ -23,6 +24,8 @@ import io.tagbahn.thrift.PutOntologyQuery;
 import io.tagbahn.thrift.SemanticMatch;
 import io.tagbahn.thrift.SemanticQuery;
 import io.tagbahn.thrift.SemanticResult;
+import io.tagbahn.thrift.ToTagsQuery;
+import io.tagbahn.thrift.ToTagsResult;
 import io.tagbahn.wire.WireConcepts;
 import io.tagbahn.wire.WireDiscovery;
 import io.tagbahn.wire.WireOntology;
@@ -36,7 +39,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The Thrift methods for semantic queries and ontologies. */
+/** The Thrift methods for semantic queries, ontologies and descriptions. */
 final class SemanticEdge {
 
     private final QueryService queries;
@@ -49,11 +52,16 @@ final class SemanticEdge {
         this.admission = admission;
     }
 
-    static RpcService serviceOf(QueryService queries, OntologyService ontologies, ThriftAdmission admission) {
+    static RpcService serviceOf(
+            QueryService queries,
+            OntologyService ontologies,
+            DescriptionService descriptions,
+            ThriftAdmission admission) {
         SemanticEdge edge = new SemanticEdge(queries, ontologies, admission);
         ThriftMethods service = new ThriftMethods();
         edge.addQueries(service);
         edge.addOntologies(service);
+        edge.addDescriptions(service, descriptions);
         return service.build();
     }
 
@@ -64,6 +72,24 @@ final class SemanticEdge {
                 Discovery.semanticDiscover_result::new,
                 Discovery.semanticDiscover_result::setSuccess,
                 (arguments, call) -> semanticDiscover(arguments.getQuery(), call));
+    }
+
+    private void addDescriptions(ThriftMethods service, DescriptionService descriptions) {
+        service.method(
+                "toTags",
+                Discovery.toTags_args::new,
+                Discovery.toTags_result::new,
+                Discovery.toTags_result::setSuccess,
+                (arguments, call) -> {
+                    ToTagsQuery query = arguments.getQuery();
+                    return descriptions
+                            .toTags(
+                                    ByteBuffer.wrap(query.getDocument()),
+                                    Optional.ofNullable(query.getMediaType()),
+                                    Optional.ofNullable(query.getProvider()),
+                                    admit(query.getContext(), call))
+                            .thenApply(converted -> new ToTagsResult(converted.tags(), converted.warnings()));
+                });
     }
 
     private void addOntologies(ThriftMethods service) {

@@ -76,7 +76,8 @@ public final class ThriftEdge {
         service.all(NamespaceEdge.serviceOf(services.namespaces(), admission));
         edge.addSafeChanges(service, services.safeChanges());
         service.all(InventoryEdge.serviceOf(services.registrations(), services.callers(), admission));
-        return service.all(SemanticEdge.serviceOf(services.queries(), services.ontologies(), admission))
+        return service.all(SemanticEdge.serviceOf(
+                        services.queries(), services.ontologies(), services.descriptions(), admission))
                 .all(WatchEdge.serviceOf(services.watches(), admission))
                 .all(AccessEdge.serviceOf(services.access(), admission))
                 .build();

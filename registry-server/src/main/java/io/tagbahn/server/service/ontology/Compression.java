@@ -40,7 +40,7 @@ final class Compression {
         }
     }
 
-    private static byte[] bytes(ByteBuffer document, MemoryBudget memory) {
+    static byte[] bytes(ByteBuffer document, MemoryBudget memory) {
         if (document.hasArray() && document.arrayOffset() == 0 && document.remaining() == document.array().length) {
             return document.array();
         }

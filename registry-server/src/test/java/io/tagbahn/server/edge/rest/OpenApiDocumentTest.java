@@ -38,7 +38,7 @@ final class OpenApiDocumentTest {
     @SuppressWarnings({"NullAway", "DataFlowIssue"}) // routes are only inspected, never called
     private static List<Route> routes() {
         return RestApi.routes(
-                new Services(null, null, null, null, null, null, null, null, null, null, null), () -> true);
+                new Services(null, null, null, null, null, null, null, null, null, null, null, null), () -> true);
     }
 
     @Test

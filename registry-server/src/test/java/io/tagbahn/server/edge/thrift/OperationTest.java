@@ -29,7 +29,7 @@ class OperationTest {
     @Test
     @SuppressWarnings({"NullAway", "DataFlowIssue"}) // only the method names are read
     void everyIdlMethodIsServed() {
-        Services unused = new Services(null, null, null, null, null, null, null, null, null, null, null);
+        Services unused = new Services(null, null, null, null, null, null, null, null, null, null, null, null);
 
         assertThat(ThriftEdge.serviceOf(unused, null).methodNames()).containsExactlyInAnyOrderElementsOf(IDL_METHODS);
     }

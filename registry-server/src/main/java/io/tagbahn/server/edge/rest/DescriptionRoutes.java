@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.edge.rest;
+
+import io.tagbahn.server.edge.Operation;
+import io.tagbahn.server.edge.http.HttpCall;
+import io.tagbahn.server.edge.http.HttpReply;
+import io.tagbahn.server.edge.http.Route;
+import io.tagbahn.server.service.ontology.DescriptionService;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/** The route that converts a description to tags. */
+final class DescriptionRoutes {
+
+    private final DescriptionService descriptions;
+
+    DescriptionRoutes(DescriptionService descriptions) {
+        this.descriptions = descriptions;
+    }
+
+    List<Route> routes() {
+        return List.of(new Route("POST", "/v1/tags", Set.of("provider"), Operation.TO_TAGS, this::toTags));
+    }
+
+    private CompletionStage<HttpReply> toTags(HttpCall call) {
+        return descriptions
+                .toTags(
+                        call.request().body(),
+                        Optional.of(call.contentType()),
+                        call.nonEmpty("provider"),
+                        call.context())
+                .thenApply(converted -> HttpReply.json(json -> {
+                    json.writeStartObject();
+                    JsonViews.texts(json, "tags", converted.tags());
+                    JsonViews.texts(json, "warnings", converted.warnings());
+                    json.writeEndObject();
+                }));
+    }
+}
