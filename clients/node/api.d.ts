@@ -47,6 +47,13 @@ export interface ClientOptions {
 }
 
 export interface RegisterOptions {
+  /**
+   * An RDF document, such as Turtle or JSON-LD, whose statements are registered beside the tags. In an update, `null` removes
+   * the description, and the name of its provider.
+   */
+  description?: string | Uint8Array | null;
+  /** The resource that the description is about. Default: `<>`, or else the document's only root. */
+  provider?: string | null;
   /** Names or IRIs. A name is added as soon as an ontology defines it. */
   concepts?: readonly string[];
   tags?: readonly string[];
@@ -61,7 +68,7 @@ export interface RegisterOptions {
 }
 
 /** The parts of a registration that `update` can replace. The others keep their values. */
-export interface Changes extends Pick<RegisterOptions, 'tags' | 'metadata' | 'namedPorts' | 'weight'> {
+export interface Changes extends Pick<RegisterOptions, 'description' | 'provider' | 'tags' | 'metadata' | 'namedPorts' | 'weight'> {
   /** Lookups do not return an instance that is draining. */
   draining?: boolean;
 }

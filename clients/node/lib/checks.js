@@ -3,7 +3,7 @@
 
 // Checks of the caller's arguments. The registry checks their meaning; these make sure that they can be sent.
 
-const { inspect } = require('node:util');
+const { inspect, types } = require('node:util');
 const { InvalidArgument } = require('./errors.js');
 
 const ADDRESS = /^(?:\[([0-9A-Fa-f:.]+)\]|([\w.-]+)):(\d{1,5})$/;
@@ -34,6 +34,14 @@ function text(field, value) {
 
 /** @type {(field: string, value: unknown) => string | undefined} */
 const optionalText = (field, value) => (value === undefined ? undefined : text(field, value));
+
+/** @type {(field: string, value: unknown) => Buffer} */
+function document(field, value) {
+  if (typeof value !== 'string' && !types.isUint8Array(value)) {
+    throw new InvalidArgument(field, `must be the document itself, as a string or a Buffer, got ${typeof value}`);
+  }
+  return Buffer.from(value);
+}
 
 /** @type {(field: string, values?: unknown) => string[]} */
 function texts(field, values = []) {
@@ -83,4 +91,4 @@ function address(field, value) {
 /** @type {(address: {host: string, port: number}) => string} */
 const formatAddress = ({ host, port }) => (host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`);
 
-module.exports = { address, boolean, formatAddress, integer, mapping, millis, optionalText, options, port, text, texts };
+module.exports = { address, boolean, document, formatAddress, integer, mapping, millis, optionalText, options, port, text, texts };

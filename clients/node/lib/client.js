@@ -3,6 +3,7 @@
 
 const { tlsSource, tokenSource, variable } = require('./access.js');
 const checks = require('./checks.js');
+const { Descriptions } = require('./descriptions.js');
 const { InvalidArgument } = require('./errors.js');
 const { Lookup } = require('./lookup.js');
 const { Nodes } = require('./nodes.js');
@@ -18,6 +19,7 @@ const { Watch } = require('./watch.js');
  *
  * @typedef {object} Shared
  * @property {Nodes} nodes
+ * @property {Descriptions} descriptions
  * @property {api.Locality} here
  * @property {api.Logger} logger
  * @property {Set<Registration | Watch>} open
@@ -29,7 +31,7 @@ const CLIENT_OPTIONS = [
   'registry', 'namespace', 'token', 'tokenFile', 'tls', 'tlsCa', 'tlsCert', 'tlsKey', 'locality', 'caller',
   'timeoutMillis', 'logger',
 ];
-const REGISTER_OPTIONS = ['concepts', 'tags', 'id', 'metadata', 'namedPorts', 'weight', 'leaseMillis'];
+const REGISTER_OPTIONS = ['concepts', 'tags', 'id', 'metadata', 'namedPorts', 'weight', 'leaseMillis', 'description', 'provider'];
 
 /** @type {api.Logger} */
 const WARNINGS_TO_CONSOLE = { info() {}, warn: (message) => console.warn(`tagbahn: ${message}`) };
@@ -66,7 +68,7 @@ class Client {
       logger,
       onRestart: () => this.#shared.open.forEach((task) => task.restarted()),
     });
-    this.#shared = { nodes, here, logger, open: new Set() };
+    this.#shared = { nodes, descriptions: new Descriptions(nodes, logger), here, logger, open: new Set() };
   }
 
   /**

@@ -74,7 +74,11 @@ class MessageWriter {
 
   /** @param {string} value */
   writeString(value) {
-    const bytes = Buffer.from(value);
+    this.writeBinary(Buffer.from(value));
+  }
+
+  /** @param {Buffer} bytes */
+  writeBinary(bytes) {
     this.writeI32(bytes.length);
     this.#parts.push(bytes);
   }

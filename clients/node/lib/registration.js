@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 'use strict';
 
+const { isDeepStrictEqual } = require('node:util');
 const checks = require('./checks.js');
 const { InvalidArgument, RegistryError, StaleGeneration, Unauthorized, Unavailable, messageOf } = require('./errors.js');
 const { Retries, Wakeup, between, keepingAlive } = require('./retries.js');
@@ -11,10 +12,12 @@ const { types } = require('./wire.js');
 
 /** @typedef {Required<api.Changes>} Content The parts of a registration that the application can change. */
 
+/** @typedef {{content: Content, descriptionTags: string[]}} Converted */
+
 /**
  * A lease, and what was registered with it.
  *
- * @typedef {{generation: number, leaseMillis: number, heartbeatMillis: number, content: Content, concepts: string[]}} Grant
+ * @typedef {Converted & {generation: number, leaseMillis: number, heartbeatMillis: number, concepts: string[]}} Grant
  */
 
 /** @typedef {{changes: api.Changes, deadline: number, settle: (refusal: unknown) => void}} Update */
@@ -25,7 +28,7 @@ const RESOLVE_MILLIS_MAX = 5000;
 const PROBE_GENERATION = 0;
 
 /** @type {Content} */
-const DEFAULT_CONTENT = { tags: [], metadata: {}, namedPorts: {}, weight: 100, draining: false };
+const DEFAULT_CONTENT = { description: null, provider: null, tags: [], metadata: {}, namedPorts: {}, weight: 100, draining: false };
 
 /** @type {Record<string, (field: string, value: unknown) => unknown>} */
 const CHECKS = {
@@ -34,13 +37,16 @@ const CHECKS = {
   namedPorts: (field, value) => checks.mapping(field, value, checks.port),
   weight: (field, value) => checks.integer(field, value, 0, 65535),
   draining: checks.boolean,
+  description: (field, value) => (value === null ? null : checks.document(field, value)),
+  provider: (field, value) => (value === null ? null : checks.text(field, value)),
 };
 
 /** @type {(changes: api.Changes) => api.Changes} */
 function checkedChanges(changes) {
   checks.options('changes', changes, Object.keys(CHECKS));
   const given = Object.entries(changes).filter(([, value]) => value !== undefined);
-  return Object.fromEntries(given.map(([field, value]) => [field, CHECKS[field](field, value)]));
+  const checked = Object.fromEntries(given.map(([field, value]) => [field, CHECKS[field](field, value)]));
+  return checked.description === null ? { provider: null, ...checked } : checked;
 }
 
 /** @param {string} concept */
@@ -62,6 +68,7 @@ class Registration {
   #pending;
   #leaseMillis;
   #retries;
+  #conversionRetries;
   #wakeup = new Wakeup();
   /** @type {Update[]} */
   #updates = [];
@@ -91,6 +98,7 @@ class Registration {
     this.#pending = new Map(names.map((name) => [name, new Retries(`offer the concept ${name}`, shared.logger)]));
     this.#leaseMillis = leaseMillis;
     this.#retries = new Retries(`keep ${this.id} registered`, shared.logger);
+    this.#conversionRetries = new Retries(`convert the description of ${this.id}`, shared.logger);
   }
 
   get id() {
@@ -162,6 +170,7 @@ class Registration {
   /** @param {number} pauseMillis */
   async #run(pauseMillis) {
     while (await this.#wakeup.wait(this.#updates.length > 0 ? 0 : pauseMillis)) {
+      const before = this.#content;
       const update = this.#takeUpdate();
       let refusal;
       try {
@@ -169,9 +178,10 @@ class Registration {
         this.#retries.succeeded();
       } catch (error) {
         refusal = this.#isMistake(error) && error;
-        if (refusal && this.#grant && this.#content !== this.#grant.content) {
+        const previous = this.#grant && this.#phase !== 'superseded' ? this.#grant.content : before;
+        if (refusal && this.#content !== previous) {
           this.#shared.logger.warn(`the update of ${this.id} was refused, and its previous values stay: ${messageOf(error)}`);
-          this.#content = this.#grant.content;
+          this.#content = previous;
           pauseMillis = 0;
         } else if (!this.#wakeup.isStopped) {
           pauseMillis = this.#retries.failed(error, this.#interval / 2);
@@ -211,12 +221,15 @@ class Registration {
     }
     if (this.#phase !== 'superseded') {
       await this.#resolveConcepts();
-      if (this.#phase === 'registering' || this.#content !== this.#grant?.content || this.#concepts !== this.#grant.concepts) {
-        await this.#register();
-      }
     }
+    const converted = await this.#convert();
+    const hasChanged = converted.content !== this.#grant?.content || this.#concepts !== this.#grant.concepts;
+    if (this.#phase === 'registering' || (this.#phase === 'registered' && hasChanged)) {
+      await this.#register(converted);
+    }
+    const isComplete = this.#pending.size === 0 && converted.content === this.#content;
     // The rest of the interval is the time in which to register again, if the next heartbeat finds the id free.
-    return Math.min(this.#interval, this.#pending.size > 0 ? RESOLVE_MILLIS_MAX : Infinity) * between(0.75, 0.85);
+    return Math.min(this.#interval, isComplete ? Infinity : RESOLVE_MILLIS_MAX) * between(0.75, 0.85);
   }
 
   /** @param {number} generation */
@@ -262,7 +275,36 @@ class Registration {
     }
   }
 
-  async #register() {
+  /**
+   * Returns the content that can be registered now, and the tags of its description. While no node converts a new
+   * description, the previous tags stay. The instance can still drain, or register again after it has lost its lease.
+   *
+   * @returns {Promise<Converted>}
+   */
+  async #convert() {
+    const content = this.#content;
+    const grant = this.#grant;
+    if (grant?.content.description === content.description && grant.content.provider === content.provider) {
+      return { content, descriptionTags: grant.descriptionTags };
+    }
+    const timeoutMillis = grant ? this.#interval : Infinity; // The next heartbeat must be in time.
+    try {
+      const descriptionTags = await this.#shared.descriptions.tags(content.description, content.provider, timeoutMillis);
+      this.#conversionRetries.succeeded();
+      return { content, descriptionTags };
+    } catch (error) {
+      if (!grant || !(error instanceof Unavailable) || this.#wakeup.isStopped) {
+        throw error;
+      }
+      this.#conversionRetries.failed(error);
+      const { description, provider, tags } = grant.content;
+      const kept = { ...content, description, provider, tags };
+      return isDeepStrictEqual(kept, grant.content) ? grant : { content: kept, descriptionTags: grant.descriptionTags };
+    }
+  }
+
+  /** @param {Converted} converted */
+  async #register(converted) {
     // A starting process replaces any registration of its id. Later generations only count up from the first, so that
     // this process cannot displace a successor.
     let floor = this.#grant ? 0 : Date.now();
@@ -273,7 +315,7 @@ class Registration {
       this.#generation = Math.max(this.#generation + 1, floor);
       const sentAt = performance.now();
       try {
-        this.#granted(await this.#shared.nodes.call('advertise', this.#request()), sentAt);
+        this.#granted(await this.#shared.nodes.call('advertise', this.#request(converted)), converted, sentAt);
         return;
       } catch (error) {
         if (!(error instanceof StaleGeneration)) {
@@ -289,11 +331,12 @@ class Registration {
     }
   }
 
-  #request() {
-    const { tags, draining, ...fields } = this.#content;
+  /** @param {Converted} converted */
+  #request({ content, descriptionTags }) {
+    const { tags, metadata, namedPorts, weight, draining } = content;
     return {
-      instance: { ...this.#instance, ...fields, status: draining ? types.InstanceStatus.DRAINING : undefined },
-      serviceTags: [...tags, ...this.#concepts],
+      instance: { ...this.#instance, metadata, namedPorts, weight, status: draining ? types.InstanceStatus.DRAINING : undefined },
+      serviceTags: [...tags, ...descriptionTags, ...this.#concepts],
       leaseMillis: this.#leaseMillis,
       generation: this.#generation,
     };
@@ -301,10 +344,11 @@ class Registration {
 
   /**
    * @param {any} lease
+   * @param {Converted} converted
    * @param {number} sentAt
    */
-  #granted({ generation, leaseMillis, heartbeatMillis, warnings }, sentAt) {
-    this.#grant = { generation, leaseMillis, heartbeatMillis, content: this.#content, concepts: this.#concepts };
+  #granted({ generation, leaseMillis, heartbeatMillis, warnings }, { content, descriptionTags }, sentAt) {
+    this.#grant = { generation, leaseMillis, heartbeatMillis, content, descriptionTags, concepts: this.#concepts };
     this.#expiresAt = sentAt + leaseMillis;
     this.#phase = 'registered';
     this.#shared.logger.info(`registered ${this.id}`);

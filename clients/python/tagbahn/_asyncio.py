@@ -42,6 +42,8 @@ class ClientOptions(TypedDict, total=False):
 class RegisterOptions(TypedDict, total=False):
     """The keyword arguments of `Client.register`."""
 
+    description: str | bytes | None
+    provider: str | None
     concepts: Sequence[str]
     tags: Sequence[str]
     id: str | None

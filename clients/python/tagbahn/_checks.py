@@ -41,6 +41,14 @@ def optional_text(field: str, value: object) -> str | None:
     return None if value is None else text(field, value)
 
 
+def optional_document(field: str, value: object) -> bytes | None:
+    if value is None or isinstance(value, bytes):
+        return value
+    if not isinstance(value, str):
+        raise InvalidArgument(field, f"must be the document itself, as a string or bytes, got {type(value).__name__}")
+    return text(field, value).encode()
+
+
 def texts(field: str, values: object) -> tuple[str, ...]:
     if isinstance(values, str | Mapping) or not isinstance(values, Iterable):
         raise InvalidArgument(field, f"must be a list of strings, got {values!r}")

@@ -13,10 +13,11 @@ from typing import Self, Unpack
 
 from . import _checks, ttypes
 from ._access import File, tls_source, token_source, variable
+from ._descriptions import Descriptions
 from ._errors import InvalidArgument, RegistryError
 from ._lookup import Lookup
 from ._nodes import Nodes
-from ._registration import Content, Registration, checked_changes
+from ._registration import Changes, Content, Registration, checked_changes
 from ._result import Locality, Result
 from ._target import Conditions, Target
 from ._watch import Watch
@@ -71,6 +72,7 @@ class Client:
             self._here,
             self._restarted,
         )
+        self._descriptions = Descriptions(self._nodes)
         self._lookup_of = functools.lru_cache(LOOKUPS_MAX)(lambda target: Lookup(target, self._nodes, self._here))
         # No lock guards these, so that a signal handler can close the client; see `_wakeup`.
         self._closing = False
@@ -82,6 +84,8 @@ class Client:
         service: str,
         address: str,
         *,
+        description: str | bytes | None = None,
+        provider: str | None = None,
         concepts: Sequence[str] = (),
         tags: Sequence[str] = (),
         id: str | None = None,
@@ -91,6 +95,9 @@ class Client:
         lease_seconds: float = 30.0,
     ) -> Registration:
         """Registers an instance at HOST:PORT, and keeps it registered in the background.
+
+        A description is an RDF document, such as Turtle or JSON-LD, whose statements are registered beside the tags.
+        `provider` names the resource that it describes. The default is `<>`, or else the document's only root.
 
         Concepts are names or IRIs. A name is added as soon as an ontology defines it. The default id is
         SERVICE/HOST:PORT. Several processes may register one id: one of them holds it, and the others stand by.
@@ -107,12 +114,19 @@ class Client:
             port=location.port,
             locality=ttypes.Locality(self._here.node, self._here.zone, self._here.region),
         )
+        content = Changes(
+            description=description,
+            provider=provider,
+            tags=tags,
+            metadata=metadata,
+            named_ports=named_ports,
+            weight=weight,
+        )
         registration = Registration(
             self._nodes,
+            self._descriptions,
             instance,
-            Content(
-                **checked_changes({"tags": tags, "metadata": metadata, "named_ports": named_ports, "weight": weight})
-            ),
+            Content(**checked_changes(content)),
             _checks.texts("concepts", concepts),
             _checks.seconds("lease_seconds", lease_seconds),
             self._forget,

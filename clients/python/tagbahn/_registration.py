@@ -3,6 +3,7 @@
 
 import contextlib
 import copy
+import math
 import queue
 import random
 import threading
@@ -13,6 +14,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any, Literal, Self, TypedDict, Unpack
 
 from . import _checks, ttypes
+from ._descriptions import Descriptions
 from ._errors import InvalidArgument, RegistryError, Retries, StaleGeneration, Unauthorized, Unavailable, log
 from ._nodes import Nodes
 from ._wakeup import Wakeup
@@ -28,6 +30,9 @@ PROBE_GENERATION = 0
 class Changes(TypedDict, total=False):
     """The parts of a registration that `update` can replace. The others keep their values."""
 
+    description: str | bytes | None
+    """None removes the description, and the name of its provider."""
+    provider: str | None
     tags: Sequence[str]
     metadata: Mapping[str, str] | None
     named_ports: Mapping[str, int] | None
@@ -37,6 +42,8 @@ class Changes(TypedDict, total=False):
 
 
 CHECKS: dict[str, Callable[[str, Any], object]] = {
+    "description": _checks.optional_document,
+    "provider": _checks.optional_text,
     "tags": _checks.texts,
     "metadata": lambda name, value: _checks.mapping(name, value, _checks.text),
     "named_ports": lambda name, value: _checks.mapping(name, value, _checks.port),
@@ -48,13 +55,18 @@ CHECKS: dict[str, Callable[[str, Any], object]] = {
 def checked_changes(changes: Changes) -> dict[str, Any]:
     for name in changes.keys() - CHECKS.keys():
         raise TypeError(f"unknown option {name!r}; the options are {', '.join(CHECKS)}")
-    return {name: CHECKS[name](name, value) for name, value in changes.items()}
+    checked = {name: CHECKS[name](name, value) for name, value in changes.items()}
+    if "description" in checked and checked["description"] is None:
+        checked.setdefault("provider", None)
+    return checked
 
 
 @dataclass(frozen=True)
 class Content:
     """The parts of a registration that the application can change."""
 
+    description: bytes | None
+    provider: str | None
     tags: tuple[str, ...]
     metadata: dict[str, str]
     named_ports: dict[str, int]
@@ -70,6 +82,7 @@ class Grant:
     lease_seconds: float
     heartbeat_seconds: float
     content: Content
+    description_tags: tuple[str, ...]
     concepts: tuple[str, ...]
 
 
@@ -89,6 +102,7 @@ class Registration:
     def __init__(
         self,
         nodes: Nodes,
+        descriptions: Descriptions,
         instance: Any,
         content: Content,
         concepts: Sequence[str],
@@ -96,6 +110,7 @@ class Registration:
         on_end: Callable[["Registration"], object],
     ) -> None:
         self._nodes = nodes
+        self._descriptions = descriptions
         self._instance = instance
         self._lease_millis = round(lease_seconds * 1000)
         self._on_end = on_end
@@ -107,6 +122,7 @@ class Registration:
         self._concepts = tuple(filter(is_iri, concepts))
         self._pending = {name: Retries(f"offer the concept {name}") for name in concepts if not is_iri(name)}
         self._retries = Retries(f"keep {self.id} registered")
+        self._conversion_retries = Retries(f"convert the description of {self.id}")
         self._phase: State = "registering"
         self._generation = 0  # The highest one that was sent.
         self._grant: Grant | None = None
@@ -188,6 +204,7 @@ class Registration:
 
     def _run(self, pause: float) -> None:
         while self._wakeup.wait(0 if self._updates else pause):
+            before = self._content
             update = self._take_update()
             refusal = None
             try:
@@ -195,9 +212,10 @@ class Registration:
                 self._retries.succeeded()
             except RegistryError as error:
                 refusal = error if self._is_mistake(error) else None
-                if refusal and self._grant and self._content != self._grant.content:
+                previous = self._grant.content if self._grant and self._phase != "superseded" else before
+                if refusal and self._content != previous:
                     log.warning("the update of %s was refused, and its previous values stay: %s", self.id, error)
-                    self._content = self._grant.content
+                    self._content = previous
                     pause = 0
                 elif not self._wakeup.is_stopped:
                     pause = self._retries.failed(error, self._interval() / 2)
@@ -229,10 +247,12 @@ class Registration:
             self._phase = "registering"
         if self._phase != "superseded":
             self._resolve_concepts()
-            granted = self._grant and (self._grant.content, self._grant.concepts)
-            if self._phase == "registering" or granted != (self._content, self._concepts):
-                self._register()
-        pause = min(self._interval(), RESOLVE_SECONDS_MAX) if self._pending else self._interval()
+        content, description_tags = self._convert()
+        granted = self._grant and (self._grant.content, self._grant.concepts)
+        if self._phase == "registering" or (self._phase == "registered" and granted != (content, self._concepts)):
+            self._register(content, description_tags)
+        is_complete = not self._pending and content is self._content
+        pause = self._interval() if is_complete else min(self._interval(), RESOLVE_SECONDS_MAX)
         # The rest of the interval is the time in which to register again, if the next heartbeat finds the id free.
         return pause * random.uniform(0.75, 0.85)
 
@@ -270,7 +290,29 @@ class Registration:
                 self._concepts += tuple(concept.iri for concept in found.concepts)
                 del self._pending[name]
 
-    def _register(self) -> None:
+    def _convert(self) -> tuple[Content, tuple[str, ...]]:
+        """Returns the content that can be registered now, and the tags of its description.
+
+        While no node converts a new description, the previous tags stay. The instance can still drain, or register
+        again after it has lost its lease.
+        """
+        content, grant = self._content, self._grant
+        if grant and (grant.content.description, grant.content.provider) == (content.description, content.provider):
+            return content, grant.description_tags
+        timeout_seconds = self._interval() if grant else math.inf  # The next heartbeat must be in time.
+        try:
+            tags = self._descriptions.tags(content.description, content.provider, timeout_seconds)
+        except Unavailable as error:
+            if not grant:
+                raise
+            self._conversion_retries.failed(error)
+            old = grant.content
+            content = replace(content, description=old.description, provider=old.provider, tags=old.tags)
+            return content, grant.description_tags
+        self._conversion_retries.succeeded()
+        return content, tags
+
+    def _register(self, content: Content, description_tags: tuple[str, ...]) -> None:
         # A starting process replaces any registration of its id. Later generations only count up from the first, so
         # that this process cannot displace a successor.
         floor = 0 if self._grant else int(time.time() * 1000)
@@ -281,7 +323,8 @@ class Registration:
                 return
             sent_at = time.monotonic()
             try:
-                self._granted(self._nodes.call("advertise", self._request()), sent_at)
+                lease = self._nodes.call("advertise", self._request(content, description_tags))
+                self._granted(lease, content, description_tags, sent_at)
                 return
             except StaleGeneration as stale:
                 # The newer generation may belong to a successor that has ended since.
@@ -291,19 +334,18 @@ class Registration:
                 floor = stale.current + 1
         raise Unavailable("another process keeps registering the same id")
 
-    def _request(self) -> Any:
+    def _request(self, content: Content, description_tags: tuple[str, ...]) -> Any:
         instance = copy.copy(self._instance)
-        instance.metadata = self._content.metadata
-        instance.namedPorts = self._content.named_ports
-        instance.weight = self._content.weight
-        instance.status = ttypes.InstanceStatus.DRAINING if self._content.draining else None
-        tags = [*self._content.tags, *self._concepts]
+        instance.metadata = content.metadata
+        instance.namedPorts = content.named_ports
+        instance.weight = content.weight
+        instance.status = ttypes.InstanceStatus.DRAINING if content.draining else None
+        tags = [*content.tags, *description_tags, *self._concepts]
         return ttypes.RegisterQuery(instance, tags, self._lease_millis, generation=self._generation)
 
-    def _granted(self, lease: Any, sent_at: float) -> None:
-        self._grant = Grant(
-            lease.generation, lease.leaseMillis / 1000, lease.heartbeatMillis / 1000, self._content, self._concepts
-        )
+    def _granted(self, lease: Any, content: Content, description_tags: tuple[str, ...], sent_at: float) -> None:
+        seconds, heartbeat_seconds = lease.leaseMillis / 1000, lease.heartbeatMillis / 1000
+        self._grant = Grant(lease.generation, seconds, heartbeat_seconds, content, description_tags, self._concepts)
         self._expires_at = sent_at + self._grant.lease_seconds
         self._phase = "registered"
         log.info("registered %s", self.id)
