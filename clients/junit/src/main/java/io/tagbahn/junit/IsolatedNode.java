@@ -3,8 +3,10 @@ package io.tagbahn.junit;
 
 import io.tagbahn.model.Iri;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
@@ -21,10 +23,11 @@ final class IsolatedNode implements AutoCloseable {
         return new IsolatedNode(isolated(libraries -> {
             Class<?> configType = libraries.loadClass("io.tagbahn.server.node.NodeConfig");
             Object config = configType.getMethod("parse", Map.class).invoke(null, settings);
-            return libraries
+            Method start = libraries
                     .loadClass("io.tagbahn.server.node.Node")
-                    .getMethod("start", configType)
-                    .invoke(null, config);
+                    .getDeclaredMethod("startPatient", configType, Duration.class);
+            start.setAccessible(true);
+            return start.invoke(null, config, Patience.TIMEOUT);
         }));
     }
 

@@ -44,6 +44,10 @@ import org.junit.platform.commons.support.AnnotationSupport;
  * test made through {@link #client()}. It also removes new persistent registrations and overrides from the client's
  * namespace. What {@code @BeforeAll} adds lasts until the end of the class. Taxonomies and other clients' leases remain.
  *
+ * <p>So that tests pass on a busy machine, the client's calls have a minute, and the node tolerates long queues and stalls.
+ * Quotas still apply. To test timeouts or load shedding, use {@link #withClient}, or set {@code admission.mode} to
+ * {@code enforce}: any {@code admission} setting restores the defaults of the others.
+ *
  * <p>The node has its own class loader, so it does not depend on the application's libraries. It logs through the
  * application's SLF4J. Thread-safe.
  */

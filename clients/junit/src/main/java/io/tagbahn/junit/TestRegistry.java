@@ -39,7 +39,6 @@ final class TestRegistry implements AutoCloseable {
     /** The settings that a test cannot change. */
     static final Set<String> RESERVED_SETTINGS = Set.of(LISTEN, HTTP_LISTEN, DATA_DIRECTORY);
 
-    private static final Duration READY_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
     private final Path directory;
@@ -68,7 +67,7 @@ final class TestRegistry implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot create the node's data directory", e);
         }
-        settings.putAll(given);
+        settings.putAll(Patience.nodeSettings(given));
         previous.forEach((key, address) -> {
             if (isFree(address)) {
                 settings.put(key, address);
@@ -78,7 +77,7 @@ final class TestRegistry implements AutoCloseable {
         try {
             startNode();
             client = RegistryClient.connect(
-                    clientConfig.apply(RegistryClientConfig.defaults().withRegistries(address())));
+                    clientConfig.apply(Patience.clientConfig().withRegistries(address())));
         } catch (RuntimeException | Error e) {
             discardNode();
             throw e;
@@ -145,7 +144,7 @@ final class TestRegistry implements AutoCloseable {
 
     /** Asks through the client, so that this also waits for the client to reconnect. */
     private void awaitReady() {
-        long deadlineNanos = System.nanoTime() + READY_TIMEOUT.toNanos();
+        long deadlineNanos = System.nanoTime() + Patience.TIMEOUT.toNanos();
         RegistryException failure = null;
         while (System.nanoTime() - deadlineNanos < 0 && !Thread.currentThread().isInterrupted()) {
             try {

@@ -449,6 +449,11 @@ public final class Node implements AutoCloseable {
         return new Node(config, Sources.system(), Optional.empty(), cancelled);
     }
 
+    /** Starts a node with a {@link Sources#timeoutMin}. The JUnit extension calls this by reflection. */
+    static Node startPatient(NodeConfig config, Duration timeoutMin) {
+        return start(config, new Sources(System::nanoTime, InstantSource.system(), new SecureRandom(), timeoutMin));
+    }
+
     static Node start(NodeConfig config, Sources sources) {
         return new Node(config, sources, Optional.empty(), () -> false);
     }
