@@ -18,6 +18,7 @@
   <modules>
     <module>../tests/cluster</module>
     <module>../examples/java</module>
+    <module>../examples/analysis-pom.xml</module>
     <module>../tests/openapi-client</module>
     <module>../tests/http-clients</module>
     <module>../clients/grpc</module>

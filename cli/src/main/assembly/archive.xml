@@ -26,6 +26,7 @@
       <includes>
         <include>docs/**</include>
         <include>examples</include>
+        <include>examples/payments/**</include>
         <include>examples/shop/**</include>
         <include>examples/*.yaml</include>
         <include>integrations/node/**</include>
@@ -35,6 +36,7 @@
       </includes>
       <excludes>
         <exclude>docs/**/*.md</exclude>
+        <exclude>examples/payments/target/**</exclude>
         <exclude>integrations/*/README.md</exclude>
         <exclude>**/node_modules/**</exclude>
         <exclude>**/__pycache__/**</exclude>

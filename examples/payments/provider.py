@@ -1,0 +1,41 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A payment provider like Provider.java. The node converts its description, so it needs no Java."""
+
+import signal
+import sys
+import threading
+import time
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+
+import tagbahn
+
+if len(sys.argv) != 5:
+    sys.exit("usage: provider.py REGISTRY NAME DESCRIPTION-FILE PORT")
+registry_address, name, description, port = sys.argv[1:]
+
+
+class Charge(BaseHTTPRequestHandler):
+    def do_POST(self) -> None:
+        if not self.path.startswith("/charge/"):
+            self.send_error(404)
+            return
+        receipt = f"paid {name} in {self.path.removeprefix('/charge/')}\n".encode()
+        self.send_response(200)
+        self.send_header("Content-Length", str(len(receipt)))
+        self.send_header("Connection", "close")
+        self.end_headers()
+        self.wfile.write(receipt)
+
+
+stopping = threading.Event()
+signal.signal(signal.SIGTERM, lambda *_: stopping.set())
+server = ThreadingHTTPServer(("127.0.0.1", int(port)), Charge)
+threading.Thread(target=server.serve_forever, daemon=True).start()
+address = f"127.0.0.1:{server.server_port}"
+
+with tagbahn.Client(registry_address) as registry:
+    registry.register(name, address, description=Path(description).read_text("utf-8"))
+    print("ready", address, flush=True)
+    stopping.wait()
+time.sleep(2)  # Keep serving until the callers have noticed the deregistration.

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.example.payments;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.tagbahn.model.HostPort;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
+import java.util.function.Function;
+
+/** One-line messages over the JDK's HTTP server and client. In your services, a web framework takes this place. */
+final class Http {
+
+    /** Providers register this address, so callers on other machines need a different one. */
+    private static final String HOST = "127.0.0.1";
+
+    private static final Executor HANDLERS = new ForkJoinPool(16);
+    private static final HttpClient CLIENT =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    record Response(int status, String body) {}
+
+    private Http() {}
+
+    /** Serves POST requests below a path, and passes the rest of the path to the handler. Port 0 takes a free port. */
+    static HttpServer serve(int port, String path, Function<String, Response> handler) throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getAllByName(HOST)[0], port), 0);
+        server.createContext(path, exchange -> {
+            String rest = exchange.getRequestURI().getRawPath().substring(path.length());
+            boolean isPost = exchange.getRequestMethod().equals("POST");
+            respond(exchange, isPost ? handler.apply(rest) : new Response(405, "use POST"));
+        });
+        server.setExecutor(HANDLERS);
+        server.start();
+        return server;
+    }
+
+    private static void respond(HttpExchange exchange, Response response) throws IOException {
+        try (exchange) {
+            byte[] body = (response.body() + "\n").getBytes(StandardCharsets.UTF_8);
+            // After a crash, a request on a pooled connection would have an unknown outcome, and could not fail over.
+            exchange.getResponseHeaders().set("Connection", "close");
+            exchange.sendResponseHeaders(response.status(), body.length);
+            exchange.getResponseBody().write(body);
+        }
+    }
+
+    static HostPort address(HttpServer server) {
+        return HostPort.parse(HOST + ":" + server.getAddress().getPort());
+    }
+
+    static Response post(String url, Duration timeout) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url))
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .timeout(timeout)
+                .build();
+        HttpResponse<String> response = CLIENT.send(request, HttpResponse.BodyHandlers.ofString());
+        return new Response(response.statusCode(), response.body().strip());
+    }
+
+    /** Does the same as {@code curl -X POST URL}, so that the script {@code run} needs only a JDK. */
+    public static void main(String[] args) throws IOException, InterruptedException {
+        System.out.println(post(args[0], Duration.ofMinutes(1)).body());
+    }
+}

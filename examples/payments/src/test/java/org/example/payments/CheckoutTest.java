@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.example.payments;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.tagbahn.client.SemanticAnswer;
+import io.tagbahn.client.SemanticIndex;
+import io.tagbahn.client.calls.NoHosts;
+import io.tagbahn.junit.TagbahnExtension;
+import io.tagbahn.semantics.Reasoning;
+import io.tagbahn.semantics.SparqlSelector;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Runs the services against a real node in this JVM. The extension ends the registrations after each test. */
+class CheckoutTest {
+
+    private static final Path QUERY = Path.of("cheapest.rq");
+
+    @RegisterExtension
+    static final TagbahnExtension tagbahn = new TagbahnExtension().withTaxonomy(Path.of("taxonomy.yaml"));
+
+    private Provider acme;
+    private Provider globex;
+    private Checkout checkout;
+
+    @BeforeEach
+    void start() throws IOException, InterruptedException {
+        acme = new Provider(tagbahn.client(), "acme", Path.of("acme.ttl"), 0);
+        globex = new Provider(tagbahn.client(), "globex", Path.of("globex.ttl"), 0);
+        checkout = new Checkout(tagbahn.client(), QUERY, Duration.ofMinutes(1));
+    }
+
+    @AfterEach
+    void stop() {
+        checkout.close();
+        acme.stop();
+        globex.stop();
+    }
+
+    @Test
+    void querySelectsTheCheapestProviderOfEachCurrency() {
+        Reasoning reasoning = Reasoning.rdfs().withTags();
+        SemanticIndex index = SemanticIndex.over(tagbahn.client(), reasoning);
+        SparqlSelector cheapest = SparqlSelector.read(QUERY);
+
+        assertEquals(List.of("acme"), services(index.select(cheapest.withTurtle("currency", ":EUR"))));
+        assertEquals(List.of("globex"), services(index.select(cheapest.withTurtle("currency", ":USD"))));
+    }
+
+    @Test
+    void callsFailOverWhenTheCheapestProviderCrashes() {
+        assertEquals("paid acme in EUR", checkout.pay("EUR"));
+        acme.stop(); // The registry still lists it, as after a crash.
+        assertEquals("paid globex in EUR", checkout.pay("EUR"));
+    }
+
+    @Test
+    void currencyThatNobodyTakesIsRefused() {
+        assertThrows(NoHosts.class, () -> checkout.pay("JPY"));
+    }
+
+    private static List<String> services(SemanticAnswer answer) {
+        // A misspelt term in the query shows up here.
+        assertEquals(List.of(), answer.diagnostics());
+        return answer.instances().stream()
+                .map(instance -> instance.serviceName().toString())
+                .toList();
+    }
+}
