@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The POM of a user's project. check-release adds the manual's examples to it. -->
+<!-- The POM of a user's project. check-release adds the Java guide's quick start to it. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>org.example</groupId>
@@ -24,8 +24,7 @@
     <dependency>
       <groupId>io.tagbahn</groupId>
       <artifactId>tagbahn-client</artifactId>
-      <!-- The quick start needs no Jena. This leaves neither Netty nor libthrift on the class path.
-           check-release removes the exclusion for the examples that infer in the client. -->
+      <!-- The quick start needs no Jena. This leaves neither Netty nor libthrift on the class path. -->
       <exclusions>
         <exclusion>
           <groupId>org.apache.jena</groupId>

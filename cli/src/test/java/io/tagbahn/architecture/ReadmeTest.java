@@ -4,50 +4,48 @@ package io.tagbahn.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.io.StringWriter;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.tools.JavaCompiler;
-import javax.tools.JavaFileObject;
-import javax.tools.SimpleJavaFileObject;
-import javax.tools.ToolProvider;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks the claims in the README. */
+/** Checks the claims in the README, and the excerpts of the payments example in the manual. */
 @Tag("slow")
 final class ReadmeTest {
 
     private static final Path README = Path.of("..", "README.md");
+    private static final Path EXAMPLE = README.resolveSibling("examples/payments");
+
+    /** The gate's stage {@code release} compiles and runs the example. */
+    @ParameterizedTest
+    @CsvSource({
+        "README.md, java", "README.md, turtle", "README.md, sparql",
+        "docs/guides/jena.md, java", "docs/guides/jena.md, turtle", "docs/guides/jena.md, sparql",
+        "docs/tutorial.md, turtle", "docs/tutorial.md, sparql"
+    })
+    void codeIsFromTheExample(String page, String language) throws IOException {
+        assertThat(blocks(README.resolveSibling(page), language)).isNotEmpty().allSatisfy(ReadmeTest::assertInExample);
+    }
 
     @Test
-    void exampleCompiles(@TempDir Path classes) throws IOException {
-        List<String> examples = blocks("java");
-        assertThat(examples).hasSize(1);
-        assertThat(examples.get(0).lines()).as("a short example").hasSizeLessThanOrEqualTo(8);
-        String source = "import io.tagbahn.client.*;\nimport io.tagbahn.semantics.*;\n"
-                + "import io.tagbahn.model.*;\nimport java.nio.file.Path;\n"
-                + "final class Example {\n void run() {\n" + examples.get(0) + "\n }\n}\n";
-        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        StringWriter complaints = new StringWriter();
-        JavaFileObject file =
-                new SimpleJavaFileObject(URI.create("string:///Example.java"), JavaFileObject.Kind.SOURCE) {
-                    @Override
-                    public CharSequence getCharContent(boolean ignoreEncodingErrors) {
-                        return source;
-                    }
-                };
-        List<String> options =
-                List.of("-d", classes.toString(), "-cp", System.getProperty("java.class.path"), "-proc:none");
-        boolean compiled = compiler.getTask(complaints, null, null, options, null, List.of(file))
-                .call();
-        assertThat(compiled).as(complaints.toString()).isTrue();
+    void recipeForTestingASelectorIsFromTheExample() throws IOException {
+        assertThat(blocks(README.resolveSibling("docs/reference/selectors.md"), "java"))
+                .filteredOn(block -> block.contains("tagbahn.client()"))
+                .singleElement()
+                .satisfies(ReadmeTest::assertInExample);
+    }
+
+    @Test
+    void staysShort() throws IOException {
+        assertThat(Files.readString(README).strip().split("\\s+", -1).length).isLessThanOrEqualTo(1_000);
+        assertThat(String.join("\n", blocks("java")).lines()).hasSizeLessThanOrEqualTo(8);
     }
 
     @Test
@@ -62,17 +60,31 @@ final class ReadmeTest {
                 .startsWith(blocks("yaml").get(0));
     }
 
-    @Test
-    void descriptionIsTheShippedOne() throws IOException {
-        for (String copy : List.of("examples/shop/acme.ttl", "docs/guides/jena.md")) {
-            assertThat(Files.readString(README.resolveSibling(copy))).contains(blocks("turtle"));
+    /** An empty line in a block separates two excerpts. */
+    private static void assertInExample(String block) throws IOException {
+        StringBuilder sources = new StringBuilder();
+        try (Stream<Path> files = Files.walk(EXAMPLE)) {
+            for (Path file : files.filter(path -> path.toString().matches(".*\\.(java|ttl|rq)"))
+                    .toList()) {
+                sources.append(Files.readString(file));
+            }
         }
+        assertThat(withoutIndent(sources.toString()))
+                .contains(withoutIndent(block).split("\n\n", -1));
+    }
+
+    private static String withoutIndent(String text) {
+        return text.replaceAll("(?m)^ +", "");
     }
 
     private static List<String> blocks(String language) throws IOException {
+        return blocks(README, language);
+    }
+
+    private static List<String> blocks(Path page, String language) throws IOException {
         List<String> blocks = new ArrayList<>();
         Matcher matcher = Pattern.compile("```" + language + "\\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(README));
+                .matcher(Files.readString(page));
         while (matcher.find()) {
             blocks.add(matcher.group(1).strip());
         }

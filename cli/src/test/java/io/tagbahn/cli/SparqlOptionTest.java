@@ -61,13 +61,9 @@ final class SparqlOptionTest {
     }
 
     @Test
-    void guideShowsTheShippedQueryAndItsResult() throws IOException {
-        String query = Files.readString(Path.of(SHOP, "cheapest.rq"));
-
-        assertThat(Files.readString(Path.of("../docs/guides/jena.md")))
-                .contains(
-                        query.substring(query.indexOf("PREFIX")),
-                        "currency=:EUR\n" + discover(CHEAPEST + "--bind days=2").out() + "```");
+    void printsTheSelectedProviderAndItsHosts() {
+        assertThat(discover(CHEAPEST + "--bind days=2").out())
+                .isEqualTo(":acme-pay a :card-payment\n  10.0.0.8:8080  acme/10.0.0.8:8080\n");
         assertThat(discover(CHEAPEST + "--bind days=0").exitCode()).isEqualTo(1);
     }
 

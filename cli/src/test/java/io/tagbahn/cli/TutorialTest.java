@@ -13,9 +13,13 @@ import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.TestClients;
 import io.tagbahn.client.Watch;
 import io.tagbahn.client.WatchListener;
+import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.OntologyReader;
 import java.io.IOException;
@@ -36,15 +40,15 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the commands of the tutorial and the README against the tutorial's shop, and compares what they print. */
 final class TutorialTest {
 
     private static final Path TAXONOMY = Path.of("../examples/shop/shop.yaml");
     private static final String UPLOAD = "ontology put examples/shop/shop.yaml";
+    private static final String NAMED_SERVICES = "Add services that have only a name";
     private static final Pattern SERVICE = Pattern.compile("(?m)^start (\\w+) +(\\d+)$");
+    private static final Pattern PROVIDER = Pattern.compile("payments\\.Provider \\S+ (\\w+) (\\S+) (\\d+)");
     private static final Pattern SESSION = Pattern.compile("(?m)^\\$ \\./tagbahn (.*)\\n((?:[^$`].*\\n)*)");
 
     @TempDir
@@ -52,9 +56,6 @@ final class TutorialTest {
 
     private static TestingNode node;
     private static String tutorial;
-
-    /** The output of the first upload. Repeating it would report no impact. */
-    private static String uploaded;
 
     @BeforeAll
     static void openShop() throws IOException {
@@ -64,7 +65,7 @@ final class TutorialTest {
                 .hasSize(6)
                 .allSatisfy(service -> run("register --once --ttl 1h --name %1$s --id %1$s-1 --address 127.0.0.1:%2$s"
                         .formatted(service.group(1), service.group(2))));
-        uploaded = run(UPLOAD);
+        run(UPLOAD);
     }
 
     @AfterAll
@@ -80,13 +81,31 @@ final class TutorialTest {
         return outcome.out();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"../docs/tutorial.md", "../README.md"})
-    void commandsPrintWhatThePageShows(Path page) throws IOException {
-        assertThat(SESSION.matcher(Files.readString(page)).results())
+    @Test
+    void commandsPrintWhatThePagesShow() throws IOException {
+        assertSessions(Files.readString(Path.of("../README.md")));
+        assertSessions(tutorial.substring(tutorial.indexOf(NAMED_SERVICES)));
+    }
+
+    @Test
+    void querySelectsTheProviderThatTheTutorialShows() {
+        try (RegistryClient client = TestClients.connect(node.address())) {
+            assertThat(PROVIDER.matcher(tutorial).results())
+                    .hasSize(2)
+                    .allSatisfy(provider -> client.register(
+                            Instance.of(
+                                    new ServiceName(provider.group(1)),
+                                    HostPort.parse("127.0.0.1:" + provider.group(3))),
+                            Description.read(Path.of("..", provider.group(2))).tags()));
+
+            assertSessions(tutorial.substring(0, tutorial.indexOf(NAMED_SERVICES)));
+        }
+    }
+
+    private static void assertSessions(String text) {
+        assertThat(SESSION.matcher(text).results())
                 .isNotEmpty()
-                .allSatisfy(session -> assertThat(session.group(1).equals(UPLOAD) ? uploaded : run(session.group(1)))
-                        .isEqualTo(session.group(2)));
+                .allSatisfy(session -> assertThat(run(session.group(1))).isEqualTo(session.group(2)));
     }
 
     @Test
@@ -117,9 +136,11 @@ final class TutorialTest {
     }
 
     @Test
-    void tutorialShowsTheTaxonomyAndNoRdf() throws IOException {
+    void tutorialShowsTheTaxonomyAndNeedsNoRdfForNamedServices() throws IOException {
         assertThat(Files.readAllLines(TAXONOMY)).hasSize(10);
-        assertThat(tutorial).contains(Files.readString(TAXONOMY)).doesNotContainIgnoringCase("rdf", "turtle", ".ttl");
+        assertThat(tutorial).contains(Files.readString(TAXONOMY), UPLOAD);
+        assertThat(tutorial.substring(tutorial.indexOf(NAMED_SERVICES)))
+                .doesNotContainIgnoringCase("rdf", "turtle", ".ttl");
     }
 
     @Test

@@ -38,9 +38,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import org.apache.jena.query.QueryExecution;
-import org.apache.jena.query.ResultSet;
 import org.apache.jena.rdf.model.Model;
+import org.apache.jena.vocabulary.RDF;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -259,12 +258,10 @@ class DocumentedExamplesTest {
     void selectHostsWithJena() throws IOException, InterruptedException {
         Path shop = Path.of("..", "examples", "shop");
         try (RegistryClient registry = RegistryClient.connect(TestClients.patient(node))) {
-            // [ontologies]
             registry.ontologies().put(OntologyFile.read(new Iri("https://shop.example/ns"), shop.resolve("shop.ttl")));
             registry.ontologies()
                     .put(OntologyFile.read(new Iri("https://shop.example/methods"), shop.resolve("methods.ttl")));
-            // [end]
-            // [facts]
+
             Instance current = Instance.of(new ServiceName("acme"), HostPort.parse("10.0.0.8:8080"));
             Description oneDay = Description.read(shop.resolve("acme.ttl"));
             registry.register(current, oneDay.tags());
@@ -272,21 +269,17 @@ class DocumentedExamplesTest {
             Instance canary = Instance.of(new ServiceName("acme"), HostPort.parse("10.0.0.9:8080"));
             Description fiveDays = Description.read(shop.resolve("acme-slow.ttl"));
             registry.register(canary, fiveDays.tags());
-            // [end]
-            // [call]
+
             SparqlSelector cheapest = SparqlSelector.read(shop.resolve("cheapest.rq"))
                     .with("days", 2)
                     .withTurtle("currency", ":EUR");
             SemanticCopy copy = SemanticCopy.of(registry, Reasoning.rdfs().withTags());
             Caller pay = Caller.of(copy, cheapest);
-            if (!copy.awaitReady(Duration.ofMinutes(1))) {
-                System.err.println("The registry has not sent the tags yet, so only cached hosts can get calls.");
-            }
+            assertThat(copy.awaitReady(Duration.ofMinutes(1))).isTrue();
 
             String receipt =
                     pay.call(Duration.ofSeconds(10), Idempotency.IDEMPOTENT, host -> "paid at " + host.address());
-            System.out.println(receipt);
-            // [end]
+
             // [index]
             Reasoning reasoning = Reasoning.rules(shop.resolve("fast.rules")).withTags();
             SemanticIndex index = SemanticIndex.over(registry, reasoning);
@@ -310,13 +303,10 @@ class DocumentedExamplesTest {
         Description acme = Description.read(shop.resolve("acme.ttl"));
         Model model = Reasoning.rdfs().infer(List.of(ontology), List.of(acme));
 
-        ResultSet rows = QueryExecution.model(model)
-                .query(SparqlSelector.read(shop.resolve("cheapest.rq")).text())
-                .substitution("days", model.createTypedLiteral(2))
-                .select();
-        String cheapest = rows.next().getResource("provider").getURI(); // acme.provider().value()
+        boolean isPayment = model.getResource(acme.provider().value())
+                .hasProperty(RDF.type, model.getResource("https://shop.example/ns#payment"));
         // [end]
-        assertThat(cheapest).isEqualTo(acme.provider().value());
+        assertThat(isPayment).isTrue();
     }
 
     private static void watch(RegistryClient registry) {
@@ -383,7 +373,6 @@ class DocumentedExamplesTest {
     void documentHoldsTheseExamples() throws IOException {
         Path docs = Path.of("..", "docs");
         String document = withoutIndent(Files.readString(docs.resolve("guides/java.md"))
-                + Files.readString(docs.resolve("guides/jena.md"))
                 + Files.readString(docs.resolve("reference/selectors.md"))
                 + Files.readString(docs.resolve("reference/java-client.md")));
         String source = withoutIndent(Files.readString(
@@ -396,7 +385,7 @@ class DocumentedExamplesTest {
                 examples++;
             }
         }
-        assertThat(examples).isEqualTo(19);
+        assertThat(examples).isEqualTo(16);
     }
 
     private static String withoutIndent(String text) {
