@@ -67,24 +67,27 @@ import org.apache.jena.vocabulary.RDF;
  * bench/run InferenceBench LAUNCHER selectors         a SPARQL selector among 100,000 facts, paired five times with bare ARQ
  * bench/run InferenceBench LAUNCHER values            calls with recent values, paired five times with a fixed one, and the heap
  *                                                     after 100,000 values
+ * bench/run InferenceBench LAUNCHER changes ROWS [OTHER]
+ *                                                     one changed description among 10,000, paired five times with 1,000 and with the
+ *                                                     client of another distribution; ROWS are any of rdfs,rules,heap,dbpedia
  * </pre>
  *
  * <p>{@code lookups} must use only the API of release 0.2.0, because {@code --against} runs it with the jars of each distribution.
  */
 public final class InferenceBench {
 
-    private static final String DBO = "http://dbpedia.org/ontology/";
-    private static final String SHOP = "https://shop.example/ns#";
+    static final String DBO = "http://dbpedia.org/ontology/";
+    static final String SHOP = "https://shop.example/ns#";
     private static final MatchQuery PAYMENT = MatchQuery.parse(SHOP + "payment").explained();
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration SAMPLE = Duration.ofMillis(1_500);
     private static final int WARM_UP_SAMPLES = 3;
     private static final int FACTS = 10_000;
     private static final int DESCRIPTIONS = 10_000;
     static final int PAIRS = 5;
 
-    private static final String PREFIX = "@prefix : <" + SHOP + "> .\n";
-    private static final String FAST_RULE =
+    static final String PREFIX = "@prefix : <" + SHOP + "> .\n";
+    static final String FAST_RULE =
             PREFIX + "[(?p :settlementDays ?days) le(?days, 2) -> (?p rdfs:subClassOf :fast-payment)]";
     private static final String TEN_STATEMENTS = PREFIX + """
             :pay-%s a :card ; :settlementDays %s ; :accepts :EUR, :USD ;
@@ -119,16 +122,20 @@ public final class InferenceBench {
             selectWithRule(args[1], args[2]);
             return;
         }
+        if (args.length == 4 && args[0].equals("--child")) {
+            try (RegistryClient client = connect(args[1], args[2])) {
+                MeasuredCaller.serve(client, args[3]);
+            }
+            return;
+        }
         if (args.length == 3 && args[1].equals("--against") && isLauncher(args[0]) && isLauncher(args[2])) {
             compare(Path.of(args[0]), Path.of(args[2]));
             return;
         }
-        boolean withDescriptions = args.length == 3 && args[1].equals("first") && isLauncher(args[2]);
-        if ((args.length != 2 && !withDescriptions)
-                || !isLauncher(args[0])
-                || !List.of("lookups", "fifty", "first", "selectors", "values").contains(args[1])) {
+        if (!isMeasurement(args)) {
             System.err.println(
-                    "usage: bench/run InferenceBench LAUNCHER lookups|fifty|selectors|values|first [LAUNCHER]|--against LAUNCHER");
+                    "usage: bench/run InferenceBench LAUNCHER lookups|fifty|selectors|values|first [LAUNCHER]|--against LAUNCHER"
+                            + "|changes rdfs,rules,heap,dbpedia [LAUNCHER]");
             System.exit(2);
         }
         Process node = new ProcessBuilder(
@@ -145,7 +152,9 @@ public final class InferenceBench {
             String address = firstLine(node).replace("ready ", "");
             try (RegistryClient client = connect(address)) {
                 InferenceBench bench = new InferenceBench(node, address, client);
+                boolean withDescriptions = args.length == 3 && args[1].equals("first");
                 switch (withDescriptions ? "descriptions" : args[1]) {
+                    case "changes" -> bench.measureChanges(args);
                     case "descriptions" -> bench.measureDescriptions(Path.of(args[0]), Path.of(args[2]));
                     case "first" -> bench.measureFirstAnswer();
                     case "values" -> bench.measureValues();
@@ -157,6 +166,20 @@ public final class InferenceBench {
         } finally {
             node.destroyForcibly().onExit().join();
         }
+    }
+
+    private static boolean isMeasurement(String[] args) {
+        if (args.length < 2 || !isLauncher(args[0])) {
+            return false;
+        }
+        return switch (args[1]) {
+            case "lookups", "fifty", "selectors", "values" -> args.length == 2;
+            case "first" -> args.length == 2 || (args.length == 3 && isLauncher(args[2]));
+            case "changes" ->
+                (args.length == 3 || (args.length == 4 && isLauncher(args[3])))
+                        && DescriptionChanges.ROWS.containsAll(List.of(args[2].split(",", -1)));
+            default -> false;
+        };
     }
 
     private static boolean isLauncher(String path) {
@@ -186,7 +209,7 @@ public final class InferenceBench {
     }
 
     /** Returns the class path of this program with the jars of the launcher's distribution. */
-    private static String classPath(Path launcher) throws IOException {
+    static String classPath(Path launcher) throws IOException {
         // bench/run puts the lab's own classes first.
         return System.getProperty("java.class.path").split(File.pathSeparator, -1)[0]
                 + File.pathSeparator
@@ -210,7 +233,7 @@ public final class InferenceBench {
                 .orElseThrow(() -> new IOException("the round with " + launcher + " failed"));
     }
 
-    private static Process startJvm(List<String> options, String... arguments) throws IOException {
+    static Process startJvm(List<String> options, String... arguments) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(options);
@@ -221,7 +244,7 @@ public final class InferenceBench {
                 .start();
     }
 
-    private static String firstLine(Process process) throws IOException {
+    static String firstLine(Process process) throws IOException {
         return Optional.ofNullable(process.inputReader(StandardCharsets.UTF_8).readLine())
                 .orElseThrow(() -> new IOException("a process ended without output"));
     }
@@ -230,14 +253,14 @@ public final class InferenceBench {
         return connect(address, "default");
     }
 
-    private static RegistryClient connect(String address, String namespace) {
+    static RegistryClient connect(String address, String namespace) {
         return RegistryClient.connect(RegistryClientConfig.defaults()
                 .withRegistries(address)
                 .withNamespace(namespace)
                 .withCall(CallConfig.defaults().withReadTimeout(PATIENCE).withWriteTimeout(PATIENCE)));
     }
 
-    private static double cpuMillis(ProcessHandle process) {
+    static double cpuMillis(ProcessHandle process) {
         return process.info().totalCpuDuration().orElseThrow().toNanos() / 1e6;
     }
 
@@ -253,7 +276,11 @@ public final class InferenceBench {
     }
 
     private void register(RegistryClient registry, List<Tag> tags) {
-        Instance host = Instance.of(new ServiceName("provider"), HostPort.parse("10.0.0.1:" + ++hosts));
+        register(registry, ++hosts, tags);
+    }
+
+    static void register(RegistryClient registry, int port, List<Tag> tags) {
+        Instance host = Instance.of(new ServiceName("provider"), HostPort.parse("10.0.0.1:" + port));
         registry.advertise(new RegisterRequest(
                 host, tags, Optional.of(Duration.ofHours(1)), RegisterMode.REPLACE, OptionalLong.empty()));
     }
@@ -276,6 +303,12 @@ public final class InferenceBench {
     private void measureSelectors() {
         registerDescriptions(SelectorComparison.descriptions());
         SelectorComparison.run(() -> connect(address));
+    }
+
+    private void measureChanges(String[] args) throws IOException {
+        registerPayments();
+        Optional<Path> other = Stream.of(args).skip(3).map(Path::of).findFirst();
+        new DescriptionChanges(client, address, Path.of(args[0]), other).run(List.of(args[2].split(",", -1)));
     }
 
     private void measureValues() {
@@ -392,7 +425,7 @@ public final class InferenceBench {
                         + "\"^^<http://www.w3.org/2001/XMLSchema#integer>";
     }
 
-    private static byte[] dbpedia() throws IOException {
+    static byte[] dbpedia() throws IOException {
         try (InputStream in = new GZIPInputStream(Objects.requireNonNull(
                 InferenceBench.class.getResourceAsStream("/io/tagbahn/bench/dbpedia-ontology.ttl.gz")))) {
             return in.readAllBytes();
