@@ -104,7 +104,7 @@ public final class ConceptHistory {
             return true;
         }
         TermsInUse terms = usage.get();
-        NeededFacts needed = new NeededFacts(terms, before, this);
+        HistoryInUse needed = new HistoryInUse(terms, before, this);
         if (lost.isComplete()) {
             return trim(known, needed, terms);
         }
@@ -145,7 +145,7 @@ public final class ConceptHistory {
             replace(known);
         } else {
             TermsInUse terms = usage.get();
-            trim(known, new NeededFacts(terms, now, this), terms);
+            trim(known, new HistoryInUse(terms, now, this), terms);
         }
     }
 
@@ -205,7 +205,7 @@ public final class ConceptHistory {
     }
 
     /** Keeps the facts that are in use, and the newest others. Returns false if it dropped one that is in use, or may be. */
-    private boolean trim(List<Fact> newestFirst, NeededFacts needed, TermsInUse terms) {
+    private boolean trim(List<Fact> newestFirst, HistoryInUse needed, TermsInUse terms) {
         Map<Boolean, List<Fact>> byUse = newestFirst.stream().collect(Collectors.partitioningBy(needed::includes));
         List<Fact> used = byUse.getOrDefault(true, List.of());
         List<Fact> kept = first(used, CHARS_IN_USE_MAX);

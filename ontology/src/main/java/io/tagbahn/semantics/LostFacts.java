@@ -21,13 +21,13 @@ final class LostFacts {
     private final Closure before;
     private final Closure after;
     private final long version;
-    private final Optional<NeededFacts> needed;
+    private final Optional<HistoryInUse> needed;
     private final List<Fact> facts = new ArrayList<>();
     private long chars;
     private long steps;
 
     /** @param needed restricts the search, for a change whose facts do not all fit */
-    LostFacts(Closure before, Closure after, long version, Optional<NeededFacts> needed) {
+    LostFacts(Closure before, Closure after, long version, Optional<HistoryInUse> needed) {
         this.needed = needed;
         this.before = before;
         this.after = after;
@@ -116,7 +116,7 @@ final class LostFacts {
     }
 
     /** Returns the classes of the terms that are in use, and those under a watched concept. */
-    private BitSet classesOf(NeededFacts only) {
+    private BitSet classesOf(HistoryInUse only) {
         List<String> names = before.names();
         BitSet classes = classesUnder(
                 node -> node < names.size() && only.watchedConcepts().contains(names.get(node)));

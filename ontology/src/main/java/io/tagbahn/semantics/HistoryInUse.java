@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Selects the facts of a {@link ConceptHistory} on which the {@link TermsInUse} depend. */
-final class NeededFacts {
+final class HistoryInUse {
     private static final Pattern BETWEEN_WORDS = Pattern.compile("[<>\\s]+");
 
     private final Set<String> entries;
@@ -21,7 +21,7 @@ final class NeededFacts {
     private final Set<String> terms = new HashSet<>();
 
     /** @param closure the one in which names are resolved, besides the history */
-    NeededFacts(TermsInUse used, Closure closure, ConceptHistory history) {
+    HistoryInUse(TermsInUse used, Closure closure, ConceptHistory history) {
         this.entries = used.entries();
         used.limits().forEach(limit -> terms.add(limit.value()));
         for (String entry : entries) {
