@@ -58,7 +58,15 @@ public final class Main {
         Thread stopper = new Thread(() -> stopGracefully(stop, ended, exitCode), "tagbahn-stop");
         Runtime.getRuntime().addShutdownHook(stopper);
         int result = new Tagbahn(new Environment(
-                        System.in, out, err, System.getenv(), System::nanoTime, stop, stopBlocking, Duration.ZERO))
+                        System.in,
+                        out,
+                        err,
+                        () -> holds("test -t 2"),
+                        System.getenv(),
+                        System::nanoTime,
+                        stop,
+                        stopBlocking,
+                        Duration.ZERO))
                 .run(args);
         stdout.drain(OUTPUT_PATIENCE);
         exitCode.set(result == ExitCode.DONE ? syncOutput(err) : result);

@@ -79,6 +79,7 @@ final class TestingRun {
                 new ByteArrayInputStream(in),
                 new Output(out, () -> false, () -> isInteractive),
                 new PrintStream(err, true, StandardCharsets.UTF_8),
+                () -> isInteractive,
                 variables,
                 System::nanoTime,
                 stop,

@@ -17,12 +17,14 @@ final class ProgressLine {
     private final long startNanos;
     private final boolean overwriting;
     private String last = "";
+    private int lastChars;
     private boolean isLineOpen;
 
     ProgressLine(Environment environment) {
         this.environment = environment;
         this.startNanos = environment.nanos().getAsLong();
-        this.overwriting = !environment.variable("TERM").orElse("dumb").equals("dumb");
+        this.overwriting = environment.errIsTerminal().getAsBoolean()
+                && !environment.variable("TERM").orElse("dumb").equals("dumb");
     }
 
     /**
@@ -43,7 +45,8 @@ final class ProgressLine {
         if (!overwriting) {
             environment.err().println(line);
         } else {
-            environment.err().print("\r" + line + " ".repeat(Math.max(0, 100 - line.length())));
+            environment.err().print("\r" + line + " ".repeat(Math.max(0, lastChars - line.length())));
+            lastChars = line.length();
             isLineOpen = true;
             if (share >= 1) {
                 endLine();

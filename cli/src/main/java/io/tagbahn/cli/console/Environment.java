@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -20,6 +21,7 @@ import java.util.function.LongSupplier;
  * @param in standard input
  * @param out standard output, for results only
  * @param err standard error, for progress, warnings and errors
+ * @param errIsTerminal whether standard error is a terminal
  * @param variables environment variables
  * @param nanos a monotonic clock
  * @param stop raised when the command should stop
@@ -30,6 +32,7 @@ public record Environment(
         InputStream in,
         Output out,
         PrintStream err,
+        BooleanSupplier errIsTerminal,
         Map<String, String> variables,
         LongSupplier nanos,
         StopSignal stop,
@@ -44,7 +47,7 @@ public record Environment(
             Map<String, String> variables,
             LongSupplier nanos,
             StopSignal stop) {
-        this(in, out, err, variables, nanos, stop, () -> {}, Duration.ZERO);
+        this(in, out, err, () -> false, variables, nanos, stop, () -> {}, Duration.ZERO);
     }
 
     /** Returns a default timeout, raised to {@link #timeoutMin}. */
