@@ -87,8 +87,30 @@ final class BenchRegisterTest {
                 .containsExactly(70, 3, 1);
         assertThat(document.get("ratio").getAsDouble()).isPositive();
         assertThat(document.get("rounds").getAsInt()).isEqualTo(5);
+        assertThat(document.get("nodes").getAsInt()).isEqualTo(1);
+        assertThat(document.get("replicas").getAsInt()).isEqualTo(1);
         assertThat(out.resolve("register.html")).isNotEmptyFile();
         assertNoServiceIn("measured");
+    }
+
+    @Test
+    void redrawsItsProgressOnlyOnATerminal() {
+        shop.succeed("namespace create progress");
+        String options = "--tags 1 --duration 0s -n progress";
+
+        Outcome redirected = bench(new TestingRun().with("TERM", "xterm"), shop.root(), options);
+        Outcome terminal = bench(new TestingRun().with("TERM", "xterm").answering(""), shop.root(), options);
+
+        assertThat(redirected.err()).containsOnlyOnce("measuring").doesNotContain("\r");
+        assertThat(terminal.err()).contains("\r[");
+        assertThat(terminal.err().lines().filter(line -> line.startsWith("["))).allMatch(line -> line.length() < 80);
+    }
+
+    @Test
+    void helpGivesTheRealDefaultOfRegistry() {
+        assertThat(TestingRun.of("bench", "register", "--help").out().replaceAll("\\s+", " "))
+                .contains("Default: start a cluster.")
+                .doesNotContain("Default: TAGBAHN_REGISTRY");
     }
 
     @Test

@@ -4,11 +4,13 @@ package io.tagbahn.bench.thesis;
 import io.tagbahn.bench.harness.Progress;
 import io.tagbahn.bench.harness.WireCall;
 import io.tagbahn.bench.process.Waiting;
+import io.tagbahn.bench.thesis.RoundSchedule.WarmUp;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.MemberState;
 import io.tagbahn.model.NoPeersAvailable;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
@@ -43,7 +45,6 @@ public final class RegisterBench {
 
     private static final List<Experiment> WAYS =
             List.of(Experiment.REGISTER_SINGLE, Experiment.REGISTER_BATCHES, Experiment.REGISTER_AT_ONCE);
-    private static final int ROUNDS_MIN = 5;
 
     /** RFC 5737 reserves this address for documentation. */
     private static final HostPort ADDRESS = HostPort.parse("192.0.2.1:9");
@@ -55,9 +56,11 @@ public final class RegisterBench {
      * What to measure.
      *
      * @param prefix begins every name, and must be unique to the run
-     * @param duration the length of the warm-up, and also the minimum length of the measurement
      */
-    public record Plan(String prefix, int tags, int inFlight, Duration duration) {}
+    public record Plan(String prefix, int tags, int inFlight) {}
+
+    /** The live nodes of the measured cluster, and how many of them hold each tag. */
+    record ClusterSize(int nodes, int replicas) {}
 
     /**
      * One registration of all tags.
@@ -71,6 +74,7 @@ public final class RegisterBench {
     private final RegistryClient client;
     private final Runnable checkStop;
     private final List<ServiceName> names;
+    private final List<Experiment> order = new ArrayList<>(WAYS);
 
     /** The instances that the registry may hold, including those whose calls have failed. */
     private final Set<LeaseRef> registered = ConcurrentHashMap.newKeySet();
@@ -93,32 +97,31 @@ public final class RegisterBench {
     }
 
     /** Runs the benchmark. If it fails, the caller must {@link #cleanUp}. */
-    public RegisterReport run(Progress progress) {
+    public RegisterReport run(RoundSchedule schedule, Progress progress) {
         discover(); // finds a wrong address, token or namespace before anything is written
-        rounds(1, "warming up", (share, now) -> progress.at(share / 2, now));
-        List<Map<Experiment, Sample>> rounds =
-                rounds(ROUNDS_MIN, "measuring", (share, now) -> progress.at((1 + share) / 2, now));
+        ClusterSize cluster = clusterSize();
+        WarmUp warmUp = schedule.warmUp(this::runRound, progress);
+        List<Map<Experiment, Sample>> rounds = new ArrayList<>();
+        schedule.measure(
+                () -> rounds.add(runRound()),
+                () -> RegisterReport.ratios(rounds, Experiment.REGISTER_BATCHES),
+                progress);
         progress.at(1, "done");
-        return new RegisterReport(plan, rounds);
+        return new RegisterReport(plan, cluster, warmUp, rounds);
     }
 
-    private List<Map<Experiment, Sample>> rounds(int roundsMin, String phase, Progress progress) {
-        List<Map<Experiment, Sample>> rounds = new ArrayList<>();
-        List<Experiment> order = new ArrayList<>(WAYS);
-        long startNanos = client.nanos().getAsLong();
-        double share = 0;
-        while (share < 1) {
-            progress.at(share, phase);
-            Map<Experiment, Sample> round = new EnumMap<>(Experiment.class);
-            order.forEach(way -> round.put(way, measure(way)));
-            rounds.add(round);
-            Collections.reverse(order.subList(1, order.size()));
-            double elapsedNanos = client.nanos().getAsLong() - startNanos;
-            share = Math.min(
-                    (double) rounds.size() / roundsMin,
-                    elapsedNanos / plan.duration().toNanos());
-        }
-        return rounds;
+    private ClusterSize clusterSize() {
+        int nodes = (int) client.members().stream()
+                .filter(member -> member.state() != MemberState.DEAD && member.state() != MemberState.LEFT)
+                .count();
+        return new ClusterSize(nodes, Math.min(nodes, client.status().replicas()));
+    }
+
+    private Map<Experiment, Sample> runRound() {
+        Map<Experiment, Sample> round = new EnumMap<>(Experiment.class);
+        order.forEach(way -> round.put(way, measure(way)));
+        Collections.reverse(order.subList(1, order.size()));
+        return round;
     }
 
     private Sample measure(Experiment way) {

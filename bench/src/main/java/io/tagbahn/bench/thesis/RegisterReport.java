@@ -8,15 +8,16 @@ import io.tagbahn.bench.plot.Columns;
 import io.tagbahn.bench.plot.Figure;
 import io.tagbahn.bench.plot.Page;
 import io.tagbahn.bench.plot.Report;
+import io.tagbahn.bench.thesis.RegisterBench.ClusterSize;
 import io.tagbahn.bench.thesis.RegisterBench.Plan;
 import io.tagbahn.bench.thesis.RegisterBench.Sample;
+import io.tagbahn.bench.thesis.RoundSchedule.WarmUp;
 import io.tagbahn.text.Plural;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.IntStream;
+import java.util.stream.DoubleStream;
 
 /** The results of {@link RegisterBench}. Every ratio compares two timings of the same round. */
 public final class RegisterReport implements Report {
@@ -27,11 +28,15 @@ public final class RegisterReport implements Report {
     private record Row(Experiment way, Summary times, int calls, long bytes, long repeated, Spread ratio) {}
 
     private final Plan plan;
+    private final ClusterSize cluster;
+    private final WarmUp warmUp;
     private final List<Map<Experiment, Sample>> rounds;
     private final List<Row> rows;
 
-    RegisterReport(Plan plan, List<Map<Experiment, Sample>> rounds) {
+    RegisterReport(Plan plan, ClusterSize cluster, WarmUp warmUp, List<Map<Experiment, Sample>> rounds) {
         this.plan = plan;
+        this.cluster = cluster;
+        this.warmUp = warmUp;
         this.rounds = List.copyOf(rounds);
         this.rows = rounds.get(0).keySet().stream().sorted().map(this::row).toList();
     }
@@ -50,16 +55,17 @@ public final class RegisterReport implements Report {
                 samples.get(0).calls(),
                 samples.get(0).bytes(),
                 samples.stream().mapToLong(Sample::repeated).sum(),
-                Spread.of(Arrays.stream(sortedRatios(way))));
+                Spread.of(ratios(rounds, way)));
     }
 
-    private double[] sortedRatios(Experiment way) {
-        List<Sample> single = samples(Experiment.REGISTER_SINGLE);
-        List<Sample> other = samples(way);
-        return IntStream.range(0, rounds.size())
-                .mapToDouble(i -> (double) single.get(i).nanos() / other.get(i).nanos())
-                .sorted()
-                .toArray();
+    static DoubleStream ratios(List<Map<Experiment, Sample>> rounds, Experiment way) {
+        return rounds.stream().mapToDouble(round -> ratio(round, way));
+    }
+
+    /** Divides a round's single-name time by its time for another way. */
+    private static double ratio(Map<Experiment, Sample> round, Experiment way) {
+        Sample single = Objects.requireNonNull(round.get(Experiment.REGISTER_SINGLE));
+        return (double) single.nanos() / Objects.requireNonNull(round.get(way)).nanos();
     }
 
     private double ratio() {
@@ -70,12 +76,8 @@ public final class RegisterReport implements Report {
         return rows.stream().mapToLong(Row::repeated).sum();
     }
 
-    /** Uses the median's 95% confidence interval, which spans the square root of the number of samples in ranks on each side. */
     private boolean ratiosDisagree() {
-        double[] ratios = sortedRatios(Experiment.REGISTER_BATCHES);
-        int outside = Math.max(0, (int) (ratios.length / 2.0 - Math.sqrt(ratios.length)));
-        return ratios[outside] < ratio() * (1 - ERROR_MAX)
-                || ratios[ratios.length - 1 - outside] > ratio() * (1 + ERROR_MAX);
+        return !MedianInterval.of(ratios(rounds, Experiment.REGISTER_BATCHES)).isWithin(ERROR_MAX);
     }
 
     @Override
@@ -88,13 +90,17 @@ public final class RegisterReport implements Report {
                     + ". Try a lower --in-flight.");
         } else if (ratiosDisagree()) {
             lines.add(
-                    "This run is too noisy to trust: its rounds disagree. Run it again on a quiet machine, or with a longer --duration.");
+                    "This run is too noisy to trust: its rounds disagree. Run it again on a quiet machine, or with a longer --duration, up to 120s.");
+        }
+        if (warmUp == WarmUp.TIMED_OUT) {
+            lines.add("The warm-up timed out before JIT compilation had settled, so the ratio may be too high.");
         }
         return lines;
     }
 
     private String title() {
-        return Plural.of(plan.tags(), "tag") + ", up to " + Plural.of(plan.inFlight(), "call") + " in flight, "
+        return Plural.of(cluster.nodes(), "node") + ", " + Plural.of(cluster.replicas(), "replica") + ", "
+                + Plural.of(plan.tags(), "tag") + ", up to " + Plural.of(plan.inFlight(), "call") + " in flight, "
                 + Plural.of(rounds.size(), "round");
     }
 
@@ -150,12 +156,15 @@ public final class RegisterReport implements Report {
     @Override
     public JsonObject json() {
         JsonObject document = columns().document(rows);
+        document.addProperty("nodes", cluster.nodes());
+        document.addProperty("replicas", cluster.replicas());
         document.addProperty("tags", plan.tags());
         document.addProperty("inFlight", plan.inFlight());
         document.addProperty("rounds", rounds.size());
         document.addProperty("ratio", Figure.rounded(ratio()));
         document.addProperty("repeated", repeated());
         document.addProperty("noisy", repeated() > 0 || ratiosDisagree());
+        document.addProperty("warmUpTimedOut", warmUp == WarmUp.TIMED_OUT);
         document.addProperty("conclusion", String.join("\n", conclusion()));
         return document;
     }

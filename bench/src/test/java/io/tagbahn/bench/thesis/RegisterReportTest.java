@@ -3,24 +3,48 @@ package io.tagbahn.bench.thesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.bench.thesis.RegisterBench.ClusterSize;
 import io.tagbahn.bench.thesis.RegisterBench.Plan;
 import io.tagbahn.bench.thesis.RegisterBench.Sample;
-import java.time.Duration;
+import io.tagbahn.bench.thesis.RoundSchedule.WarmUp;
 import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 final class RegisterReportTest {
 
-    /** In every round, 30 tags per call take 10 ms. */
     private static RegisterReport report(int repeated, long... singleMillis) {
+        return report(WarmUp.COMPLETE, repeated, singleMillis);
+    }
+
+    /** In every round, 30 tags per call take 10 ms. */
+    private static RegisterReport report(WarmUp warmUp, int repeated, long... singleMillis) {
         return new RegisterReport(
-                new Plan("test-", 60, 20, Duration.ZERO),
+                new Plan("test-", 60, 20),
+                new ClusterSize(3, 2),
+                warmUp,
                 LongStream.of(singleMillis)
                         .mapToObj(millis -> Map.of(
                                 Experiment.REGISTER_SINGLE, new Sample(millis * 1_000_000, 60, 9_000, repeated),
                                 Experiment.REGISTER_BATCHES, new Sample(10_000_000, 2, 3_000, 0)))
                         .toList());
+    }
+
+    @Test
+    void namesTheNodesAndReplicas() {
+        RegisterReport report = report(0, 80, 80, 80, 80, 80);
+        assertThat(report.summaries())
+                .containsOnlyKeys("3 nodes, 2 replicas, 60 tags, up to 20 calls in flight, 5 rounds");
+        assertThat(report.html("a laptop")).contains("3 nodes, 2 replicas");
+        assertThat(report.json().get("nodes").getAsInt()).isEqualTo(3);
+        assertThat(report.json().get("replicas").getAsInt()).isEqualTo(2);
+    }
+
+    @Test
+    void saysThatTheWarmUpTimedOut() {
+        RegisterReport report = report(WarmUp.TIMED_OUT, 0, 80, 80, 80, 80, 80);
+        assertThat(report.json().get("warmUpTimedOut").getAsBoolean()).isTrue();
+        assertThat(report.conclusion().get(1)).contains("warm-up timed out");
     }
 
     @Test

@@ -2,11 +2,16 @@
 package io.tagbahn.cli.bench;
 
 import io.tagbahn.bench.harness.ClusterStarter;
+import io.tagbahn.bench.harness.CompilationLog;
 import io.tagbahn.bench.harness.Progress;
 import io.tagbahn.bench.harness.RunningCluster;
+import io.tagbahn.bench.process.ChildProcesses;
+import io.tagbahn.bench.thesis.AdaptiveSchedule;
+import io.tagbahn.bench.thesis.FixedSchedule;
 import io.tagbahn.bench.thesis.RegisterBench;
 import io.tagbahn.bench.thesis.RegisterBench.Plan;
 import io.tagbahn.bench.thesis.RegisterReport;
+import io.tagbahn.bench.thesis.RoundSchedule;
 import io.tagbahn.cli.command.NamespaceOption;
 import io.tagbahn.cli.command.RegistryOptions;
 import io.tagbahn.cli.console.Environment;
@@ -17,6 +22,7 @@ import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.model.RegistryException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -27,11 +33,17 @@ import picocli.CommandLine.Option;
 /** {@code tagbahn bench register}. */
 @Command(
         name = "register",
+        resourceBundle = "io.tagbahn.cli.bench.register-help",
         description = {
             "Compare single-name with multi-tag registration.",
             "",
             "The command registers the same tags one per call, 30 per call and all in one call, in alternating rounds after a warm-up."
-                    + " It starts three nodes, unless you give --registry. That option's usual defaults do not apply here, so that you never load a cluster by accident.",
+                    + " It starts three nodes that keep two replicas of each tag, unless you give --registry.",
+            "",
+            "On its own nodes, it warms up until the last ten seconds, and at least ten rounds, account for less than 3%% of their JIT compilations."
+                    + " It then measures for at least 30 seconds, until the median ratio is known to within 5%%, with 95%% confidence."
+                    + " To finish within three minutes, the warm-up ends by second 110 and the measurement by second 145, provided that it has five rounds."
+                    + " A run is called noisy if the ratio is not known to within 25%%, or if the client had to repeat a call.",
             "",
             "On your cluster, the instances have weight 0 and names that begin with 'tagbahn-bench-'. They are removed at the end, also after Ctrl-C."
                     + " If you kill the command, they expire after ten minutes, and count as lost services."
@@ -47,6 +59,10 @@ import picocli.CommandLine.Option;
 final class BenchRegisterCommand implements Callable<Integer> {
 
     private static final int NODES = 3;
+    private static final int REPLICAS = 2;
+
+    /** Short, because the cluster may be in use. */
+    private static final Duration RUNNING_CLUSTER_DURATION = Duration.ofSeconds(4);
 
     private final Environment environment;
 
@@ -63,7 +79,7 @@ final class BenchRegisterCommand implements Callable<Integer> {
             names = "--duration",
             paramLabel = "DURATION",
             description =
-                    "Warm up for this long, and then measure for as long and at least five rounds. Default: 20s, or 4s with --registry.")
+                    "Warm up for this long, and then measure for as long and at least five rounds. Default: until the result is steady, or 4s with --registry.")
     private @Nullable Duration duration;
 
     @Mixin
@@ -82,17 +98,13 @@ final class BenchRegisterCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Plan plan = plan();
+        Optional<RoundSchedule> requested = Optional.ofNullable(duration).map(this::fixedSchedule);
         RegisterReport report = ProcessBenchmark.execute(environment, (children, progress) -> {
-            if (registry.namesNodes()) {
-                return measure(plan, registry.apply(environment, namespace.target(environment)), progress);
+            if (!registry.namesNodes()) {
+                return measureOwnCluster(plan, requested, children, progress);
             }
-            progress.at(0, "starting three nodes");
-            try (RunningCluster cluster = ClusterStarter.launching(children).start(NODES, NODES, List.of())) {
-                return measure(
-                        plan,
-                        RegistryOptions.configOf(List.of(cluster.nodes().get(0).address())),
-                        progress);
-            }
+            RoundSchedule schedule = requested.orElseGet(() -> fixedSchedule(RUNNING_CLUSTER_DURATION));
+            return measure(plan, schedule, registry.apply(environment, namespace.target(environment)), progress);
         });
         figures.publish("register", report, environment);
         return ExitCode.DONE;
@@ -103,21 +115,39 @@ final class BenchRegisterCommand implements Callable<Integer> {
             throw new UsageError(
                     "the token, TLS, timeout and namespace options apply to a running cluster; add --registry");
         }
-        Duration usual = Duration.ofSeconds(registry.namesNodes() ? 4 : 20);
         return new Plan(
                 "tagbahn-bench-" + UUID.randomUUID().toString().substring(0, 8) + "-",
                 RoundOptions.requireBetween("--tags", tags, 1, 10_000),
-                RoundOptions.requireBetween("--in-flight", inFlight, 1, 1_000),
-                RoundOptions.wholeSeconds("--duration", duration == null ? usual : duration, 0));
+                RoundOptions.requireBetween("--in-flight", inFlight, 1, 1_000));
     }
 
-    private RegisterReport measure(Plan plan, RegistryClientConfig config, Progress progress) {
+    private RoundSchedule fixedSchedule(Duration length) {
+        return new FixedSchedule(environment.nanos(), RoundOptions.wholeSeconds("--duration", length, 0));
+    }
+
+    private RegisterReport measureOwnCluster(
+            Plan plan, Optional<RoundSchedule> requested, ChildProcesses children, Progress progress) {
+        long startNanos = environment.nanos().getAsLong();
+        progress.at(0, "starting three nodes");
+        try (RunningCluster cluster =
+                ClusterStarter.launching(children).start(NODES, REPLICAS, List.of(CompilationLog.JVM_ARGUMENT))) {
+            RoundSchedule schedule = requested.orElseGet(
+                    () -> new AdaptiveSchedule(environment.nanos(), startNanos, () -> CompilationLog.bytes(cluster)));
+            return measure(
+                    plan,
+                    schedule,
+                    RegistryOptions.configOf(List.of(cluster.nodes().get(0).address())),
+                    progress);
+        }
+    }
+
+    private RegisterReport measure(Plan plan, RoundSchedule schedule, RegistryClientConfig config, Progress progress) {
         RegistryClientConfig direct = config.withNodes(config.nodes().withoutFollowing())
                 .withKept(config.kept().none());
         try (RegistryClient client = RegistryOptions.connect(direct)) {
             RegisterBench bench = new RegisterBench(plan, client, environment.stop()::check);
             try {
-                return bench.run(progress);
+                return bench.run(schedule, progress);
             } finally {
                 if (registry.namesNodes()) {
                     cleanUp(bench, plan);
