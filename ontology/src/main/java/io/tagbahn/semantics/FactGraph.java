@@ -106,6 +106,11 @@ public final class FactGraph {
      * @throws InvalidArgument if the query exceeds the budget or fails
      */
     public Providers select(SparqlSelector selector, Budget budget) {
+        return select(selector, budget, Set.of());
+    }
+
+    /** @param factTerms the IRIs in the facts, so that the diagnostics also know those that the reasoner has not read */
+    public Providers select(SparqlSelector selector, Budget budget, Set<String> factTerms) {
         BindingBuilder builder = Binding.builder();
         selector.boundTerms().forEach((variable, term) -> builder.add(Var.alloc(variable), FactInput.nodeOf(term)));
         Binding values = builder.build();
@@ -117,8 +122,8 @@ public final class FactGraph {
         Map<String, String> unknownTerms = new TreeMap<>();
         Set<String> terms = selector.terms();
         for (String term : terms) {
-            if (!knows(term)) {
-                unknownTerms.put(term, unknown(term));
+            if (!factTerms.contains(term) && !knows(term)) {
+                unknownTerms.put(term, unknown(term, factTerms));
             } else if (!terms.contains(Facts.SPECIALIZATION_OF.value())
                     && isObject(Vocabulary.node(term))
                     && originalNames.computeIfAbsent(term, this::isOriginalName)) {
@@ -167,13 +172,14 @@ public final class FactGraph {
         return graph.contains(Node.ANY, Node.ANY, term);
     }
 
-    private String unknown(String iri) {
+    private String unknown(String iri, Set<String> factTerms) {
         TermSuggester known = suggester;
         if (known == null) {
-            known = new TermSuggester(graph.stream()
+            Stream<String> graphTerms = graph.stream()
                     .flatMap(FactGraph::termsOf)
                     .filter(Node::isURI)
-                    .map(Node::getURI)
+                    .map(Node::getURI);
+            known = new TermSuggester(Stream.concat(graphTerms, factTerms.stream())
                     .distinct()
                     .filter(term -> OwnedIri.parse(term).isEmpty() && !PlainNames.isTerm(term))
                     .toList());

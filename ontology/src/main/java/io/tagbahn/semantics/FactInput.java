@@ -55,7 +55,6 @@ final class FactInput {
 
     /** @param predicates those of the triples that the reasoner needs */
     void addTo(Graph data, List<Node> predicates, ReasoningBudget budget) {
-        budget.charge((long) TAG_FACTS * spellings.size());
         // Sorted, so that the conclusions do not depend on the order of the registrations.
         WholeDescriptions whole =
                 new WholeDescriptions(spellings.stream().sorted().distinct().toList());
@@ -65,7 +64,7 @@ final class FactInput {
         Function<Iri, Node> shared = iri -> nodes.computeIfAbsent(iri, key -> Vocabulary.node(key.value()));
         for (String spelling : whole.facts()) {
             if (readsPredicate.test(predicateOf(spelling))) {
-                budget.charge(spelling.length() / ReasoningBudget.FACT_BYTES);
+                budget.charge(TAG_FACTS + spelling.length() / ReasoningBudget.FACT_BYTES);
                 accept(spelling, shared)
                         .filter(triple -> predicates.contains(Node.ANY) || predicates.contains(triple.getPredicate()))
                         .ifPresent(data::add);

@@ -10,6 +10,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.description.DescriptionText;
 import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.semantics.description.OwnedIri;
+import io.tagbahn.semantics.rules.PredicateSet;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -38,6 +39,7 @@ public final class ProviderFacts {
     private static final Comparator<String> PROVIDER_FIRST = Comparator.comparing(line -> line.replace("> ", " "));
 
     private final Closure closure;
+    private final PredicateSet queried;
     private final Set<String> stated = new TreeSet<>(PROVIDER_FIRST);
     private final Set<String> concluded = new TreeSet<>(PROVIDER_FIRST);
     private final Set<String> leftOut = new TreeSet<>(PROVIDER_FIRST);
@@ -50,7 +52,8 @@ public final class ProviderFacts {
     /** The facts that the host has registered. Unlike a set, a model's graph compares them as the reasoner's does. */
     private final Graph registered = ModelFactory.createDefaultModel().getGraph();
 
-    private ProviderFacts(Closure closure) {
+    private ProviderFacts(Closure closure, PredicateSet queried) {
+        this.queried = queried;
         this.closure = closure;
     }
 
@@ -58,9 +61,11 @@ public final class ProviderFacts {
      * Returns the lines, with the original names of a description's nodes.
      *
      * @param graph present if the reasoner reads the tags
+     * @param queried the predicates whose facts are in the graph
      */
-    public static List<String> of(ServiceName service, List<Tag> tags, Closure closure, Optional<FactGraph> graph) {
-        ProviderFacts facts = new ProviderFacts(closure);
+    public static List<String> of(
+            ServiceName service, List<Tag> tags, Closure closure, Optional<FactGraph> graph, PredicateSet queried) {
+        ProviderFacts facts = new ProviderFacts(closure, queried);
         facts.providers.addAll(closure.plainNames().terms(service.value()));
         for (Tag tag : tags) {
             facts.providers.addAll(closure.plainNames().terms(tag.spelling(), service.value()));
@@ -113,6 +118,8 @@ public final class ProviderFacts {
             return "it is an axiom, which belongs in an ontology";
         } else if (closure.facts().isEmpty()) {
             return "the reasoner reads no tags without --with-tags";
+        } else if (!queried.test(tag.predicate().value())) {
+            return "the query does not use its predicate, and the reasoner has no room for all facts";
         } else if (OwnedIri.isOwned(tag.subject())
                 || (tag.object() instanceof Iri object && OwnedIri.isOwned(object))) {
             return "its description is incomplete";

@@ -5,6 +5,7 @@ import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.rules.PredicateSet;
 import io.tagbahn.semantics.rules.RuleTerms;
 import io.tagbahn.semantics.rules.StandardRules;
 import io.tagbahn.semantics.syntax.ParseMeter;
@@ -296,6 +297,7 @@ public final class Reasoning {
                 .map(Tag::spelling)
                 .toList();
         TagReasoner.Conclusions conclusions = new TagReasoner(this, ontologies, OntologyScope.EVERYTHING)
+                .querying(PredicateSet.ALL)
                 .concludeWithGraph(facts, MemoryBudget.UNLIMITED);
         conclusions.diagnostics().forEach(log::warn);
         return ModelFactory.createModelForGraph(

@@ -7,6 +7,7 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.Literal;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.Term;
+import io.tagbahn.semantics.rules.PredicateSet;
 import io.tagbahn.semantics.sparql.BoundValues;
 import io.tagbahn.semantics.sparql.CheckedQuery;
 import io.tagbahn.semantics.sparql.ProviderQuery;
@@ -265,6 +266,16 @@ public final class SparqlSelector implements HostQuery {
         Set<String> iris = new TreeSet<>(query.iris());
         values.values().stream().filter(Iri.class::isInstance).forEach(term -> iris.add(((Iri) term).value()));
         return iris;
+    }
+
+    /**
+     * Returns the predicates of the statements that the query can read with its values.
+     *
+     * @hidden
+     */
+    @Internal
+    public PredicateSet predicates() {
+        return query.predicates(values);
     }
 
     /**

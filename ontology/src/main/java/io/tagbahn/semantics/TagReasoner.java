@@ -7,11 +7,11 @@ import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.semantics.description.OwnedIri;
+import io.tagbahn.semantics.rules.PredicateSet;
 import io.tagbahn.semantics.rules.RuleTerms;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.rdf.model.ModelFactory;
 
@@ -44,7 +44,8 @@ public final class TagReasoner {
     private final List<Ontology> ontologies;
     private final Closure stated;
     private final RuleTerms terms;
-    private final Predicate<String> readsPredicate;
+    private final PredicateSet queried;
+    private final PredicateSet readsPredicate;
 
     /** Copies the reasoning's model, if it has one. The reasoner does not run yet. */
     public TagReasoner(Reasoning reasoning, Collection<Ontology> ontologies, OntologyScope scope) {
@@ -52,9 +53,37 @@ public final class TagReasoner {
         this.ontologies = reasoning.documents(ontologies);
         this.stated = Closure.withDerived(this.ontologies, scope, Reasoning.Derivation.NONE);
         this.terms = reasoning.terms();
-        this.readsPredicate = terms.readUnder(reasoning.included(this.ontologies).stream()
-                .map(Ontology::graph)
-                .toList());
+        this.queried = PredicateSet.NONE;
+        this.readsPredicate = predicatesFor(queried);
+    }
+
+    private TagReasoner(TagReasoner original, PredicateSet queried) {
+        this.reasoning = original.reasoning;
+        this.ontologies = original.ontologies;
+        this.stated = original.stated;
+        this.terms = original.terms;
+        this.queried = queried;
+        this.readsPredicate = predicatesFor(queried);
+    }
+
+    private PredicateSet predicatesFor(PredicateSet wanted) {
+        return terms.readUnder(
+                reasoning.included(ontologies).stream().map(Ontology::graph).toList(), wanted);
+    }
+
+    /** Returns a reasoner whose graph has every statement with one of these predicates, whether stated or concluded. */
+    public TagReasoner querying(PredicateSet predicates) {
+        return new TagReasoner(this, predicates);
+    }
+
+    /** Returns the argument of {@link #querying}. */
+    public PredicateSet queried() {
+        return queried;
+    }
+
+    /** Returns the predicates of the facts that a run reads, for the rules or for the queries. */
+    public PredicateSet predicates() {
+        return readsPredicate;
     }
 
     /**
@@ -91,7 +120,7 @@ public final class TagReasoner {
         return conclude(facts, memory, Optional.empty());
     }
 
-    /** Like {@link #conclude}, but reads every fact, and keeps the graph for selectors. */
+    /** Like {@link #conclude}, but keeps the graph, for the selectors whose predicates are {@link #queried}. */
     public Conclusions concludeWithGraph(Collection<String> facts, MemoryBudget memory) {
         // A model's graph compares literals by value, so a query's 0.40 matches a tag's canonical 0.4.
         return conclude(
@@ -99,7 +128,7 @@ public final class TagReasoner {
     }
 
     private Conclusions conclude(Collection<String> facts, MemoryBudget memory, Optional<Graph> entailed) {
-        FactInput input = new FactInput(facts, entailed.isPresent() ? predicate -> true : readsPredicate);
+        FactInput input = new FactInput(facts, readsPredicate);
         try {
             Reasoning.Derivation derived = reasoning.derive(ontologies, stated.scope(), input, terms, memory, entailed);
             Closure closure = Closure.withFacts(ontologies, stated.scope(), derived, input.types(), input.accepted());

@@ -215,7 +215,7 @@ class DescribedSelectionTest {
         String fast = "[(?p :days ?d) noValue(?p :until)" + CHOOSE;
         assertThat(predicatesRead(rules(fast))).containsExactly("days", "until");
         assertThat(predicatesRead(Reasoning.rdfs())).doesNotContain("until", "load");
-        assertThat(predicatesRead(Reasoning.owl())).containsExactly("days", "workdays", "offers");
+        assertThat(predicatesRead(Reasoning.owl())).containsExactly("offers");
         assertThat(predicatesRead(rules("@include <RDFS>~" + fast)))
                 .contains("workdays", "until")
                 .doesNotContain("load");

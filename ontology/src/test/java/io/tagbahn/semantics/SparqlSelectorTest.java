@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.rules.PredicateSet;
 import io.tagbahn.semantics.sparql.Budget;
 import java.math.BigDecimal;
 import java.net.URI;
@@ -66,6 +67,7 @@ class SparqlSelectorTest {
 
     private static TagReasoner.Conclusions conclude(Reasoning reasoning) {
         return new TagReasoner(reasoning, SHOP, OntologyScope.EVERYTHING)
+                .querying(PredicateSet.ALL)
                 .concludeWithGraph(TAGS.stream().map(Tag::spelling).toList(), MemoryBudget.UNLIMITED);
     }
 

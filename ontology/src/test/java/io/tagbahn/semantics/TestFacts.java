@@ -3,6 +3,7 @@ package io.tagbahn.semantics;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.rules.PredicateSet;
 import io.tagbahn.semantics.sparql.Budget;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -25,6 +26,7 @@ final class TestFacts {
                 .map(Tag::spelling)
                 .toList();
         return new TagReasoner(Reasoning.rdfs(), List.of(), OntologyScope.EVERYTHING)
+                .querying(PredicateSet.ALL)
                 .concludeWithGraph(tags, MemoryBudget.UNLIMITED)
                 .graph()
                 .orElseThrow();

@@ -278,9 +278,9 @@ public final class SemanticCopy implements AutoCloseable {
     }
 
     /** Builds the graph for a selector whose values will follow, so that its first call does not wait for the reasoner. */
-    void prepareForValues() {
+    void prepareForValues(SparqlSelector selector) {
         ontologies.requireFacts();
-        runOnThread(data::keepGraph);
+        runOnThread(() -> data.keepGraph(selector));
     }
 
     ClientRuntime runtime() {

@@ -20,6 +20,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -99,8 +100,8 @@ public final class Watches {
     }
 
     /** Like {@link #requireRunnable}, for a selector that gets its values with each call. */
-    public static void prepareForValues(SemanticCopy copy) {
-        copy.prepareForValues();
+    public static void prepareForValues(SemanticCopy copy, SparqlSelector selector) {
+        copy.prepareForValues(selector);
     }
 
     /**

@@ -10,6 +10,8 @@ import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.SparqlSelector;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Payment providers that describe themselves by facts. */
 public final class TestShop {
@@ -58,7 +60,17 @@ public final class TestShop {
 
     /** Returns the tags of a description. */
     public static String[] offer(String name, int fee) {
-        String turtle = ":" + name + " a :payment, :card ; :offers [ :fee " + fee + " ] .";
+        return describe(":" + name + " a :payment, :card ; :offers [ :fee " + fee + " ] .");
+    }
+
+    /** Returns the tags of a description that shares no property with an offer. */
+    public static String[] priceList(String name, int prices) {
+        return describe(IntStream.range(0, prices)
+                .mapToObj(Integer::toString)
+                .collect(Collectors.joining(", ", ":" + name + " a :price-list ; :price ", " .")));
+    }
+
+    private static String[] describe(String turtle) {
         return Description.read("offer.ttl", utf8(turtle)).tags().stream()
                 .map(tag -> tag.spelling())
                 .toArray(String[]::new);

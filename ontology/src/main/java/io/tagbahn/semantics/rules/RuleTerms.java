@@ -8,13 +8,9 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
-import org.apache.jena.graph.NodeFactory;
-import org.apache.jena.graph.Triple;
 import org.apache.jena.reasoner.TriplePattern;
 import org.apache.jena.reasoner.rulesys.Builtin;
 import org.apache.jena.reasoner.rulesys.ClauseEntry;
@@ -35,30 +31,22 @@ public final class RuleTerms {
     /** Jena's builtins that search the graph for the predicate in their second argument. The others read only lists. */
     private static final Set<String> SEARCHING_BUILTINS = Set.of("noValue", "countLiteralValues");
 
-    /** The axioms through which the standard rules carry a property's values into other conclusions. */
-    private static final List<String> PROPERTY_AXIOMS = List.of(
-            Facts.RDFS + "subPropertyOf",
-            Facts.OWL + "equivalentProperty",
-            Facts.OWL + "inverseOf",
-            Facts.OWL + "sameAs",
-            Facts.OWL + "onProperty");
-
     private final Set<String> read =
             new HashSet<>(Set.of(TYPE, Facts.TYPE.value(), Facts.RDF + "first", Facts.RDF + "rest"));
     private final Set<String> concluded = new HashSet<>();
-    private final boolean hasStandardRules;
+    private final boolean hasVariablePredicates;
     private boolean readsAll;
     private boolean definesProperties;
 
-    private RuleTerms(List<Rule> rules, boolean hasStandardRules) {
-        this.hasStandardRules = hasStandardRules;
+    private RuleTerms(List<Rule> rules, boolean hasVariablePredicates) {
+        this.hasVariablePredicates = hasVariablePredicates;
         rules.forEach(this::scan);
     }
 
     public static RuleTerms of(List<Rule> rules) {
-        RuleTerms terms = new RuleTerms(rules, /* hasStandardRules= */ false);
+        RuleTerms terms = new RuleTerms(rules, /* hasVariablePredicates= */ false);
         // The standard rules have variables as predicates, but only the ontologies bind them.
-        return terms.readsAll ? new RuleTerms(StandardRules.others(rules), /* hasStandardRules= */ true) : terms;
+        return terms.readsAll ? new RuleTerms(StandardRules.others(rules), /* hasVariablePredicates= */ true) : terms;
     }
 
     /** Returns the IRIs in a rule or a part of one, except the standard ones. */
@@ -130,33 +118,14 @@ public final class RuleTerms {
         return Collections.unmodifiableSet(concluded);
     }
 
-    /** Returns a thread-safe test of whether facts with a predicate can affect the conclusions under these ontologies. */
-    public Predicate<String> readUnder(List<Graph> ontologies) {
-        if (!hasStandardRules) {
-            return read::contains;
+    /** Returns the predicates of the facts that can affect the closure, or the statements with a queried predicate. */
+    public PredicateSet readUnder(List<Graph> ontologies, PredicateSet queried) {
+        PredicateSet named = queried.union(PredicateSet.of(read));
+        if (!hasVariablePredicates || named.isAll()) {
+            return named;
         }
-        Set<String> defined = ontologies.stream()
-                .flatMap(RuleTerms::definedProperties)
-                .filter(Node::isURI)
-                .map(Node::getURI)
-                .collect(Collectors.toSet());
-        // With an alias of a term such as rdfs:subPropertyOf, a fact can define any property.
-        if (readsAll || definesProperties || !Collections.disjoint(defined, PROPERTY_AXIOMS)) {
-            return predicate -> true;
-        }
-        // RDFS itself makes the last two subproperties of others.
-        return predicate -> read.contains(predicate)
-                || defined.contains(predicate)
-                || predicate.equals(Facts.RDFS + "isDefinedBy")
-                || predicate.startsWith(Facts.RDF + "_");
-    }
-
-    private static Stream<Node> definedProperties(Graph ontology) {
-        Stream<Triple> related = PROPERTY_AXIOMS.stream()
-                .flatMap(axiom -> ontology.stream(Node.ANY, NodeFactory.createURI(axiom), Node.ANY));
-        Stream<Triple> functional = Stream.of("FunctionalProperty", "InverseFunctionalProperty")
-                .flatMap(type -> ontology.stream(
-                        Node.ANY, NodeFactory.createURI(TYPE), NodeFactory.createURI(Facts.OWL + type)));
-        return Stream.concat(related, functional).flatMap(axiom -> Stream.of(axiom.getSubject(), axiom.getObject()));
+        return readsAll || definesProperties
+                ? PredicateSet.ALL
+                : new PropertyAxioms(ontologies).withSources(named.iris());
     }
 }

@@ -4,6 +4,7 @@ package io.tagbahn.semantics.sparql;
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Term;
+import io.tagbahn.semantics.rules.PredicateSet;
 import io.tagbahn.text.Suggestions;
 import io.tagbahn.text.TermWarnings;
 import java.util.ArrayList;
@@ -142,6 +143,10 @@ public final class ProviderQuery {
 
     public Set<String> iris() {
         return Collections.unmodifiableSet(terms.iris);
+    }
+
+    public PredicateSet predicates(Map<String, Term> values) {
+        return terms.predicates.with(values);
     }
 
     public List<FollowedLink> links() {

@@ -18,6 +18,7 @@ import org.apache.jena.sparql.algebra.op.OpGraph;
 import org.apache.jena.sparql.algebra.op.OpGroup;
 import org.apache.jena.sparql.algebra.op.OpOrder;
 import org.apache.jena.sparql.algebra.op.OpPath;
+import org.apache.jena.sparql.algebra.op.OpSequence;
 import org.apache.jena.sparql.algebra.op.OpTable;
 import org.apache.jena.sparql.algebra.walker.Walker;
 import org.apache.jena.sparql.core.Var;
@@ -66,6 +67,8 @@ final class QueryTerms extends OpVisitorBase {
     /** The functions whose result differs from run to run. */
     final Set<String> randomFunctions = new TreeSet<>();
 
+    final QueriedPredicates predicates = new QueriedPredicates();
+
     private int pathVariables;
 
     private final ExprVisitor expressions = new ExprVisitorBase() {
@@ -108,6 +111,7 @@ final class QueryTerms extends OpVisitorBase {
     public void visit(OpBGP patterns) {
         for (Triple pattern : patterns.getPattern()) {
             steps.add(pattern);
+            predicates.add(pattern);
             note(pattern.getSubject(), matched);
             note(pattern.getPredicate(), matched);
             note(pattern.getObject(), matched);
@@ -118,7 +122,13 @@ final class QueryTerms extends OpVisitorBase {
     }
 
     @Override
+    public void visit(OpSequence block) {
+        predicates.join(block);
+    }
+
+    @Override
     public void visit(OpPath path) {
+        predicates.add(path.getTriplePath());
         note(path.getTriplePath().getSubject(), matched);
         notePath(path.getTriplePath().getPath());
         note(path.getTriplePath().getObject(), matched);

@@ -23,7 +23,7 @@ final class CopyFeed implements HostFeed {
         this.copy = copy;
         this.gracePeriod = gracePeriod;
         if (query instanceof SparqlSelector selector && !selector.isComplete()) {
-            Watches.prepareForValues(copy);
+            Watches.prepareForValues(copy, selector);
             this.own = Optional.empty();
         } else {
             this.own = Optional.of(new RegistryFeed(copy, query, gracePeriod, () -> true, loggedWarnings));

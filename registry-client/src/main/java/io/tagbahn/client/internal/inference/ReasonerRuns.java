@@ -11,6 +11,8 @@ import io.tagbahn.semantics.FactGraph;
 import io.tagbahn.semantics.ReasoningLimits;
 import io.tagbahn.semantics.TagIndex;
 import io.tagbahn.semantics.TagReasoner;
+import io.tagbahn.semantics.description.FactCounts;
+import io.tagbahn.semantics.rules.PredicateSet;
 import io.tagbahn.text.Causes;
 import java.time.Duration;
 import java.util.HashSet;
@@ -56,8 +58,9 @@ final class ReasonerRuns {
     /**
      * @param run the number of the run that built the graph
      * @param changedNanos when the client learned of the oldest change that this run was the first to read
+     * @param queried the predicates that a query may use on this graph
      */
-    record Graph(FactGraph facts, long run, long changedNanos) {}
+    record Graph(FactGraph facts, long run, long changedNanos, PredicateSet queried) {}
 
     private record Result(TagIndex index, TagReasoner.Conclusions conclusions) {}
 
@@ -71,10 +74,13 @@ final class ReasonerRuns {
 
     private final ExecutorService worker;
 
+    private final FactCounts counts = new FactCounts();
+    private final FactDemand demand;
     private final Set<String> facts = new HashSet<>();
     private Set<String> factsRead = Set.of();
     private @Nullable TagReasoner reasoner;
     private @Nullable TagReasoner lastUsed;
+    private @Nullable PredicateSet lastQueried;
     private @Nullable Run running;
     private @Nullable Run queued;
     private long ended;
@@ -95,6 +101,7 @@ final class ReasonerRuns {
         this.worker = worker;
         this.pace = pace;
         this.target = target;
+        this.demand = new FactDemand(client.nanos(), counts);
         this.warnings = new FactWarnings(client.polling(), log::warn);
         this.startTask = new CoalescingTask(thread, client.timer(), this::start);
     }
@@ -108,10 +115,20 @@ final class ReasonerRuns {
     /** Sets the reasoner for the current ontologies. No run starts before the first call. */
     void use(TagReasoner current) {
         thread.assertCurrent();
-        if (!current.equals(reasoner) || runToRepeat == ended) {
+        demand.use(current);
+        applyDemand();
+    }
+
+    private void applyDemand() {
+        TagReasoner next = demand.reasoner().orElse(null);
+        if (next != null && (!next.equals(reasoner) || runToRepeat == ended)) {
+            if (reasoner != null && !next.queried().containsAll(reasoner.queried())) {
+                failure = Optional.empty(); // it now concerns only the queries that are refused
+            }
             runToRepeat = -1;
-            reasoner = current;
+            reasoner = next;
             enqueue();
+            startTask.request(); // a run that is queued already may no longer have to wait
         }
     }
 
@@ -120,34 +137,68 @@ final class ReasonerRuns {
         thread.assertCurrent();
         boolean hasChanged = false;
         for (String entry : removed) {
-            hasChanged |= facts.remove(entry) && matters(entry);
+            if (facts.remove(entry)) {
+                counts.remove(entry);
+                hasChanged |= matters(entry);
+            }
         }
         for (String fact : addedFacts) {
-            hasChanged |= facts.add(fact) && matters(fact);
+            if (facts.add(fact)) {
+                counts.add(fact);
+                hasChanged |= matters(fact);
+            }
         }
+        demand.factsChanged();
+        applyDemand();
         if (hasChanged && reasoner != null) {
             enqueue();
         }
     }
 
-    /** Returns whether a fact can affect the conclusions. The others are kept too, because new ontologies may make them matter. */
+    /** Returns whether a fact can affect the conclusions. The others are kept too, because new ontologies or selectors may make them matter. */
     private boolean matters(String fact) {
-        return reasoner == null || keepsGraph || reasoner.reads(fact);
+        return reasoner == null || reasoner.reads(fact);
     }
 
-    /** Makes each run keep its graph for selectors, and starts one if they did not so far. */
-    void keepGraph() {
+    /** Makes each run keep a graph with these predicates, and starts one if they did not so far. */
+    void keepGraph(PredicateSet predicates) {
         thread.assertCurrent();
         if (!keepsGraph && reasoner != null) {
             enqueue();
         }
         keepsGraph = true;
+        request(predicates);
+    }
+
+    /** See {@link FactDemand#request}. */
+    void request(PredicateSet predicates) {
+        thread.assertCurrent();
+        demand.request(predicates);
+        applyDemand();
+    }
+
+    /** See {@link FactDemand#refusal}. */
+    Optional<InvalidArgument> refusal(PredicateSet predicates) {
+        thread.assertCurrent();
+        return demand.refusal(predicates);
+    }
+
+    /** See {@link FactCounts#terms}. Thread-safe. */
+    Set<String> factTerms() {
+        return counts.terms();
     }
 
     void dropGraph() {
         thread.assertCurrent();
         keepsGraph = false;
         graph = Optional.empty();
+        demand.forgetSelectors(Duration.ZERO);
+        applyDemand();
+    }
+
+    /** Returns the graph if it has all statements with these predicates. */
+    Optional<Graph> graphWith(PredicateSet predicates) {
+        return graph().filter(built -> built.queried().containsAll(predicates));
     }
 
     /** Returns the graph of the last successful run, if it was kept. */
@@ -228,7 +279,7 @@ final class ReasonerRuns {
         }
         long beganNanos = client.nanos().getAsLong();
         Duration delay = pace.delay(beganNanos);
-        if (ended > 0 && !delay.isZero()) {
+        if (isPaced(current) && !delay.isZero()) {
             client.polling().after(delay, startTask::request);
             return;
         }
@@ -243,13 +294,34 @@ final class ReasonerRuns {
         work.whenComplete((result, error) -> {
             client.removeCloseAction(closeAction);
             new CoalescingTask(thread, client.timer(), () -> {
+                        if (error != null && !isClosed() && demand.shed(current, Futures.cause(error))) {
+                            repeat(run);
+                            return;
+                        }
                         factsRead = input;
                         lastUsed = current;
-                        finish(run, beganNanos, result, error);
+                        finish(run, current, beganNanos, result, error);
                         run.done().complete(null);
                     })
                     .request();
         });
+    }
+
+    /** The first run also loads Jena's classes. A run for other predicates is rare, and a selector is waiting for it. */
+    private boolean isPaced(TagReasoner next) {
+        return next.queried().equals(lastQueried);
+    }
+
+    /** Queues a failed run again with fewer predicates, so that the remaining queries never see the failure. */
+    private void repeat(Run run) {
+        running = null;
+        lastQueried = null;
+        applyDemand();
+        enqueue();
+        CompletableFuture<Void> done = Objects.requireNonNull(queued).done();
+        done.minimalCompletionStage().thenAccept(run.done()::complete);
+        queued = new Run(run.backlog(), done);
+        startTask.request();
     }
 
     private static Result conclude(TagReasoner reasoner, Set<String> facts, TagIndex tags, boolean withGraph) {
@@ -259,15 +331,18 @@ final class ReasonerRuns {
         return new Result(tags.on(conclusions.closure()), conclusions);
     }
 
-    private void finish(Run run, long beganNanos, @Nullable Result result, @Nullable Throwable error) {
+    private void finish(
+            Run run, TagReasoner used, long beganNanos, @Nullable Result result, @Nullable Throwable error) {
         thread.assertCurrent();
         if (worker.isShutdown()) {
             return;
         }
         running = null;
-        if (ended++ > 0) { // the first run also loads Jena's classes
+        if (isPaced(used)) {
             pace.charge(beganNanos, client.nanos().getAsLong());
         }
+        ended++;
+        lastQueried = used.queried();
         if (result != null) {
             failure = Optional.empty();
             client.calls().counters().failingReasoners.remove(this);
@@ -276,7 +351,9 @@ final class ReasonerRuns {
             graph = result.conclusions()
                     .graph()
                     .filter(built -> keepsGraph)
-                    .map(built -> new Graph(built, ended, run.backlog().sinceNanos()));
+                    .map(built -> new Graph(built, ended, run.backlog().sinceNanos(), used.queried()));
+            demand.runSucceeded(used);
+            applyDemand();
         } else if (error != null) {
             fail(Futures.cause(error));
         }
@@ -300,6 +377,10 @@ final class ReasonerRuns {
                 target.statusChanged();
             });
         }
+    }
+
+    boolean isClosed() {
+        return worker.isShutdown();
     }
 
     /** Cancels a running reasoner. Thread-safe. */

@@ -178,8 +178,8 @@ public final class RegistryCopy {
     }
 
     private Optional<SemanticAnswer> search(HostQuery query, Lag lag) {
-        if (query instanceof SparqlSelector) {
-            tags.runs().keepGraph(); // before the first run, so that it needs no second one
+        if (query instanceof SparqlSelector selector) {
+            keepGraph(selector); // before the first run, so that it needs no second one
         }
         return ontologies.value().flatMap(compiled -> {
             if (compiled.isDelegated() && query instanceof MatchQuery match) {
@@ -296,8 +296,8 @@ public final class RegistryCopy {
         return fallbacks.getOrDefault(namespace, own).tags();
     }
 
-    public void keepGraph() {
-        tags.runs().keepGraph();
+    public void keepGraph(SparqlSelector selector) {
+        tags.runs().keepGraph(selector.predicates());
     }
 
     /** Stops following a query. */

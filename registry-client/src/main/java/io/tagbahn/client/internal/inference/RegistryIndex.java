@@ -74,7 +74,8 @@ public final class RegistryIndex {
     public CompletableFuture<List<String>> explain(
             HostQuery query, Set<InstanceId> selected, List<ListedInstance> hosts) {
         NamespaceTags tags = own.tags();
-        return CompletableFuture.runAsync(tags.runs()::keepGraph, tags.thread())
+        return CompletableFuture.runAsync(
+                        () -> SelectionExplanation.requestFacts(tags.runs(), query, hosts), tags.thread())
                 .thenComposeAsync(done -> tags.runs().awaitAll(), tags.thread())
                 .thenCompose(done -> limitOf(query))
                 .thenApplyAsync(

@@ -7,10 +7,13 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.ListedInstance;
+import io.tagbahn.model.Statement;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.ProviderFacts;
 import io.tagbahn.semantics.Providers;
+import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.semantics.rules.PredicateSet;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -34,6 +37,17 @@ final class SelectionExplanation {
         this.limit = limit;
     }
 
+    /** Asks the reasoner for all facts, and for those with the hosts' own predicates in case that is too much. */
+    static void requestFacts(ReasonerRuns runs, HostQuery query, List<ListedInstance> hosts) {
+        PredicateSet own = PredicateSet.of(hosts.stream()
+                .flatMap(host -> Matches.parse(host.tags()).stream())
+                .filter(Statement.class::isInstance)
+                .map(tag -> ((Statement) tag).predicate().value())
+                .toList());
+        runs.keepGraph(query instanceof SparqlSelector selector ? own.union(selector.predicates()) : own);
+        runs.keepGraph(PredicateSet.ALL);
+    }
+
     /** Returns a sentence about each host. The facts follow once for all hosts that have the same tags. */
     List<String> of(List<ListedInstance> hosts) {
         Closure closure = tags.index().orElseThrow().closure();
@@ -43,6 +57,8 @@ final class SelectionExplanation {
                 .orElse(Providers.NONE);
         Set<InstanceId> matching =
                 HostRecords.idsOf(new HostRecords(hosts, Set.of()).answer(query, providers, closure));
+        PredicateSet queried =
+                tags.runs().graph().map(ReasonerRuns.Graph::queried).orElse(PredicateSet.ALL);
         List<String> lines = new ArrayList<>();
         hosts.stream()
                 .sorted(Comparator.comparing(host -> host.instance().id()))
@@ -55,9 +71,14 @@ final class SelectionExplanation {
                                     replicas.get(0).instance().serviceName(),
                                     Matches.parse(entries),
                                     closure,
-                                    tags.runs().graph().map(ReasonerRuns.Graph::facts))
+                                    tags.runs().graph().map(ReasonerRuns.Graph::facts),
+                                    queried)
                             .forEach(fact -> lines.add("  " + fact));
                 });
+        if (!queried.isAll()) {
+            lines.add(
+                    "the reasoner has no room for all facts, so those that other hosts state about these providers may be missing");
+        }
         return lines;
     }
 

@@ -11,6 +11,7 @@ import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.Providers;
 import io.tagbahn.semantics.ReasoningLimits;
 import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.semantics.rules.PredicateSet;
 import io.tagbahn.semantics.sparql.Budget;
 import io.tagbahn.text.Causes;
 import java.time.Duration;
@@ -51,8 +52,8 @@ final class SelectorRuns {
     /** Keeps the many values of one slow query from taking all threads. */
     static final int RUNNING_PER_TEXT_MAX = 4;
 
-    /** @param changedNanos when the client learned of the change that the run is for */
-    private record Run(Result result, Backlog backlog, long changedNanos, CompletableFuture<Void> done) {}
+    /** @param graph the one that the run is for; if the run has to wait, it may read a later one */
+    private record Run(Result result, Backlog backlog, ReasonerRuns.Graph graph, CompletableFuture<Void> done) {}
 
     private final ClientContext client;
     private final OwnerThread thread;
@@ -98,10 +99,11 @@ final class SelectorRuns {
     Optional<Result> of(HostQuery query) {
         thread.assertCurrent();
         if (!(query instanceof SparqlSelector selector)) {
+            reasoner.request(PredicateSet.NONE);
             return Optional.empty();
         }
-        reasoner.keepGraph();
         Result result = results.computeIfAbsent(selector, Result::new);
+        reasoner.keepGraph(result.predicates);
         while (results.size() > Math.min(RESULTS_MAX, 1 + PROVIDERS_MAX / largestResult)) {
             results.remove(results.keySet().iterator().next());
         }
@@ -146,15 +148,15 @@ final class SelectorRuns {
 
     private void start(Run run) {
         SparqlSelector selector = run.result().selector;
-        ReasonerRuns.Graph graph = reasoner.graph().orElseThrow();
+        ReasonerRuns.Graph graph = run.result().graph().orElse(run.graph());
         Budget budget = budget(run, graph.facts().limits());
         long beganNanos = client.nanos().getAsLong();
         if (runningTexts.isEmpty()) {
             client.addCloseAction(closeAction); // only during runs, because nobody closes an index
         }
         runningTexts.add(selector.text());
-        CompletionStage<Providers> work =
-                CompletableFuture.supplyAsync(() -> graph.facts().select(selector, budget), workers);
+        CompletionStage<Providers> work = CompletableFuture.supplyAsync(
+                () -> graph.facts().select(selector, budget, reasoner.factTerms()), workers);
         work.whenComplete((providers, error) -> runOnThread(() -> {
             runningTexts.remove(selector.text());
             run.result().finish(graph.run(), beganNanos, providers, error);
@@ -201,6 +203,7 @@ final class SelectorRuns {
         private static final long NO_RUN = -1;
 
         private final SparqlSelector selector;
+        private final PredicateSet predicates;
         private final ReasonerPace pace = new ReasonerPace(client.nanos().getAsLong());
         private Optional<Providers> providers = Optional.empty();
         private Optional<InvalidArgument> failure = Optional.empty();
@@ -212,6 +215,16 @@ final class SelectorRuns {
 
         private Result(SparqlSelector selector) {
             this.selector = selector;
+            this.predicates = selector.predicates();
+        }
+
+        private Optional<ReasonerRuns.Graph> graph() {
+            return reasoner.graphWith(predicates);
+        }
+
+        /** Returns why no run has built a graph for this query, unless that is only a matter of time. */
+        private Optional<InvalidArgument> graphFailure() {
+            return reasoner.refusal(predicates).or(reasoner::failure);
         }
 
         /**
@@ -221,13 +234,14 @@ final class SelectorRuns {
          */
         Optional<Providers> latest(Lag lag) {
             update();
-            Optional<InvalidArgument> cause = reasoner.graph().isPresent() ? failure : reasoner.failure();
+            Optional<InvalidArgument> cause =
+                    graph().isPresent() ? failure : graphFailure().or(() -> failure);
             if (providers.isEmpty() && cause.isPresent()) {
                 throw cause.get();
             }
             cause.ifPresent(lag::reasoningFailed);
             if (pending != null) {
-                lag.lacksChange(pending.changedNanos());
+                lag.lacksChange(pending.graph().changedNanos());
             }
             return providers;
         }
@@ -235,14 +249,23 @@ final class SelectorRuns {
         /** Returns the providers only if they reflect the last run of the reasoner. */
         Optional<Providers> current() {
             update();
-            return pending == null && failure.isEmpty() ? providers : Optional.empty();
+            return pending == null && failure.isEmpty() && graph().isPresent() ? providers : Optional.empty();
         }
 
         /** Completes when the query has read the present graph. If there is an earlier result, it gives up after a moment. */
         CompletableFuture<Void> await(Lag lag) {
-            CompletableFuture<Void> hasGraph =
-                    reasoner.graph().isPresent() ? CompletableFuture.completedFuture(null) : reasoner.awaitAll();
-            return hasGraph.thenCompose(done -> await(presentRun(), lag));
+            update();
+            if (graph().isPresent()
+                    || reasoner.refusal(predicates).isPresent()
+                    || reasoner.backlog().isEmpty()) {
+                return await(presentRun(), lag);
+            }
+            return reasoner.awaitAll()
+                    .thenComposeAsync(
+                            done -> graphFailure().isPresent() || reasoner.isClosed()
+                                    ? await(presentRun(), lag)
+                                    : await(lag),
+                            thread);
         }
 
         private CompletableFuture<Void> await(long wantedRun, Lag lag) {
@@ -260,12 +283,16 @@ final class SelectorRuns {
         }
 
         private void update() {
-            ReasonerRuns.Graph graph = reasoner.graph().orElse(null);
+            reasoner.request(predicates);
+            ReasonerRuns.Graph graph = graph().orElse(null);
+            if (graph == null && providers.isPresent()) {
+                reasoner.refusal(predicates).ifPresent(this::setFailure);
+            }
             if (pending == null
                     && graph != null
                     && graph.run() != graphRun
                     && pace.delay(client.nanos().getAsLong()).isZero()) {
-                pending = new Run(this, new Backlog(client.polling()), graph.changedNanos(), new CompletableFuture<>());
+                pending = new Run(this, new Backlog(client.polling()), graph, new CompletableFuture<>());
                 waitingByText
                         .computeIfAbsent(selector.text(), first -> new ArrayDeque<>())
                         .add(pending);
@@ -285,15 +312,19 @@ final class SelectorRuns {
             }
         }
 
+        private void setFailure(InvalidArgument reason) {
+            if (providers.isPresent() && failure.isEmpty()) {
+                log.warn("{} keeps its last providers: {}", selector, reason.getMessage());
+            }
+            failure = Optional.of(reason);
+        }
+
         /** A failing query pauses before it reads the next change. It is also repeated later, because the machine may have been busy. */
         private void fail(Throwable cause, long beganNanos) {
             InvalidArgument reason = cause instanceof InvalidArgument invalid
                     ? invalid
                     : new InvalidArgument("query", "Jena failed: " + Causes.describe(cause));
-            if (providers.isPresent() && failure.isEmpty()) {
-                log.warn("{} keeps its last providers: {}", selector, reason.getMessage());
-            }
-            failure = Optional.of(reason);
+            setFailure(reason);
             long nowNanos = client.nanos().getAsLong();
             pace.charge(beganNanos, nowNanos);
             client.polling().after(pace.delay(nowNanos), () -> runOnThread(() -> listener.accept(selector)));
