@@ -9,7 +9,6 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
-import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
@@ -20,7 +19,6 @@ import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.protocol.WriteRequest;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +26,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The registrations of a node and the postings derived from them.
@@ -57,11 +54,14 @@ public final class RegistrationStore {
 
     private final StoreState state;
     private final PersistentRegistrations persistent;
-    private boolean hasOtherHomes;
+    private final LeaseWrites writes;
+    private final LeaseReaper reaper;
 
     public RegistrationStore(StoreLimits limits, LeaseTerms leaseLimits, SelfPreservationConfig preservation) {
         this.state = new StoreState(limits, leaseLimits, preservation);
         this.persistent = new PersistentRegistrations(state, new ReplicaMerge(state));
+        this.writes = new LeaseWrites(state, persistent);
+        this.reaper = new LeaseReaper(state, persistent, EXPIRED_PER_TICK_MAX);
     }
 
     /** Creates a store without self-preservation. */
@@ -89,129 +89,12 @@ public final class RegistrationStore {
      * @throws NotFound if tags are added to or removed from an instance that is not registered
      */
     public RegisterResult register(RegisterCommand command, Now now) {
-        state.listening.heard();
-        InstanceId id = command.instance().id();
-        StoredInstance known = state.find(id);
-        state.checkAhead("generation", id, command.generation().orElse(0), now);
-        if (known != null && WriteCommands.isRepeated(command, known, state.leaseLimits)) {
-            // The first attempt may not have reached the owners of the tags that it removed.
-            List<String> removed =
-                    command.mode() == RegisterMode.REMOVE ? WriteCommands.removable(command, known) : List.of();
-            return grantLease(known, known.generation(), known.leaseMillis(), removed, now);
-        }
-        if (command.mode() == RegisterMode.REPLACE) {
-            long newest = state.newest(id, now);
-            // If only postings are stored, the record of the same generation may have been lost in transit.
-            boolean mayRepeat = known != null && !known.isHome() && newest > state.persistent.generation(id);
-            long lowest = mayRepeat ? newest : newest + 1;
-            long generation = chooseGeneration(command, newest, lowest, now);
-            RegisterResult result = replace(known, command, generation, now);
-            persistent.supersede(id, now);
-            return result;
-        }
-        if (known == null || !known.isHome()) {
-            throw new NotFound("instance " + id + " is not registered; send a full registration first");
-        }
-        if (known.isPersistent()) {
-            throw new InvalidArgument("mode", "instance " + id + " is persistent; register it again with all its tags");
-        }
-        long lowest = known.generation() + (command.mode() == RegisterMode.ADD ? 0 : 1);
-        long generation = chooseGeneration(command, known.generation(), lowest, now);
-        return amend(known, command, generation, now);
-    }
-
-    private long chooseGeneration(RegisterCommand command, long newest, long lowest, Now now) {
-        if (command.generation().isEmpty()) {
-            return state.clock.after(newest, now);
-        }
-        long requested = command.generation().getAsLong();
-        if (requested < lowest) {
-            throw Generations.stale(command.instance().id(), newest, requested);
-        }
-        return requested;
-    }
-
-    private RegisterResult replace(@Nullable StoredInstance known, RegisterCommand command, long generation, Now now) {
-        Instance instance = command.instance();
-        List<String> entries = command.entries();
-        List<String> before = known == null ? List.of() : Arrays.asList(known.entries());
-        List<String> removed = EntrySets.minus(before, entries);
-        state.checkTags(entries.size() - 1);
-        state.checkBytes(entries);
-        PostingDiff diff = state.postingDiff(known, state.ownedOf(entries));
-        state.checkEntryLimit(diff.added());
-        if (known == null) {
-            state.checkInstanceLimit(instance.id());
-        }
-        StoredInstance stored = state.upsert(
-                known, instance, ContentHash.fingerprint(instance, entries), newVerdict(known, instance, now), now);
-        state.record(stored, entries, diff);
-        stored.origin(ContentHash.of(instance, entries));
-        return grantLease(stored, generation, state.leaseLimits.clampedMillis(command.lease()), removed, now);
-    }
-
-    private HealthVerdict newVerdict(@Nullable StoredInstance known, Instance instance, Now now) {
-        HealthVerdict previous = known == null ? HealthVerdict.NONE : known.verdict();
-        return InitialVerdicts.registered(
-                instance,
-                known == null ? null : known.instance(),
-                previous,
-                () -> state.clock.after(previous.version(), now));
-    }
-
-    private RegisterResult amend(StoredInstance known, RegisterCommand command, long generation, Now now) {
-        List<String> before = Arrays.asList(known.entries());
-        List<String> named = command.tags();
-        List<String> after;
-        List<String> removed = List.of();
-        if (command.mode() == RegisterMode.ADD) {
-            List<String> added = EntrySets.minus(named, before);
-            state.checkTags(before.size() + added.size() - 1);
-            after = EntrySets.union(before, added);
-            state.checkBytes(after);
-        } else {
-            after = EntrySets.minus(before, WriteCommands.removable(command, known));
-            removed = EntrySets.minus(before, after);
-        }
-        PostingDiff diff = state.postingDiff(known, state.ownedOf(after));
-        if (command.mode() == RegisterMode.ADD) {
-            state.checkEntryLimit(diff.added());
-        }
-        state.retag(known, after);
-        state.record(known, after, diff);
-        int leaseMillis =
-                command.lease().isPresent() ? state.leaseLimits.clampedMillis(command.lease()) : known.leaseMillis();
-        return grantLease(known, generation, leaseMillis, removed, now);
-    }
-
-    private RegisterResult grantLease(
-            StoredInstance stored, long generation, int leaseMillis, List<String> removed, Now now) {
-        stored.generation(generation);
-        state.checkpointed.restored(stored, false);
-        state.lease(stored, leaseMillis, leaseMillis, now);
-        return new RegisterResult(generation, Duration.ofMillis(leaseMillis), removed);
+        return writes.register(command, now);
     }
 
     /** Renews the leases whose generation equals the registered one, and reports the others. */
     public HeartbeatResult heartbeat(List<LeaseRef> renewed, Now now) {
-        state.listening.heard();
-        List<LeaseRef> unknown = new ArrayList<>();
-        List<LeaseRef> superseded = new ArrayList<>();
-        for (LeaseRef lease : renewed) {
-            StoredInstance stored = state.find(lease.instanceId());
-            if (stored != null && lease.generation() < stored.generation()) {
-                superseded.add(lease);
-            } else if (stored == null
-                    || !stored.isHome()
-                    || lease.generation() > stored.generation()
-                    || CheckpointedLeases.mayLackTags(stored)) {
-                unknown.add(lease);
-            } else {
-                state.checkpointed.restored(stored, false);
-                state.lease(stored, stored.leaseMillis(), stored.leaseMillis(), now);
-            }
-        }
-        return new HeartbeatResult(unknown, superseded);
+        return writes.heartbeat(renewed, now);
     }
 
     /**
@@ -223,31 +106,7 @@ public final class RegistrationStore {
      * @throws InvalidArgument if the generation is too far ahead
      */
     public DeregisterResult deregister(LeaseRef lease, Now now) {
-        state.checkAhead("lease.generation", lease.instanceId(), lease.generation(), now);
-        InstanceId id = lease.instanceId();
-        StoredInstance stored = state.find(id);
-        if (stored == null) {
-            long newest = state.tombstones.newest(id, now.nanos());
-            if (lease.generation() > newest
-                    || (lease.generation() == newest && newest > 0 && state.tombstones.isEnded(id, now.nanos()))) {
-                state.tombstones.put(id, lease.generation(), now.nanos());
-                persistent.supersede(id, now);
-            }
-            return new DeregisterResult(false, Math.max(newest, lease.generation()), List.of());
-        }
-        if (lease.generation() != 0 && lease.generation() < stored.generation()) {
-            throw new StaleGeneration(
-                    "instance " + id + " is registered with generation " + stored.generation() + ", got "
-                            + lease.generation(),
-                    stored.generation());
-        }
-        boolean home = stored.isHome();
-        List<String> removed = Arrays.asList(home ? stored.entries() : stored.posted());
-        long generation = Math.max(stored.generation(), lease.generation());
-        state.reportDeparture(stored, false, now);
-        state.drop(stored, generation, false, now);
-        persistent.supersede(id, now);
-        return new DeregisterResult(home, generation, removed);
+        return writes.deregister(lease, now);
     }
 
     /**
@@ -326,28 +185,7 @@ public final class RegistrationStore {
      * it only reports these leases, which stay until {@link #expire} is called. Otherwise it expires them.
      */
     public Expiry tick(Now now) {
-        List<InstanceSnapshot> ended = new ArrayList<>();
-        List<InstanceSnapshot> ending = new ArrayList<>();
-        List<StoredInstance> due = state.leases().due(EXPIRED_PER_TICK_MAX, now.nanos());
-        for (StoredInstance stored : due) {
-            if (!hasOtherHomes && state.listening.allowsExpiry(stored)) {
-                ended.add(expire(stored, now));
-                continue;
-            }
-            if (hasOtherHomes && !state.listening.awaitsFirstHeartbeat(stored)) {
-                ending.add(state.snapshot(stored, now));
-            }
-            state.leases().keepLapsed(stored, now.nanos());
-        }
-        state.postings.former.tick(now.nanos());
-        state.checkpointed.index().tick();
-        boolean more = state.showImported(EXPIRED_PER_TICK_MAX) || due.size() == EXPIRED_PER_TICK_MAX;
-        if (!more) {
-            state.tombstones.forget(now.nanos());
-            state.checkpointed.forgetExpired(now);
-            persistent.purge(now);
-        }
-        return new Expiry(ended, ending, state.leases().publishHeld(now.nanos()), more);
+        return reaper.tick(now);
     }
 
     /**
@@ -356,26 +194,12 @@ public final class RegistrationStore {
      * @param askedNanos when the other homes were asked. Nothing changes unless the lease has been lapsed ever since.
      */
     public Optional<InstanceSnapshot> expire(LeaseRef lease, long askedNanos, Now now) {
-        return lapsedSince(lease, askedNanos)
-                .filter(stored -> state.allowsExpiry(stored, now))
-                .map(stored -> expire(stored, now));
+        return reaper.expire(lease, askedNanos, now);
     }
 
     /** Like {@link #expire}, for a copy that has outlived the record on all other homes. It reports no departure. */
     public void discard(LeaseRef lease, long askedNanos, Now now) {
-        lapsedSince(lease, askedNanos).ifPresent(stored -> state.drop(stored, stored.generation(), true, now));
-    }
-
-    private Optional<StoredInstance> lapsedSince(LeaseRef lease, long sinceNanos) {
-        return Optional.ofNullable(state.find(lease.instanceId()))
-                .filter(stored -> stored.generation() == lease.generation() && stored.isEndingSince(sinceNanos));
-    }
-
-    private InstanceSnapshot expire(StoredInstance stored, Now now) {
-        InstanceSnapshot last = state.snapshot(stored, now);
-        state.reportDeparture(stored, true, now);
-        state.drop(stored, stored.generation(), true, now);
-        return last;
+        reaper.discard(lease, askedNanos, now);
     }
 
     public ListeningClock listening() {
@@ -422,7 +246,7 @@ public final class RegistrationStore {
      */
     public void own(Predicate<String> owned, boolean hasOtherHomes) {
         state.own(owned);
-        this.hasOtherHomes = hasOtherHomes;
+        reaper.hasOtherHomes(hasOtherHomes);
     }
 
     /** Like {@link #own} for all entries, as on a single node or in a cluster with no more members than replicas. */
