@@ -46,7 +46,8 @@ public final class Heartbeat {
     private final Scheduler timer;
     private final LongSupplier nanos;
     private final RandomGenerator random;
-    private final LeaseKeeper keeper;
+    private final ActiveLeases leases;
+    private final Registrar registrar;
 
     private final Runnable restartListener = this::onRestart;
 
@@ -65,13 +66,15 @@ public final class Heartbeat {
             Scheduler timer,
             LongSupplier nanos,
             RandomGenerator random,
-            LeaseKeeper keeper) {
+            ActiveLeases leases,
+            Registrar registrar) {
         this.calls = calls;
         this.config = config;
         this.timer = timer;
         this.nanos = nanos;
         this.random = random;
-        this.keeper = keeper;
+        this.leases = leases;
+        this.registrar = registrar;
     }
 
     /** Ensures a heartbeat within the interval of a newly granted lease, even if the next one was due later. */
@@ -113,7 +116,7 @@ public final class Heartbeat {
         long now = nanos.getAsLong();
         List<LeaseRef> refs = new ArrayList<>();
         Duration interval = config.call().writeTimeout();
-        for (LeaseState lease : keeper.leases()) {
+        for (LeaseState lease : leases.all()) {
             if (lease.known) {
                 LeaseGrant grant = lease.grant.orElseThrow();
                 refs.add(new LeaseRef(
@@ -121,7 +124,7 @@ public final class Heartbeat {
                 lease.recordCall(now, afterRestart ? grant.heartbeat() : Duration.ZERO);
                 interval = min(interval, interval(grant));
                 if (now - lease.renewedAtNanos > grant.lease().toNanos()) {
-                    keeper.markLost(lease);
+                    registrar.markLost(lease);
                 }
             } else if (lease.isProbing()) {
                 refs.add(new LeaseRef(lease.handle.id(), PROBE_GENERATION));
@@ -163,14 +166,14 @@ public final class Heartbeat {
         for (LeaseRef ref : refs) {
             if (ref.generation() == PROBE_GENERATION) {
                 if (unknown.contains(ref)) {
-                    keeper.onIdFree(ref.instanceId());
+                    registrar.onIdFree(ref.instanceId());
                 }
             } else if (superseded.contains(ref)) {
-                keeper.onSuperseded(ref);
+                registrar.onSuperseded(ref);
             } else if (unknown.contains(ref)) {
-                keeper.onUnknown(ref);
+                registrar.onUnknown(ref);
             } else {
-                keeper.onRenewed(ref, sentAtNanos);
+                registrar.onRenewed(ref, sentAtNanos);
             }
         }
     }
@@ -194,7 +197,7 @@ public final class Heartbeat {
             log.info("heartbeats have recovered");
         }
         Optional<Duration> interval = Optional.empty();
-        for (LeaseState lease : keeper.leases()) {
+        for (LeaseState lease : leases.all()) {
             if (lease.known || lease.isProbing()) {
                 Duration own = interval(lease.grant.orElseThrow());
                 interval = Optional.of(interval.isPresent() ? min(interval.get(), own) : own);

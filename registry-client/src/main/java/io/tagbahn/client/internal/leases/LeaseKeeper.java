@@ -11,88 +11,48 @@ import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
-import io.tagbahn.model.Backoff;
 import io.tagbahn.model.Instance;
-import io.tagbahn.model.InstanceId;
-import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.LeaseGrant;
-import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.Namespace;
-import io.tagbahn.model.NotReady;
-import io.tagbahn.model.Overloaded;
-import io.tagbahn.model.RegistryException;
-import io.tagbahn.model.Signal;
-import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
-import io.tagbahn.model.Unauthorized;
 import io.tagbahn.model.Unreachable;
-import io.tagbahn.text.Plural;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Maintains a client's registrations: registers them, registers them again when the {@link Heartbeat} reports them
- * lost, and deregisters them.
- *
- * <p>All state is confined to the timer thread. Each registration has at most one register call in flight. That call
- * carries the newest data, and updates made in the meantime are sent as soon as it completes.
+ * Maintains a client's registrations. Thread-safe: it passes the application's requests to the timer thread, where the
+ * {@link Registrar} and {@link Deregistrations} carry them out.
  */
 public final class LeaseKeeper {
 
     /** Concurrent deregistrations during close. */
     public static final int DEREGISTERING_MAX = 256;
 
-    private static final int RAISES_MAX = 3;
-    private static final Duration RETRY_MIN = Duration.ofMillis(100);
-    /** Maximum retry delay of a registration whose heartbeat interval is not known yet. */
-    private static final Duration RETRY_MAX = Duration.ofSeconds(5);
-
-    /** Window over which lost leases are registered again: its minimum, and its length per registration. */
-    private static final Duration SPREAD_MIN = Duration.ofSeconds(1);
-
-    private static final Duration SPREAD_PER_LEASE = Duration.ofMillis(50);
-
     private static final Logger log = LoggerFactory.getLogger(LeaseKeeper.class);
 
-    private final RegisteringCalls calls;
     private final ClientCounters counters;
-    private final Heartbeat heartbeat;
     private final RegistryClientConfig config;
     private final Scheduler timer;
     private final Callbacks callbacks;
     private final Generations generations;
     private final LongSupplier nanos;
-    private final RandomGenerator random;
     private final BiFunction<LeaseKeeper, LeaseState, Registration> newHandle;
-    private final boolean hasFixedToken;
-    /** Active registrations. Any thread may add one; their state is confined to the timer thread. */
-    private final Map<InstanceId, LeaseState> leases = new ConcurrentHashMap<>();
-
-    /** Deregistrations in flight, which closing waits for. */
-    private final Set<CompletionStage<Void>> deregistering = ConcurrentHashMap.newKeySet();
-
-    private boolean clampReported;
-    private volatile boolean closed;
+    private final ActiveLeases leases;
+    private final Registrar registrar;
+    private final Deregistrations deregistrations;
 
     public LeaseKeeper(
             RegistryCalls registryCalls,
@@ -104,17 +64,18 @@ public final class LeaseKeeper {
             RandomGenerator random,
             BiFunction<LeaseKeeper, LeaseState, Registration> newHandle,
             boolean hasFixedToken) {
-        this.hasFixedToken = hasFixedToken;
         this.newHandle = newHandle;
-        this.calls = new RegisteringCalls(registryCalls, config, nanos);
         this.counters = registryCalls.counters();
         this.config = config;
         this.timer = timer;
         this.callbacks = callbacks;
         this.generations = new Generations(clock);
         this.nanos = nanos;
-        this.random = random;
-        this.heartbeat = new Heartbeat(registryCalls, config, timer, nanos, random, this);
+        this.leases = new ActiveLeases(config.lease().registrationsMax());
+        this.registrar = new Registrar(
+                leases, generations, config, timer, this::post, nanos, random, hasFixedToken, registryCalls);
+        this.deregistrations = new Deregistrations(
+                new RegisteringCalls(registryCalls, config, nanos), this::post, nanos, DEREGISTERING_MAX);
     }
 
     /**
@@ -128,22 +89,9 @@ public final class LeaseKeeper {
         LeaseState lease = new LeaseState(state -> newHandle.apply(this, state), listener, callbacks.inOrder(), data);
         Registration handle = lease.handle;
         lease.await(lease.wanted.generation(), lease.firstResponse());
-        synchronized (leases) {
-            if (closed) {
-                throw new Unreachable("the client is closed");
-            }
-            int max = config.lease().registrationsMax();
-            if (leases.size() >= max) {
-                throw new IllegalStateException("this client already has " + max
-                        + " registrations; close some or raise lease.registrationsMax");
-            }
-            if (leases.putIfAbsent(instance.id(), lease) != null) {
-                throw new IllegalStateException(
-                        instance.id() + " is already registered by this client; update its registration instead");
-            }
-        }
+        leases.add(instance.id(), lease);
         counters.observers.forEach(observer -> observer.opened(namespace(), handle));
-        post(() -> send(lease));
+        post(() -> registrar.send(lease));
         return handle;
     }
 
@@ -161,31 +109,7 @@ public final class LeaseKeeper {
 
     private CompletableFuture<LeaseGrant> update(LeaseState lease, Function<LeaseData, LeaseData> change) {
         CompletableFuture<LeaseGrant> result = new CompletableFuture<>();
-        boolean posted = post(() -> {
-            if (lease.state.isFinal()) {
-                result.completeExceptionally(endedError(lease));
-                return;
-            }
-            LeaseData wanted = change.apply(lease.wanted);
-            if (lease.state == RegistrationState.STANDBY) {
-                // A generation from the clock would displace the successor.
-                lease.wanted = wanted.withGeneration(lease.wanted.generation());
-                lease.publish();
-                result.completeExceptionally(supersession(lease.handle.id(), lease.wanted.generation()));
-                return;
-            }
-            if (!lease.await(wanted.generation(), result)) {
-                result.completeExceptionally(new Overloaded(
-                        LeaseState.UPDATES_WAITING_MAX + " updates of "
-                                + wanted.instance().id() + " are already pending; retry later",
-                        Signal.RETRY_AFTER,
-                        Optional.of(RETRY_MIN)));
-                return;
-            }
-            lease.wanted = wanted;
-            lease.publish();
-            send(lease);
-        });
+        boolean posted = post(() -> registrar.update(lease, change, result));
         if (!posted) {
             result.completeExceptionally(new Unreachable("the client is closed"));
         }
@@ -229,45 +153,18 @@ public final class LeaseKeeper {
      * Ends all registrations. Completes when every deregistration has succeeded or failed, within about the timeout.
      */
     public CompletableFuture<Void> close(Duration timeout) {
-        synchronized (leases) {
-            closed = true;
-        }
+        leases.close();
         CompletableFuture<Void> done = new CompletableFuture<>();
         boolean posted = post(() -> {
-            heartbeat.stop();
-            Queue<LeaseState> rest = new ArrayDeque<>(leases.values());
+            registrar.stopHeartbeat();
+            List<LeaseState> rest = List.copyOf(leases.all());
             rest.forEach(this::markClosed);
-            long deadlineNanos = nanos.getAsLong() + timeout.toNanos();
-            int[] running = {0};
-            deregisterNext(rest, running, deadlineNanos, done);
+            deregistrations.sendAll(rest, timeout, done);
         });
         if (!posted) {
             done.complete(null);
         }
         return done;
-    }
-
-    private void deregisterNext(
-            Queue<LeaseState> rest, int[] running, long deadlineNanos, CompletableFuture<Void> done) {
-        while (!rest.isEmpty() && running[0] < DEREGISTERING_MAX) {
-            LeaseState lease = rest.remove();
-            running[0]++;
-            Duration left = Duration.ofNanos(Math.max(1, deadlineNanos - nanos.getAsLong()));
-            sendDeregistration(lease, left)
-                    .whenComplete((nothing, error) -> post(() -> {
-                        if (error != null) {
-                            log.warn(
-                                    "cannot deregister {}; its lease will expire: {}",
-                                    lease.wanted.instance().id().value(),
-                                    Futures.cause(error).getMessage());
-                        }
-                        running[0]--;
-                        deregisterNext(rest, running, deadlineNanos, done);
-                    }));
-        }
-        if (rest.isEmpty() && running[0] == 0) {
-            Futures.all(List.copyOf(deregistering)).thenRun(() -> done.complete(null));
-        }
     }
 
     private CompletionStage<Void> end(LeaseState lease, Duration timeout) {
@@ -276,11 +173,11 @@ public final class LeaseKeeper {
             return CompletableFuture.completedFuture(null);
         }
         markClosed(lease);
-        return sendDeregistration(lease, timeout);
+        return deregistrations.send(lease, timeout);
     }
 
     private void markClosed(LeaseState lease) {
-        finish(lease, RegistrationState.CLOSED, new Unreachable("the registration was closed"));
+        registrar.finish(lease, RegistrationState.CLOSED, new Unreachable("the registration was closed"));
         reportClosed(lease);
     }
 
@@ -288,328 +185,12 @@ public final class LeaseKeeper {
         counters.observers.forEach(observer -> observer.closed(namespace(), lease.handle));
     }
 
+    public Collection<LeaseState> leases() {
+        return leases.all();
+    }
+
     public Optional<Namespace> namespace() {
         return config.namespace();
-    }
-
-    private CompletionStage<Void> sendDeregistration(LeaseState lease, Duration timeout) {
-        if (lease.generationSent == 0) {
-            return CompletableFuture.completedFuture(null);
-        }
-        // Use the highest generation sent, so that a request still in flight cannot resurrect the instance.
-        CompletionStage<Void> call = calls.deregister(new LeaseRef(lease.handle.id(), lease.generationSent), timeout);
-        deregistering.add(call);
-        return call.whenComplete((nothing, error) -> deregistering.remove(call));
-    }
-
-    // ------------------------------------------------------------ registering
-
-    private void send(LeaseState lease) {
-        lease.cancelRetry();
-        if (lease.inFlight || lease.state.isFinal()) {
-            return;
-        }
-        LeaseData sent = lease.wanted;
-        lease.inFlight = true;
-        lease.recordSent(sent.generation());
-        long sentAtNanos = nanos.getAsLong();
-        calls.register(sent)
-                .whenComplete((grant, error) -> post(() -> {
-                    lease.inFlight = false;
-                    if (lease.state.isFinal()) {
-                        return;
-                    }
-                    if (error == null) {
-                        onGranted(lease, sent, sentAtNanos, grant);
-                    } else {
-                        onFailure(lease, sent, Failures.of(error));
-                    }
-                }));
-    }
-
-    private void onGranted(LeaseState lease, LeaseData sent, long sentAtNanos, LeaseGrant grant) {
-        RegistrationState before = lease.state;
-        lease.accepted = Optional.of(sent);
-        lease.generationSent = Math.max(lease.generationSent, sent.generation());
-        lease.generationKnown = sent.generation();
-        lease.grant = Optional.of(grant);
-        lease.known = true;
-        lease.lastCallAtNanos = sentAtNanos;
-        lease.renewedAtNanos = sentAtNanos;
-        lease.failures = 0;
-        lease.raises = 0;
-        lease.state = RegistrationState.REGISTERED;
-        lease.publish();
-        lease.complete(sent.generation(), grant);
-        lease.firstGrant().complete(grant);
-        if (before == RegistrationState.REGISTERING) {
-            log.info(
-                    "registered {} with {}",
-                    sent.instance().id().value(),
-                    Plural.of(sent.tags().size(), "tag"));
-            grant.warnings()
-                    .forEach(warning -> log.warn("{}: {}: {}", grant.instanceId(), warning.tag(), warning.message()));
-            lease.events.execute(() -> lease.listener.onRegistered(lease.handle, grant));
-        } else if (before == RegistrationState.LOST || before == RegistrationState.STANDBY) {
-            log.info("registered {} again", sent.instance().id().value());
-            lease.events.execute(() -> lease.listener.onReregistered(lease.handle));
-        }
-        if (before == RegistrationState.STANDBY && !lease.wanted.equals(sent)) {
-            lease.wanted = lease.wanted.withGeneration(generations.next());
-        }
-        if (lease.wanted.generation() > sent.generation()) {
-            send(lease);
-        }
-        heartbeat.scheduleFor(grant);
-        long requestedMillis = config.lease().duration().toMillis();
-        if (grant.lease().toMillis() != requestedMillis && !clampReported) {
-            clampReported = true;
-            log.warn(
-                    "lease.duration is {} ms, but the registry grants {} ms",
-                    requestedMillis,
-                    grant.lease().toMillis());
-        }
-    }
-
-    private void onFailure(LeaseState lease, LeaseData sent, RegistryException error) {
-        if (error instanceof StaleGeneration stale) {
-            onStaleGeneration(lease, sent, stale);
-        } else if (error instanceof InvalidArgument invalid
-                && invalid.field().equals("generation")
-                && lease.lowerGeneration(sent.generation())) {
-            send(lease);
-        } else if (Failures.isInvalidRequest(error) || error instanceof InvalidServiceName) {
-            onInvalidRequest(lease, sent, error);
-        } else if (error instanceof Unauthorized denied && lease.accepted.isEmpty() && !awaitsToken(denied)) {
-            refuse(lease, error);
-        } else {
-            lease.fail(sent.generation(), error);
-            tryAgainLater(lease, sent, error);
-        }
-    }
-
-    /** Returns whether the token is missing or invalid, and its source may yet supply another. */
-    private boolean awaitsToken(Unauthorized denied) {
-        return denied.reason() != Unauthorized.Reason.NOT_ALLOWED && !hasFixedToken;
-    }
-
-    private void onStaleGeneration(LeaseState lease, LeaseData sent, StaleGeneration stale) {
-        boolean newerWaits = lease.wanted.generation() > Math.max(sent.generation(), stale.current());
-        // A starting process supersedes any existing registration, whatever the clocks say. An established registration
-        // yields to a higher generation, but not to an equal one, which is its own retry or its own deregistration.
-        boolean ours = lease.accepted.isEmpty() || stale.current() <= lease.generationSent;
-        if (newerWaits) {
-            send(lease);
-        } else if (ours && lease.raises < RAISES_MAX) {
-            lease.raises++;
-            lease.generationKnown = Math.max(lease.generationKnown, stale.current());
-            generations.raise(stale.current());
-            lease.wanted = lease.wanted.withGeneration(generations.next());
-            send(lease);
-        } else if (ours) {
-            lease.fail(sent.generation(), stale);
-            tryAgainLater(lease, sent, stale);
-        } else if (config.lease().standby()) {
-            // The newer generation may belong to a successor that has ended since, which only a probe can tell.
-            standBy(lease, stale);
-            lease.wanted = lease.wanted.withGeneration(stale.current());
-            heartbeat.beatNow();
-        } else {
-            markSuperseded(lease, stale);
-        }
-    }
-
-    private void onInvalidRequest(LeaseState lease, LeaseData sent, RegistryException error) {
-        lease.fail(sent.generation(), error);
-        if (lease.wanted.generation() > sent.generation()) {
-            send(lease);
-        } else if (lease.accepted.isEmpty()) {
-            refuse(lease, error);
-        } else if (sent.instance().equals(lease.accepted.get().instance())
-                && sent.tags().equals(lease.accepted.get().tags())) {
-            tryAgainLater(lease, sent, error); // the registry has accepted the same data before
-        } else {
-            // Roll back with a call: if the tags were sent in parts, the first parts may have been applied.
-            lease.wanted = lease.accepted.get().withGeneration(generations.next());
-            lease.publish();
-            send(lease);
-        }
-    }
-
-    private void tryAgainLater(LeaseState lease, LeaseData sent, RegistryException error) {
-        if (lease.wanted.generation() > sent.generation()) {
-            send(lease);
-            return;
-        }
-        Duration max = lease.grant.map(LeaseGrant::heartbeat).orElse(RETRY_MAX);
-        Backoff backoff = new Backoff(RETRY_MIN, max.compareTo(RETRY_MIN) > 0 ? max : RETRY_MIN);
-        Duration delay = retryAfter(error).plus(backoff.pause(lease.failures, random));
-        if (lease.failures++ == 0) {
-            log.warn("cannot register {}; retrying: {}", sent.instance().id().value(), error.getMessage());
-        }
-        scheduleRetry(lease, delay);
-    }
-
-    private void scheduleRetry(LeaseState lease, Duration delay) {
-        lease.cancelRetry();
-        try {
-            lease.retry = Optional.of(timer.after(delay, () -> send(lease)));
-        } catch (RejectedExecutionException e) {
-            log.debug("client closed while {} was waiting to register", lease.handle.id(), e);
-        }
-    }
-
-    private static Duration retryAfter(RegistryException error) {
-        if (error instanceof Overloaded overloaded) {
-            return overloaded.retryAfter().orElse(Duration.ZERO);
-        }
-        return error instanceof NotReady notReady ? notReady.retryAfter().orElse(Duration.ZERO) : Duration.ZERO;
-    }
-
-    private void refuse(LeaseState lease, RegistryException error) {
-        log.warn(
-                "registration of {} was rejected: {}",
-                lease.wanted.instance().id().value(),
-                error.getMessage());
-        finish(lease, RegistrationState.REFUSED, error);
-        lease.events.execute(() -> lease.listener.onRefused(lease.handle, error));
-    }
-
-    private void markSuperseded(LeaseState lease, StaleGeneration stale) {
-        log.warn(
-                "{} was superseded by another process",
-                lease.wanted.instance().id().value());
-        finish(lease, RegistrationState.SUPERSEDED, stale);
-        lease.events.execute(() -> lease.listener.onSuperseded(lease.handle));
-    }
-
-    private void standBy(LeaseState lease, StaleGeneration stale) {
-        boolean isNew = lease.state != RegistrationState.STANDBY;
-        lease.cancelRetry();
-        lease.known = false;
-        lease.generationSent = 0;
-        lease.state = RegistrationState.STANDBY;
-        lease.publish();
-        lease.fail(Long.MAX_VALUE, stale);
-        if (isNew) {
-            log.info(
-                    "another process has registered {}; standing by",
-                    lease.handle.id().value());
-            lease.events.execute(() -> lease.listener.onStandby(lease.handle));
-        }
-    }
-
-    private static StaleGeneration supersession(InstanceId id, long generation) {
-        return new StaleGeneration(id + " was superseded by another process", generation + 1);
-    }
-
-    private void finish(LeaseState lease, RegistrationState state, RegistryException reason) {
-        lease.cancelRetry();
-        lease.known = false;
-        lease.state = state;
-        lease.publish();
-        lease.fail(Long.MAX_VALUE, reason);
-        lease.firstGrant().completeExceptionally(reason);
-        leases.remove(lease.wanted.instance().id(), lease);
-    }
-
-    private static RegistryException endedError(LeaseState lease) {
-        return lease.state == RegistrationState.SUPERSEDED
-                ? supersession(lease.handle.id(), lease.generationSent)
-                : new Unreachable("the registration has ended: " + lease.state);
-    }
-
-    // ------------------------------------------------------------ heartbeat results
-
-    public Collection<LeaseState> leases() {
-        return leases.values();
-    }
-
-    /** Records that a call sent at the given time renewed a lease. */
-    void onRenewed(LeaseRef ref, long sentAtNanos) {
-        LeaseState lease = leaseFor(ref);
-        if (lease == null || !lease.known) {
-            return;
-        }
-        lease.renewedAtNanos = sentAtNanos;
-        boolean wasLost = lease.state == RegistrationState.LOST;
-        lease.state = RegistrationState.REGISTERED;
-        lease.publish();
-        if (wasLost) {
-            lease.events.execute(() -> lease.listener.onReregistered(lease.handle));
-        }
-    }
-
-    /** Handles a lease that the registry does not know: registers its instance again after a random delay. */
-    void onUnknown(LeaseRef ref) {
-        LeaseState lease = leaseFor(ref);
-        if (lease == null || !lease.known) {
-            return;
-        }
-        lease.known = false;
-        markLost(lease);
-        if (!lease.inFlight && lease.retry.isEmpty()) {
-            scheduleRetry(lease, Duration.ofNanos((long) (spreadNanos(lease) * random.nextDouble())));
-        }
-    }
-
-    /**
-     * Returns the longest delay before a lost lease is registered again. The time spent waiting for the heartbeat is
-     * subtracted, because it has already spread the clients apart. A client with many leases gets a longer window.
-     */
-    private double spreadNanos(LeaseState lease) {
-        long intervalNanos = lease.grant.orElseThrow().heartbeat().toNanos();
-        long leftNanos = Math.max(0, intervalNanos - lease.callGapNanos) + SPREAD_MIN.toNanos();
-        return Math.min(intervalNanos * config.lease().reregisterSpread(), (double)
-                Math.max(leftNanos, leases.size() * SPREAD_PER_LEASE.toNanos()));
-    }
-
-    /** Yields to a newer generation that the registry has, unless this client sent that generation. */
-    void onSuperseded(LeaseRef ref) {
-        LeaseState lease = leaseFor(ref);
-        if (lease == null || ref.generation() != lease.generationSent) {
-            return;
-        }
-        if (config.lease().standby()) {
-            standBy(lease, supersession(ref.instanceId(), ref.generation()));
-        } else {
-            markSuperseded(lease, supersession(ref.instanceId(), ref.generation()));
-        }
-    }
-
-    /**
-     * Registers a standby whose id is free. Its generation only counts up, so that it cannot displace a process that has
-     * taken the id since the probe.
-     */
-    void onIdFree(InstanceId id) {
-        LeaseState lease = leases.get(id);
-        if (lease != null && lease.isProbing()) {
-            long generation = lease.wanted.generation() + 1;
-            generations.raise(generation);
-            lease.wanted = lease.wanted.withGeneration(generation);
-            send(lease);
-        }
-    }
-
-    /** Marks a lease as lost: it expired without renewal, or the registry does not know it. */
-    void markLost(LeaseState lease) {
-        if (lease.state == RegistrationState.REGISTERED) {
-            lease.state = RegistrationState.LOST;
-            lease.publish();
-            log.warn(
-                    "lost the lease of {}; registering again", lease.handle.id().value());
-            lease.events.execute(() -> lease.listener.onLost(lease.handle));
-        }
-    }
-
-    /** Returns the lease that a response refers to, or null if it has ended or has a newer generation by now. */
-    private @Nullable LeaseState leaseFor(LeaseRef ref) {
-        LeaseState lease = leases.get(ref.instanceId());
-        return lease != null
-                        && lease.accepted.isPresent()
-                        && lease.accepted.get().generation() == ref.generation()
-                ? lease
-                : null;
     }
 
     // ------------------------------------------------------------ used by Registration
