@@ -152,7 +152,7 @@ public final class Node implements AutoCloseable {
             this.callers = opened.add(new CallerParts(resources, guard));
             this.services = services(config, startedNanos);
             Audit audit = openAudit(directory, sources);
-            guard.audit(audit);
+            guard.auditor().writeTo(audit);
             this.admission = admission(config, sources);
             this.tracing = config.tracing().map(settings -> opened.add(new Tracing(settings, id, version())));
             EventLoops loops = opened.add(config.rpc().startLoops(sources.ticker()));

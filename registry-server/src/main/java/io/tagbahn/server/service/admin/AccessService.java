@@ -97,7 +97,7 @@ public final class AccessService {
                     : replicator.get().requireRuleSupport(deadlineNanos);
             return supported.thenCompose(nothing -> issue(resolved, caller, details, deadlineNanos));
         });
-        return guard.audited("createToken", details, context, done);
+        return guard.auditor().record("createToken", details, context, done);
     }
 
     private static Map<String, String> auditDetails(TokenRequest request) {
@@ -249,7 +249,7 @@ public final class AccessService {
                         return result.missing();
                     });
         });
-        return guard.audited("revokeToken", details, context, done);
+        return guard.auditor().record("revokeToken", details, context, done);
     }
 
     private <T> CompletionStage<T> manageTokens(

@@ -80,7 +80,7 @@ public final class BackupService {
                     .thenApply(overrides -> new Page<>(
                             overrides.content(), overrides.nextCursor().map(OVERRIDES::concat)));
         });
-        return guard.audited("exportAdminState", Map.of(), context, page);
+        return guard.auditor().record("exportAdminState", Map.of(), context, page);
     }
 
     private Page<AdminState> tokensAfter(String id) {
@@ -125,7 +125,7 @@ public final class BackupService {
             }
             return CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new));
         });
-        return guard.audited("importAdminState", Map.of("state", state.toString()), context, done);
+        return guard.auditor().record("importAdminState", Map.of("state", state.toString()), context, done);
     }
 
     private static String serviceOf(AdminState state, InstanceId id) {
@@ -157,7 +157,8 @@ public final class BackupService {
         CompletionStage<List<String>> missing = administer(
                 context,
                 (deadlineNanos, gateway) -> gateway.ontologiesToChange().restoreHistory(history, deadlineNanos));
-        return guard.audited("importConceptHistory", Map.of("bytes", String.valueOf(history.length)), context, missing);
+        return guard.auditor()
+                .record("importConceptHistory", Map.of("bytes", String.valueOf(history.length)), context, missing);
     }
 
     private <T> CompletionStage<T> administer(CallContext context, RequestGuard.GatewayCall<T> call) {

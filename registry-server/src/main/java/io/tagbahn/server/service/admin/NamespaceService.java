@@ -90,7 +90,7 @@ public final class NamespaceService {
                                 added -> Grants.checkUsableAsFallback(gateway.caller(), added),
                                 deadlineNanos));
         for (NamespaceInfo definition : definitions) {
-            done = guard.audited("putNamespace", auditDetails(definition), context, done);
+            done = guard.auditor().record("putNamespace", auditDetails(definition), context, done);
         }
         return done;
     }
@@ -114,7 +114,7 @@ public final class NamespaceService {
                 (deadlineNanos, gateway) -> force
                         ? replicator.get().deleteWithInstances(name, deadlineNanos)
                         : replicator.get().deleteIfEmpty(name, deadlineNanos));
-        return guard.audited("deleteNamespace", details, context, done);
+        return guard.auditor().record("deleteNamespace", details, context, done);
     }
 
     private CompletionStage<Void> manage(CallContext context, RequestGuard.GatewayCall<Void> change) {

@@ -37,7 +37,7 @@ public final class DenialLog {
     }
 
     public void record(String operation, Map<String, String> details, CallContext context, Unauthorized denial) {
-        guard.audited(operation, details, context, CompletableFuture.failedFuture(denial));
+        guard.auditor().record(operation, details, context, CompletableFuture.failedFuture(denial));
     }
 
     /** Logs a denied heartbeat, and remembers it as the cause in case one of its leases expires. */
@@ -49,7 +49,7 @@ public final class DenialLog {
         }
         record("heartbeat", details, context, denial);
 
-        Namespace namespace = guard.auditedNamespace(context);
+        Namespace namespace = guard.auditor().namespace(context);
         if (!guard.namespaces().exists(namespace)) {
             return;
         }

@@ -165,14 +165,15 @@ public final class RegistryMirror implements AutoCloseable {
             viewer.checkConcepts();
             return isCurrent()
                     ? CompletableFuture.completedFuture(viewer)
-                    : guard.whileAllowed(
-                            gateway.caller(),
-                            catchUp(Optional.empty())
-                                    .thenApply(lag -> {
-                                        viewer.checkConcepts();
-                                        return viewer;
-                                    })
-                                    .toCompletableFuture());
+                    : guard.polls()
+                            .whileAllowed(
+                                    gateway.caller(),
+                                    catchUp(Optional.empty())
+                                            .thenApply(lag -> {
+                                                viewer.checkConcepts();
+                                                return viewer;
+                                            })
+                                            .toCompletableFuture());
         });
     }
 
@@ -389,7 +390,7 @@ public final class RegistryMirror implements AutoCloseable {
          * @throws io.tagbahn.model.NotFound if the namespace was deleted during it
          */
         public void recheck() {
-            guard.recheck(caller);
+            guard.polls().recheck(caller);
             checkFallback();
             checkConcepts();
         }
@@ -408,12 +409,12 @@ public final class RegistryMirror implements AutoCloseable {
 
         /** Fails a long poll as soon as the token is revoked or the namespace is deleted. */
         public void whileAllowed(CompletableFuture<?> poll) {
-            guard.whileAllowed(caller, poll);
+            guard.polls().whileAllowed(caller, poll);
         }
 
         /** Shortens the wait of a long poll at random, and so that it ends when the token expires. */
         public Duration pollWait(Duration wait) {
-            return guard.pollWait(caller, wait);
+            return guard.polls().shortenWait(caller, wait);
         }
     }
 }

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.gateway;
 
-import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
-import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
@@ -11,8 +9,6 @@ import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Scope;
-import io.tagbahn.model.Signal;
-import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.TagPattern;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.Closure;
@@ -30,11 +26,8 @@ import io.tagbahn.server.inference.Visibility;
 import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.namespace.Namespaces;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
-import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.trace.Span;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,8 +38,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The checks that every request passes first: the node's phase, authentication, the namespace, authorization and the deadline. Also
- * writes the audit log. Thread-safe.
+ * The checks that every request passes first: the node's phase, authentication, the namespace, authorization and the deadline.
+ * Thread-safe.
  *
  * <p>Authorization happens here for all protocols. An edge only forwards the token's text. A request that passes
  * gets a {@link Gateway}.
@@ -67,18 +60,17 @@ public final class RequestGuard {
     private final Access access;
     private final NodeData data;
     private final CurrentOntologies closure;
-    private final String node;
     private final LongSupplier ticker;
-    private final Duration timeoutMin;
+    private final Deadlines deadlines;
+    private final Auditor auditor;
     private final Namespaces namespaces = new Namespaces();
     private final Denials denials = new Denials();
     private final DenialLog denialLog = new DenialLog(this);
-    private final OpenPolls polls = new OpenPolls(this::checkStillValid);
+    private final OpenPolls polls;
     private final LimitedRenewals limitedRenewals;
     private final CallerRecord callers;
     private final Function<Namespace, ConceptCensus> censuses;
     private volatile Phase phase = Phase.STARTING;
-    private volatile Audit audit = Audit.NONE;
 
     /**
      * @param access authenticates tokens
@@ -89,9 +81,10 @@ public final class RequestGuard {
         this.access = access;
         this.data = data;
         this.closure = new CurrentOntologies(data);
-        this.node = node;
         this.ticker = ticker;
-        this.timeoutMin = timeoutMin;
+        this.deadlines = new Deadlines(ticker, timeoutMin);
+        this.auditor = new Auditor(this, access, node);
+        this.polls = new OpenPolls(access, data, namespaces, denials);
         this.callers = new CallerRecord(new CallerRecord.Sources(
                 access, namespaces, data::cluster, this::closure, ticker, this::checkDeadline));
         namespaces.onChange(polls::endDenied);
@@ -133,10 +126,6 @@ public final class RequestGuard {
                 && access.isAvailable();
     }
 
-    public void audit(Audit newAudit) {
-        audit = newAudit;
-    }
-
     /** Returns the namespaces that requests may use. */
     public Namespaces namespaces() {
         return namespaces;
@@ -158,7 +147,7 @@ public final class RequestGuard {
      */
     public List<Namespace> readableNamespaces(CallContext context) {
         checkPhase();
-        Principal caller = countDenial(() -> caller(context));
+        Principal caller = denials.counting(() -> caller(context));
         namespaces.checkCaughtUp();
         return namespaces.all().stream()
                 .map(NamespaceInfo::name)
@@ -220,6 +209,14 @@ public final class RequestGuard {
         return denials;
     }
 
+    public Auditor auditor() {
+        return auditor;
+    }
+
+    OpenPolls polls() {
+        return polls;
+    }
+
     public DenialLog denialLog() {
         return denialLog;
     }
@@ -256,15 +253,8 @@ public final class RequestGuard {
         }
         long arrivalNanos = ticker.getAsLong();
         return afterHold(
-                context, () -> startOrWait(deductWait(arrivalNanos, context), permission, defaultTimeout, call));
-    }
-
-    /** Returns the context of a request that has waited, with what is left of its deadline. */
-    private CallContext deductWait(long arrivalNanos, CallContext context) {
-        return context.deadline()
-                .map(deadline -> deadline.minusNanos(ticker.getAsLong() - arrivalNanos))
-                .map(left -> context.withDeadline(left.isNegative() ? Duration.ZERO : left))
-                .orElse(context);
+                context,
+                () -> startOrWait(deadlines.deductWait(arrivalNanos, context), permission, defaultTimeout, call));
     }
 
     /** See {@link Cluster#isHolding}. Without tokens and namespaces, requests have nothing to wait for. */
@@ -300,10 +290,10 @@ public final class RequestGuard {
             }
         }
         long arrivalNanos = ticker.getAsLong();
-        return Span.carried(closure.await(context.deadline()
-                        .orElse(atLeastMinimum(defaultTimeout))
-                        .dividedBy(2)))
-                .thenCompose(released -> run(deductWait(arrivalNanos, context), permission, defaultTimeout, call));
+        return Span.carried(
+                        closure.await(deadlines.timeout(context, defaultTimeout).dividedBy(2)))
+                .thenCompose(
+                        released -> run(deadlines.deductWait(arrivalNanos, context), permission, defaultTimeout, call));
     }
 
     private <T> CompletionStage<T> run(
@@ -311,23 +301,15 @@ public final class RequestGuard {
         checkPhase();
         // Authorize before checking the deadline, so that an expired deadline cannot hide a denial from the audit log.
         Principal caller = caller(context, permission);
-        if (context.deadline().isPresent() && context.deadline().get().compareTo(Duration.ZERO) <= 0) {
-            throw deadlineExceeded();
-        }
+        long deadlineNanos = deadlines.start(context, defaultTimeout);
         try {
-            return call.start(
-                    ticker.getAsLong() + nanos(context.deadline().orElse(atLeastMinimum(defaultTimeout))),
-                    new Gateway(this, caller, context));
+            return call.start(deadlineNanos, new Gateway(this, caller, context));
         } catch (InvalidArgument e) {
             if (!UnknownName.caused(e)) {
                 throw e;
             }
             return data.withSuggestions(e).thenCompose(CompletableFuture::failedFuture);
         }
-    }
-
-    private Duration atLeastMinimum(Duration timeout) {
-        return timeout.compareTo(timeoutMin) < 0 ? timeoutMin : timeout;
     }
 
     private void checkPhase() {
@@ -340,24 +322,12 @@ public final class RequestGuard {
 
     /** @throws Overloaded if the deadline has passed; call this only before the request has changed anything */
     public void checkDeadline(long deadlineNanos) {
-        if (deadlineNanos - ticker.getAsLong() <= 0) {
-            throw deadlineExceeded();
-        }
+        deadlines.check(deadlineNanos);
     }
 
     /** Returns the deadline of a read that precedes a write. A home that hangs must not use up the write's time. */
     long preliminaryDeadline(long deadlineNanos) {
-        long nowNanos = ticker.getAsLong();
-        return nowNanos + Math.min(atLeastMinimum(READ_DEADLINE_DEFAULT).toNanos(), (deadlineNanos - nowNanos) / 2);
-    }
-
-    private static Overloaded deadlineExceeded() {
-        return new Overloaded("deadline exceeded; the request was not executed", Signal.STOP, Optional.empty());
-    }
-
-    /** Caps the timeout at one day, so that a huge deadline cannot overflow. */
-    private static long nanos(Duration remaining) {
-        return remaining.compareTo(Duration.ofDays(1)) > 0 ? Duration.ofDays(1).toNanos() : remaining.toNanos();
+        return deadlines.firstStep(deadlineNanos, READ_DEADLINE_DEFAULT);
     }
 
     // ------------------------------------------------------------ authorization
@@ -374,7 +344,7 @@ public final class RequestGuard {
      * @throws Unauthorized if there are none
      */
     Principal caller(CallContext context, Permission permission) {
-        return countDenial(() -> {
+        return denials.counting(() -> {
             Principal authenticated = caller(context);
             Principal caller = permission.check(authenticated, closureFor(authenticated));
             // A caller learns nothing about the namespaces that it may not use, not even from a request about the
@@ -403,7 +373,7 @@ public final class RequestGuard {
      * @throws Unauthorized if it may not
      */
     public boolean checkReadMetrics(CallContext context) {
-        return countDenial(() -> Permissions.READ_METRICS.check(caller(context), closure))
+        return denials.counting(() -> Permissions.READ_METRICS.check(caller(context), closure))
                 .readsAllNamespaces();
     }
 
@@ -476,44 +446,14 @@ public final class RequestGuard {
         return access.mode() == AccessMode.OPEN ? named : access.holder(context.token()) + " " + named;
     }
 
-    /** Authenticates again after a long poll, because the token or the namespace may have been deleted in the meantime. */
-    void recheck(Principal caller) {
-        data.cluster().checkNotStalled();
-        checkStillValid(caller);
-        access.checkSynchronized(caller);
-    }
-
-    /**
-     * Fails a long poll as soon as its token is revoked or its namespace is deleted.
-     *
-     * @param poll must release what it holds when it fails
-     */
-    <T> CompletionStage<T> whileAllowed(Principal caller, CompletableFuture<T> poll) {
-        polls.add(caller, poll);
-        return poll;
-    }
-
     /** Ends the long polls whose tokens have been revoked. */
     public void endDeniedPolls() {
         polls.endDenied();
     }
 
-    /** Shortens the wait of a long poll at random, and so that it ends when the caller's token expires. */
-    Duration pollWait(Principal caller, Duration wait) {
-        return access.untilExpiry(caller, data.cluster().jitter().shortenPoll(wait));
-    }
-
-    private void checkStillValid(Principal caller) {
-        countDenial(() -> {
-            access.recheck(caller);
-            namespaces.checkExists(caller.namespace(), namespace -> false);
-            return caller;
-        });
-    }
-
     /** Checks a further permission that depends on data read during the request. */
     void check(Principal caller, Permission permission) {
-        countDenial(() -> permission.check(caller, closureFor(caller)));
+        denials.counting(() -> permission.check(caller, closureFor(caller)));
     }
 
     /** Returns what the caller may see. */
@@ -548,16 +488,6 @@ public final class RequestGuard {
         return confirmed ? Fallback.of(visibility(caller), others) : Fallback.unconfirmed(visibility(caller), others);
     }
 
-    /** Runs a check and counts it if it denies the caller. */
-    private Principal countDenial(Supplier<Principal> check) {
-        try {
-            return check.get();
-        } catch (Unauthorized e) {
-            denials.count(e.reason());
-            throw e;
-        }
-    }
-
     /** Returns the time of the clock used for deadlines. */
     public long nanoTime() {
         return ticker.getAsLong();
@@ -566,75 +496,5 @@ public final class RequestGuard {
     /** Returns the time of the clock used for token expiry. */
     long epochMillis() {
         return access.epochMillis();
-    }
-
-    // ------------------------------------------------------------ audit
-
-    /** Writes the outcome of an operator action to the audit log when it completes. */
-    public <T> CompletionStage<T> audited(
-            String operation, Map<String, String> details, CallContext context, CompletionStage<T> done) {
-        return audited(operation, details, context, done, result -> AuditEntry.DONE);
-    }
-
-    /** @param outcome names the outcome of a request that did not fail */
-    public <T> CompletionStage<T> audited(
-            String operation,
-            Map<String, String> details,
-            CallContext context,
-            CompletionStage<T> done,
-            Function<T, String> outcome) {
-        return done.whenComplete((result, error) -> audit.record(new AuditEntry(
-                Instant.ofEpochMilli(access.epochMillis()),
-                node,
-                operation,
-                access.holder(context.token()),
-                context.caller(),
-                context.from(),
-                withNamespace(details, context),
-                error == null
-                        ? outcome.apply(result)
-                        : Futures.cause(error).getClass().getSimpleName(),
-                Optional.ofNullable(error)
-                        .map(failure -> String.valueOf(Futures.cause(failure).getMessage())))));
-    }
-
-    private Map<String, String> withNamespace(Map<String, String> details, CallContext context) {
-        Namespace namespace = auditedNamespace(context);
-        if (namespace.isDefault()) {
-            return details;
-        }
-        Map<String, String> all = new LinkedHashMap<>(details);
-        all.putIfAbsent("namespace", namespace.name());
-        return all;
-    }
-
-    /** Returns the namespace of a request, even if its token is invalid. */
-    Namespace auditedNamespace(CallContext context) {
-        try {
-            return namespace(context);
-        } catch (Unauthorized | NotReady e) {
-            return access.namespace(context.token());
-        }
-    }
-
-    /** Returns true if the request has a valid token with the operate scope. */
-    public boolean isOperator(CallContext context) {
-        try {
-            return caller(context).isOperator();
-        } catch (Unauthorized | NotReady e) {
-            return false; // the request itself fails for the same reason
-        }
-    }
-
-    /** Returns true if this node knows the instance as persistent. It decides only what is audited, so it needs no token. */
-    public boolean isPersistent(InstanceId id, CallContext context) {
-        try {
-            return data.store()
-                    .findPersistent(StoreKeys.key(auditedNamespace(context), id))
-                    .filter(PersistentCopy::isLive)
-                    .isPresent();
-        } catch (InvalidArgument e) {
-            return false; // the request itself fails for the same reason
-        }
     }
 }

@@ -142,15 +142,16 @@ public final class Watches {
     private CompletionStage<WatchHub.Update> poll(WatchTarget target, Poll poll) {
         WatchHub hub = guard.data().watches();
         Watcher watcher = new Watcher(context.caller().or(context::from).orElse(Watcher.UNKNOWN.name()), caller.id());
-        CompletionStage<WatchHub.Update> polled = guard.whileAllowed(
-                caller,
-                hub.watch(
-                        target,
-                        watcher,
-                        poll.token(),
-                        poll.delta(),
-                        patience(poll.patience(), poll),
-                        left(WAIT_MAX, poll.deadlineNanos())));
+        CompletionStage<WatchHub.Update> polled = guard.polls()
+                .whileAllowed(
+                        caller,
+                        hub.watch(
+                                target,
+                                watcher,
+                                poll.token(),
+                                poll.delta(),
+                                patience(poll.patience(), poll),
+                                left(WAIT_MAX, poll.deadlineNanos())));
         if (context.fallback() && isOutdated(target, guard.namespaces())) {
             hub.endPolls(target::equals); // the namespace changed while the poll was starting
         }
@@ -211,27 +212,28 @@ public final class Watches {
         CatalogPages pages = new CatalogPages(
                 data.cluster(),
                 data.watches(),
-                waiting -> guard.whileAllowed(caller, waiting),
+                waiting -> guard.polls().whileAllowed(caller, waiting),
                 limits,
                 guard::nanoTime,
                 scope,
                 view,
                 poll.deadlineNanos());
-        return rechecked(guard.whileAllowed(
-                caller,
-                pages.next(poll.token(), limit, patience(view.limitWait(poll.patience()), poll))
-                        .toCompletableFuture()));
+        return rechecked(guard.polls()
+                .whileAllowed(
+                        caller,
+                        pages.next(poll.token(), limit, patience(view.limitWait(poll.patience()), poll))
+                                .toCompletableFuture()));
     }
 
     private <T> CompletionStage<T> rechecked(CompletionStage<T> polled) {
         return polled.thenCompose(result -> guard.afterHold(context, () -> {
-            guard.recheck(caller);
+            guard.polls().recheck(caller);
             return CompletableFuture.completedFuture(result);
         }));
     }
 
     private Duration patience(Duration wait, Poll poll) {
-        return guard.pollWait(caller, left(wait, poll.deadlineNanos()));
+        return guard.polls().shortenWait(caller, left(wait, poll.deadlineNanos()));
     }
 
     /** Shortens the wait so that a "no change" response still arrives before the deadline. */

@@ -350,7 +350,7 @@ public final class Writes {
                                     StoreKeys.plain(key).value(),
                                     "reason",
                                     "the limit of overrides was reached"))
-                            .map(details -> guard.audited("evictOverride", details, context, done))
+                            .map(details -> guard.auditor().record("evictOverride", details, context, done))
                             .orElse(done);
                 });
     }
@@ -419,11 +419,12 @@ public final class Writes {
         return readRecord(id, deadlineNanos)
                 .thenApply(Optional::isEmpty)
                 .thenCompose(hasEnded -> hasEnded
-                        ? guard.audited(
-                                "setStatus",
-                                Map.of("instance", id.value(), "status", "up", "reason", "the lease has ended"),
-                                context,
-                                coordinator().setStatus(key(id), InstanceStatus.UP, "", deadlineNanos))
+                        ? guard.auditor()
+                                .record(
+                                        "setStatus",
+                                        Map.of("instance", id.value(), "status", "up", "reason", "the lease has ended"),
+                                        context,
+                                        coordinator().setStatus(key(id), InstanceStatus.UP, "", deadlineNanos))
                         : CompletableFuture.completedFuture(null));
     }
 
@@ -458,14 +459,15 @@ public final class Writes {
     }
 
     private CompletionStage<Void> endWeight(InstanceId id, WeightOverride weight, long deadlineNanos) {
-        return guard.audited(
-                "setWeight",
-                Map.of("instance", id.value(), "weight", "cleared", "reason", "it was set for another service"),
-                context,
-                guard.data()
-                        .cluster()
-                        .overrideCleanup()
-                        .clear(key(id), OperatorOverride.NONE.withWeight(weight), deadlineNanos));
+        return guard.auditor()
+                .record(
+                        "setWeight",
+                        Map.of("instance", id.value(), "weight", "cleared", "reason", "it was set for another service"),
+                        context,
+                        guard.data()
+                                .cluster()
+                                .overrideCleanup()
+                                .clear(key(id), OperatorOverride.NONE.withWeight(weight), deadlineNanos));
     }
 
     /**

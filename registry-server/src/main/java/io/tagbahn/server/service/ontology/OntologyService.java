@@ -186,7 +186,7 @@ public final class OntologyService {
             details.put("dryRun", "true");
         }
         AuditEntry.addWaivers(details, options);
-        return guard.audited(operation, details, context, done, receipt -> {
+        return guard.auditor().record(operation, details, context, done, receipt -> {
             if (options.dryRun()) {
                 return "previewed";
             }
@@ -422,7 +422,7 @@ public final class OntologyService {
                                     .inTurn(change -> remove(change, active))
                                     .thenAccept(warnings -> {}));
                 });
-        return guard.audited("removeOntology", details, context, done);
+        return guard.auditor().record("removeOntology", details, context, done);
     }
 
     /** Like {@link #remove(Iri, Condition, CallContext)}, and reports the impact. The receipt describes the removed document. */

@@ -219,7 +219,9 @@ public final class RegistryService {
     private CompletionStage<Void> deregister(LeaseRef lease, CallContext context, IfUnregistered ifUnregistered) {
         InstanceId id = lease.instanceId();
         // Audit only operator actions: a service that deregisters itself has a lease and passes its generation.
-        boolean audited = lease.generation() == 0 || guard.isOperator(context) || guard.isPersistent(id, context);
+        boolean audited = lease.generation() == 0
+                || guard.auditor().isOperator(context)
+                || guard.auditor().isPersistent(id, context);
         CompletionStage<Boolean> done = guard.write(context, Permissions.DEREGISTER, (deadlineNanos, gateway) -> {
             boolean fails =
                     ifUnregistered == IfUnregistered.FAIL && gateway.caller().has(Scope.READ);
@@ -233,12 +235,13 @@ public final class RegistryService {
                     });
         });
         CompletionStage<Boolean> logged = audited
-                ? guard.audited(
-                        "deregister",
-                        Map.of("instance", id.value()),
-                        context,
-                        done,
-                        existed -> existed ? AuditEntry.DONE : NotFound.class.getSimpleName())
+                ? guard.auditor()
+                        .record(
+                                "deregister",
+                                Map.of("instance", id.value()),
+                                context,
+                                done,
+                                existed -> existed ? AuditEntry.DONE : NotFound.class.getSimpleName())
                 : done;
         return logged.thenAccept(existed -> {});
     }
@@ -260,7 +263,7 @@ public final class RegistryService {
         details.put("instance", id.value());
         details.put("status", status.toString().toLowerCase(Locale.ROOT));
         reason.ifPresent(why -> details.put("reason", why));
-        return guard.audited("setStatus", details, context, done);
+        return guard.auditor().record("setStatus", details, context, done);
     }
 
     /**
@@ -281,7 +284,7 @@ public final class RegistryService {
         details.put("instance", id.value());
         details.put("weight", weight.isPresent() ? Integer.toString(weight.getAsInt()) : "cleared");
         reason.ifPresent(why -> details.put("reason", why));
-        return guard.audited("setWeight", details, context, done);
+        return guard.auditor().record("setWeight", details, context, done);
     }
 
     /**

@@ -66,12 +66,13 @@ public final class SafeChangeService {
                 });
         return isDryRun
                 ? done
-                : guard.audited(
-                        "changeInstances",
-                        details(change),
-                        context,
-                        done,
-                        verdict -> verdict.isSafe() ? AuditEntry.DONE : "refused");
+                : guard.auditor()
+                        .record(
+                                "changeInstances",
+                                details(change),
+                                context,
+                                done,
+                                verdict -> verdict.isSafe() ? AuditEntry.DONE : "refused");
     }
 
     private static CompletionStage<ChangeVerdict> applyIfSafe(
