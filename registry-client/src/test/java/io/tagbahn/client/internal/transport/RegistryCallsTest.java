@@ -321,7 +321,7 @@ class RegistryCallsTest {
         client.timer.run(Duration.ofMillis(5));
         client.nodes.get(0).rejection = Optional.empty();
         List<CompletableFuture<List<String>>> waiting = new ArrayList<>();
-        for (int i = 0; i < RegistryCalls.HELD_MAX; i++) {
+        for (int i = 0; i < CallDispatcher.HELD_MAX; i++) {
             waiting.add(ask(client, Criticality.NORMAL));
         }
         assertThat(waiting).noneMatch(CompletableFuture::isDone);
@@ -331,7 +331,7 @@ class RegistryCallsTest {
         client.nodes.get(0).rejection = overloaded(Signal.RETRY_AFTER, Duration.ofMillis(400));
         begin(client, Criticality.NORMAL);
         client.timer.run(Duration.ofMillis(5));
-        for (int i = 0; i < RegistryCalls.HELD_MAX; i++) {
+        for (int i = 0; i < CallDispatcher.HELD_MAX; i++) {
             assertThat(ask(client, Criticality.NORMAL))
                     .as("there is room again")
                     .isNotDone();

@@ -1,0 +1,525 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.transport;
+
+import io.tagbahn.client.CallConfig;
+import io.tagbahn.client.internal.transport.RegistryCalls.ContextSource;
+import io.tagbahn.client.internal.transport.RegistryCalls.NodeAffinity;
+import io.tagbahn.client.internal.transport.RegistryCalls.NodeCall;
+import io.tagbahn.client.resilience.AdaptiveThrottle;
+import io.tagbahn.client.resilience.RetryBudget;
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.Backoff;
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.Criticality;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.OutcomeUnknown;
+import io.tagbahn.model.Overloaded;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.RegistryFault;
+import io.tagbahn.model.Signal;
+import io.tagbahn.model.Unauthorized;
+import io.tagbahn.model.Unreachable;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * Sends calls to registry nodes with deadlines, throttling, failover and retries. No other layer retries a call.
+ *
+ * <p>Each attempt passes these steps in order: the client is open; the deadline has not passed; no retry-after window
+ * is active; the {@link AdaptiveThrottle} admits it; the {@link NodePicker} picks a node. A failed attempt is retried
+ * if the error's signal, the {@link RetryBudget} and the deadline allow it, either immediately on another node or after
+ * a {@link Backoff}.
+ *
+ * <p>Retries after overload and retries of background refreshes may use only the proportional part of the budget,
+ * because the fixed allowances of many small clients add up. {@code RETRY_AFTER} pauses the whole client, unless the
+ * throttle has enough recent samples to know the client's share. In that case only the rejected call waits; otherwise a
+ * few busy clients would leave the registry mostly idle.
+ *
+ * <p>Registry calls are idempotent by key, so a call with an unknown outcome is retried too: a retried registration
+ * carries the same generation. A call that a node without a majority has answered is repeated on a node that has one.
+ */
+final class CallDispatcher {
+
+    /** The sliding window of the retry budget. */
+    private static final Duration RETRY_WINDOW = Duration.ofSeconds(10);
+
+    /** Distinguishes ordinary calls from lookups and long polls, whose results wait for the {@link RestartDetector}. */
+    enum CallMode {
+        AT_ONCE,
+        LOOKUP,
+        ON_CHANGE
+    }
+
+    /** The part of the retry budget that a call may use. */
+    enum RetryScope {
+        WITHIN_BUDGET,
+        /** Only the proportional part: no caller is waiting, and the call recurs anyway. */
+        WITHIN_SHARE
+    }
+
+    /** Calls that may wait for a retry-after window to end. Further calls fail immediately. */
+    static final int HELD_MAX = 1_000;
+
+    /** How long an overloaded node is avoided if it gives no retry-after delay. */
+    private static final Duration BUSY_FOR = Duration.ofMillis(100);
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    private final NodePicker nodes;
+    private final CallConfig config;
+    private final RestartDetector restarts;
+    private final MajorityTracker majority;
+    private final Scheduler timer;
+    private final LongSupplier nanos;
+    private final RandomGenerator random;
+    private final ClientCounters counters;
+    private final Backoff backoff;
+    private final RetryBudget budget;
+    private final RetryAfterWindows retryAfterWindows;
+    /**
+     * One throttle per criticality. Lease calls have none: they are few, and losing a lease costs more than sending
+     * them.
+     */
+    private final Map<Criticality, AdaptiveThrottle> throttles;
+
+    private final Set<Attempts<?>> waiting; // at most one per application call
+    private final AtomicInteger held;
+    private final AtomicBoolean closed;
+
+    CallDispatcher(
+            NodePicker nodes,
+            CallConfig config,
+            RestartDetector restarts,
+            Scheduler timer,
+            LongSupplier nanos,
+            RandomGenerator random,
+            ClientCounters counters) {
+        this.nodes = nodes;
+        this.config = config;
+        this.restarts = restarts;
+        this.majority = new MajorityTracker(nodes, NodeListRefresher.timeout(config), timer, nanos);
+        this.timer = timer;
+        this.nanos = nanos;
+        this.random = random;
+        this.counters = counters;
+        this.backoff = new Backoff(config.backoffMin(), config.backoffMax());
+        this.budget = new RetryBudget(config.retryShare(), config.retriesPerSecond(), RETRY_WINDOW, nanos);
+        this.retryAfterWindows = new RetryAfterWindows(nanos);
+        this.waiting = ConcurrentHashMap.newKeySet();
+        this.held = new AtomicInteger();
+        this.closed = new AtomicBoolean();
+        this.throttles = new EnumMap<>(Criticality.class);
+        throttles.put(Criticality.SHEDDABLE, AdaptiveThrottle.tight(nanos, random));
+        throttles.put(Criticality.NORMAL, AdaptiveThrottle.tight(nanos, random));
+    }
+
+    ClientCounters counters() {
+        return counters;
+    }
+
+    RestartDetector restarts() {
+        return restarts;
+    }
+
+    MajorityTracker majority() {
+        return majority;
+    }
+
+    /**
+     * Prepares a call, which the caller starts once it has the context.
+     *
+     * @param contexts supplies a new token to a long poll that was denied
+     */
+    <T> Attempts<T> prepare(
+            NodeCall<T> call,
+            ContextSource contexts,
+            CallMode mode,
+            RetryScope retryScope,
+            NodeAffinity affinity,
+            Criticality criticality) {
+        return new Attempts<>(call, contexts, mode, retryScope, affinity, criticality);
+    }
+
+    void close() {
+        closed.set(true);
+        waiting.forEach(Attempts::resume);
+    }
+
+    /** The sequential attempts of one call. */
+    final class Attempts<T> {
+        final CompletableFuture<T> result = new CompletableFuture<>();
+        private final NodeCall<T> call;
+        private final ContextSource contexts;
+        private final CallMode mode;
+        private final RetryScope retryScope;
+        private final NodeAffinity affinity;
+        private final boolean mayMove;
+        private final Criticality criticality;
+        private final List<KnownNode> tried = new ArrayList<>(2);
+        private CallContext context = CallContext.NONE;
+        private Duration timeout = Duration.ZERO;
+        private long deadlineNanos;
+        private int attemptsMade;
+        /** Attempts that a limit of this client kept from being sent. */
+        private int unsent;
+
+        private int waits;
+        private boolean isHeld;
+        private boolean outcomeUnknown;
+        private Optional<RegistryException> lastError = Optional.empty();
+        private Optional<NotReady> refusal = Optional.empty();
+        /** Completes the call with the response of a node without a majority, if no other node responds. */
+        private Optional<Runnable> lastResort = Optional.empty();
+
+        private Attempts(
+                NodeCall<T> call,
+                ContextSource contexts,
+                CallMode mode,
+                RetryScope retryScope,
+                NodeAffinity affinity,
+                Criticality criticality) {
+            this.call = call;
+            this.contexts = contexts;
+            this.mode = mode;
+            this.retryScope = retryScope;
+            this.affinity = affinity;
+            this.mayMove = affinity.released.getAndSet(false);
+            this.criticality = criticality;
+        }
+
+        void start(CallContext baseContext, Duration timeout) {
+            context = new CallContext(
+                    Optional.empty(),
+                    criticality,
+                    baseContext.caller(),
+                    baseContext.traceParent(),
+                    baseContext.token(),
+                    0,
+                    Optional.empty(),
+                    baseContext.namespace(),
+                    baseContext.fallback(),
+                    baseContext.stale(),
+                    baseContext.callerKind(),
+                    Optional.empty(),
+                    baseContext.background());
+            this.timeout = timeout;
+            deadlineNanos = nanos.getAsLong() + timeout.toNanos();
+            counters.calls.increment();
+            budget.called();
+            next();
+        }
+
+        private void next() {
+            if (result.isCancelled()) {
+                return;
+            }
+            long leftNanos = deadlineNanos - nanos.getAsLong();
+            if (closed.get()) {
+                fail(new Unreachable("the client is closed"));
+            } else if (leftNanos <= 0) {
+                fail(lastError.orElseGet(() -> new Unreachable("deadline exceeded before the request was sent")));
+            } else if (!holdIfPaused(leftNanos)) {
+                if (isThrottled()) {
+                    counters.throttled.increment();
+                    fail(lastError.orElseGet(() -> new Overloaded(
+                            "not sent: throttled by the client because the registry is rejecting most calls",
+                            Signal.RETRY_AFTER,
+                            Optional.empty())));
+                } else {
+                    send(leftNanos);
+                }
+            }
+        }
+
+        /** Returns whether a retry-after window is active. If so, the call has been delayed or failed. */
+        private boolean holdIfPaused(long leftNanos) {
+            Optional<Duration> retryAfter = retryAfterWindows.left(criticality);
+            if (retryAfter.isEmpty()) {
+                return false;
+            }
+            Duration delay = retryAfter.get().plus(backoff.pause(waits++, random));
+            if (delay.toNanos() >= leftNanos || !tryHold()) {
+                counters.heldBack.increment();
+                fail(lastError.orElseGet(() -> new Overloaded(
+                        "not sent: the registry asked this client to retry later", Signal.RETRY_AFTER, retryAfter)));
+            } else {
+                counters.held.increment();
+                resumeAfter(delay, new Unreachable("the client is closed"));
+            }
+            return true;
+        }
+
+        private boolean tryHold() {
+            if (held.incrementAndGet() > HELD_MAX) {
+                held.decrementAndGet();
+                return false;
+            }
+            isHeld = true;
+            return true;
+        }
+
+        private boolean isThrottled() {
+            AdaptiveThrottle throttle = throttles.get(criticality);
+            return throttle != null && !throttle.admits();
+        }
+
+        private void send(long leftNanos) {
+            NodePicker.Pick pick = mode == CallMode.ON_CHANGE
+                    ? nodes.pickForPoll(tried, mayMove && attemptsMade == 0 ? Optional.empty() : affinity.node)
+                    : nodes.pick(tried, affinity.node);
+            tried.add(pick.known());
+            int attempt = attemptsMade++;
+            counters.attempts.increment();
+            if (attempt > 0) {
+                counters.retries.increment();
+            }
+            CompletionStage<T> stage;
+            try {
+                stage = call.on(
+                        pick.node(),
+                        context.withDeadline(attemptTimeout(leftNanos)).withAttempt(attempt));
+            } catch (RuntimeException e) {
+                stage = CompletableFuture.failedFuture(e);
+            }
+            if (mode == CallMode.ON_CHANGE) {
+                Futures.cancelling(stage, result);
+                pick.known().addPoll(stage, tried);
+            }
+            stage.whenComplete((value, error) -> {
+                if (result.isCancelled()) {
+                    pick.released();
+                } else if (error instanceof CancellationException) {
+                    pick.released();
+                    next();
+                } else if (error == null) {
+                    affinity.node = Optional.of(pick.known());
+                    onResponse(pick, () -> result.complete(value));
+                } else if (Futures.cause(error) instanceof LocalLimit) {
+                    pick.released();
+                    unsent++;
+                    lastError = Optional.of(Failures.of(error));
+                    retry(lastError.get(), Optional.empty());
+                } else {
+                    onFailure(pick, Failures.of(error));
+                }
+            });
+        }
+
+        /**
+         * Returns the timeout of one attempt: half of the remaining time if a retry could follow, so that a hung node
+         * cannot use up the deadline.
+         */
+        private Duration attemptTimeout(long remainingNanos) {
+            boolean last = attemptsMade >= config.attemptsMax() || nodes.size() == 1;
+            long share = last ? remainingNanos : remainingNanos / 2;
+            return Duration.ofNanos(Math.max(share, NANOS_PER_MILLI));
+        }
+
+        private void onResponse(NodePicker.Pick pick, Runnable complete) {
+            AdaptiveThrottle throttle = throttles.get(criticality);
+            if (throttle != null) {
+                throttle.accepted();
+            }
+            if (mode == CallMode.ON_CHANGE) {
+                pick.respondedUntimed();
+            } else {
+                pick.responded();
+            }
+            if (pick.known().side() != KnownNode.Side.MINORITY) {
+                accept(complete);
+                return;
+            }
+            Duration patience = Duration.ofNanos(Math.max(0, deadlineNanos - nanos.getAsLong()) / 2);
+            majority.searched(patience).thenRun(() -> {
+                if (nodes.isAvoided(pick.known(), tried)) {
+                    lastResort = Optional.of(complete);
+                    next();
+                } else {
+                    accept(complete);
+                }
+            });
+        }
+
+        private void accept(Runnable complete) {
+            lastResort = Optional.empty();
+            counters.succeeded.increment();
+            CompletionStage<Void> checked = restarts.responded();
+            if (mode == CallMode.AT_ONCE) {
+                complete.run();
+            } else {
+                checked.thenRun(complete);
+            }
+        }
+
+        private void onFailure(NodePicker.Pick pick, RegistryException error) {
+            lastError = Optional.of(error);
+            if (error instanceof Overloaded overloaded) {
+                onOverloaded(pick, overloaded);
+            } else if (error instanceof OutcomeUnknown) {
+                outcomeUnknown = true;
+                if (error.getCause() instanceof LocalLimit) {
+                    pick.released();
+                } else {
+                    pick.timedOut();
+                }
+                retry(error, Optional.empty());
+            } else if (error instanceof Unreachable) {
+                pick.unavailable();
+                retry(error, Optional.empty());
+            } else if (error instanceof NotReady notReady) {
+                refusal = Optional.of(notReady);
+                pick.unavailable();
+                retry(error, notReady.retryAfter());
+            } else if (error instanceof RegistryFault && tried.size() < nodes.size()) {
+                // An unreadable response leaves the outcome unknown, and another node may work.
+                outcomeUnknown = true;
+                pick.busy(BUSY_FOR);
+                retry(error, Optional.empty());
+            } else if (error instanceof Unauthorized
+                    && mode == CallMode.ON_CHANGE
+                    && attemptsMade < config.attemptsMax()) {
+                onResponse(pick, () -> repeatIfTokenChanged(error));
+            } else {
+                onResponse(pick, () -> result.completeExceptionally(error));
+            }
+        }
+
+        /**
+         * Repeats a denied long poll if the client's token has changed since the poll began. A poll can outlast a token
+         * rotation, and the revocation of the old token must not fail it.
+         */
+        private void repeatIfTokenChanged(RegistryException denial) {
+            CompletionStage<CallContext> current = contexts.next(config.readTimeout());
+            current.whenComplete((baseContext, error) -> {
+                if (error == null && !baseContext.token().equals(context.token())) {
+                    tried.clear();
+                    start(baseContext, timeout);
+                } else {
+                    result.completeExceptionally(denial);
+                }
+            });
+        }
+
+        private void onOverloaded(NodePicker.Pick pick, Overloaded error) {
+            counters.rejected.increment();
+            AdaptiveThrottle throttle = throttles.get(criticality);
+            if (throttle != null && !(canReturn() && error.signal() == Signal.TRY_ELSEWHERE)) {
+                throttle.rejected();
+            }
+            switch (error.signal()) {
+                case STOP -> {
+                    pick.respondedUntimed();
+                    fail(error);
+                }
+                case RETRY_AFTER -> {
+                    pick.respondedUntimed();
+                    Duration retryAfter = error.retryAfter().orElse(BUSY_FOR);
+                    if (throttle == null || !throttle.knowsItsShare()) {
+                        retryAfterWindows.open(criticality, retryAfter);
+                    }
+                    scheduleRetry(error, retryAfter.plus(backoff.pause(waits++, random)));
+                }
+                case TRY_ELSEWHERE -> {
+                    pick.busy(error.retryAfter().orElse(BUSY_FOR));
+                    retry(error, Optional.empty());
+                }
+            }
+        }
+
+        /** Retries immediately on another node, or after a backoff if all nodes have been tried. */
+        private void retry(RegistryException error, Optional<Duration> retryAfter) {
+            // Add the backoff to the requested delay, so that rejected clients do not all return at once.
+            scheduleRetry(
+                    error,
+                    tried.size() < nodes.size()
+                            ? Duration.ZERO
+                            : retryAfter.orElse(Duration.ZERO).plus(backoff.pause(waits++, random)));
+        }
+
+        private void scheduleRetry(RegistryException error, Duration delay) {
+            long leftNanos = deadlineNanos - nanos.getAsLong() - delay.toNanos();
+            if (attemptsMade >= config.attemptsMax() || leftNanos < NANOS_PER_MILLI) {
+                fail(error);
+            } else if (!takeRetry(error)) {
+                counters.retriesRefused.increment();
+                fail(error);
+            } else if (delay.isZero()) {
+                next();
+            } else {
+                resumeAfter(delay, error);
+            }
+        }
+
+        /** Returns whether the call was released from its pinned node, and can still go back to that node. */
+        private boolean canReturn() {
+            return mayMove
+                    && affinity.node.filter(node -> !tried.contains(node)).isPresent();
+        }
+
+        private boolean takeRetry(RegistryException error) {
+            // Two kinds of retry add no load, and so need no budget: that of a call that was never sent, and that of a
+            // long poll that moves to another node. All polls of a failed node move at once.
+            boolean moves = mode == CallMode.ON_CHANGE && (canReturn() || !(error instanceof Overloaded));
+            if (unsent == attemptsMade || (moves && nodes.hasHealthy(tried))) {
+                return true;
+            }
+            if (retryScope == RetryScope.WITHIN_SHARE && !nodes.hasHealthy(tried)) {
+                return false; // the refresh recurs anyway; save the budget for then
+            }
+            boolean withinShare = error instanceof Overloaded || retryScope == RetryScope.WITHIN_SHARE;
+            return withinShare ? budget.tryRetryWithinShare() : budget.tryRetry();
+        }
+
+        private void resumeAfter(Duration delay, RegistryException otherwise) {
+            waiting.add(this);
+            try {
+                timer.after(delay, this::resume);
+            } catch (RejectedExecutionException e) {
+                if (waiting.remove(this)) {
+                    releaseHold();
+                    fail(otherwise);
+                }
+                return;
+            }
+            if (closed.get()) { // close() may have missed this call
+                resume();
+            }
+        }
+
+        private void resume() {
+            if (waiting.remove(this)) {
+                releaseHold();
+                next();
+            }
+        }
+
+        private void releaseHold() {
+            if (isHeld) {
+                isHeld = false;
+                held.decrementAndGet();
+            }
+        }
+
+        private void fail(RegistryException last) {
+            lastResort.ifPresentOrElse(this::accept, () -> {
+                counters.failed.increment();
+                result.completeExceptionally(Failures.ofAttempts(last, refusal, outcomeUnknown));
+            });
+        }
+    }
+}
