@@ -5,7 +5,6 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
-import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
 import io.tagbahn.server.changes.ChangeLogs;
@@ -72,7 +71,6 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
     private final WatchQueries queries;
     private final Cluster cluster;
     private final ClusterInference inference;
-    private final WatchTerms config;
     private final LongSupplier ticker;
     private final WatchThread thread;
     private final ChangeFeed feed;
@@ -84,15 +82,12 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
     private final Map<WatchTarget, Subscription> subscriptions = new LinkedHashMap<>();
     private final WatchDependencies index = new WatchDependencies();
     private final LinkedHashSet<Subscription> due = new LinkedHashSet<>();
-    private final ResultHistory history = new ResultHistory();
     private final WatchPacer pacer;
+    private final WatchMemory memory;
+    private final WaitingReaders readers;
     private String closureVersion = "";
     private int runningQueries;
-    private int readers;
-    private final SharedLimit targets;
-    private final SharedLimit targetBytes;
     private final SharedLimit polls;
-    private long resultBytes;
     private boolean stopping;
     private long polledNanos;
 
@@ -108,13 +103,12 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
         this.queries = new WatchQueries(cluster, inference, ontologies);
         this.cluster = cluster;
         this.inference = inference;
-        this.config = config;
-        this.targets = new SharedLimit(config.targetsMax());
-        this.targetBytes = new SharedLimit(config.bytesMax());
+        this.memory = new WatchMemory(config);
         this.polls = new SharedLimit(config.readersMax());
         this.pacer = new WatchPacer(load, ticker.getAsLong());
         this.ticker = ticker;
         this.thread = new WatchThread(timer);
+        this.readers = new WaitingReaders(polls, memory, pacer, thread, ticker);
         this.entryWaiters = new EntryWaiters(ChangeLogs.Log.ENTRIES, cluster, thread, ticker);
         this.nameWaiters = new EntryWaiters(ChangeLogs.Log.NAMES, cluster, thread, ticker);
         this.feed = cluster.feed(ChangeLogs.Log.TOUCHES, new LogFollower.Listener() {
@@ -185,18 +179,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
         thread.submit(() -> subscriptions.values().stream()
                 .filter(subscription -> selected.test(subscription.target))
                 .forEach(subscription ->
-                        List.copyOf(subscription.readers).forEach(reader -> endPoll(subscription, reader))));
-    }
-
-    private void endPoll(Subscription subscription, Subscription.Reader reader) {
-        if (reader.compared) {
-            if (reader.end != null) {
-                reader.end.cancel();
-            }
-            timeOut(subscription, reader);
-        } else {
-            reader.waitElapsed = true;
-        }
+                        List.copyOf(subscription.readers).forEach(reader -> readers.endPoll(subscription, reader))));
     }
 
     public CompletionStage<WatchStats> stats() {
@@ -204,7 +187,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
         thread.submit(
                 stats,
                 () -> stats.complete(
-                        new WatchStats(subscriptions.size(), readers, bytes() + history.bytes(), index.outdated())));
+                        new WatchStats(subscriptions.size(), readers.count(), memory.totalBytes(), index.outdated())));
         return stats;
     }
 
@@ -255,33 +238,26 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
             reader.response.completeExceptionally(WatchThread.stopping());
             return;
         }
-        Subscription of = subscriptions.get(target);
-        if (!polls.allows(target.namespace(), 1) || (of == null && !hasCapacityFor(target))) {
+        Subscription subscription = subscriptions.get(target);
+        if (!polls.allows(target.namespace(), 1) || (subscription == null && !memory.hasCapacityFor(target))) {
             reader.response.completeExceptionally(tooMany());
             return;
         }
         feed.request();
         long nowNanos = ticker.getAsLong();
-        if (of != null && of.readers.isEmpty() && nowNanos - of.idleSinceNanos > HOLD_BACK.toNanos()) {
-            of.incomplete = false; // the last incomplete result is too old to matter
+        if (subscription != null
+                && subscription.readers.isEmpty()
+                && nowNanos - subscription.idleSinceNanos > HOLD_BACK.toNanos()) {
+            subscription.incomplete = false; // the last incomplete result is too old to matter
         }
-        if (of == null) {
-            of = new Subscription(target);
-            subscriptions.put(target, of);
-            count(target, 1);
-            evictResults();
+        if (subscription == null) {
+            subscription = new Subscription(target);
+            subscriptions.put(target, subscription);
+            memory.add(target, subscriptions.values());
             index.add(target);
-            due.add(of);
+            due.add(subscription);
         }
-        Subscription subscription = of;
-        readers++;
-        polls.add(target.namespace(), 1);
-        reader.arrivedNanos = nowNanos;
-        subscription.readers.add(reader);
-        subscription.lastWatcher = reader.watcher;
-        thread.onFailure(reader.response, () -> leave(subscription, reader));
-        reader.end = thread.later(
-                reader.token.isPresent() ? reader.wait : reader.timeout, () -> timeOut(subscription, reader));
+        readers.add(subscription, reader, nowNanos);
         WatchAnswer result = subscription.result;
         boolean isKnown = !subscription.running
                 && !subscription.stale
@@ -290,7 +266,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
                 && cluster.isCurrent(subscription.epoch)
                 && feed.isComplete();
         if (result != null && isKnown && subscription.hasServed(reader)) {
-            deliver(subscription, reader, result);
+            readers.deliver(subscription, reader, result);
         } else if (!subscription.running) {
             // Query now, so that a new reader sees its own recent writes, which the feed reports slightly later.
             due.add(subscription);
@@ -301,95 +277,9 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
         }
     }
 
-    private void count(WatchTarget target, int sign) {
-        targets.add(target.namespace(), sign);
-        targetBytes.add(target.namespace(), sign * target.bytes());
-    }
-
-    private long bytes() {
-        return targetBytes.total() + resultBytes;
-    }
-
-    /** Results give way to new queries, because they can be computed again. */
-    private void evictResults() {
-        Iterator<Subscription> each = subscriptions.values().iterator();
-        while (resultBytes > 0 && bytes() > config.bytesMax() && each.hasNext()) {
-            cache(each.next(), null);
-        }
-        trimHistory();
-    }
-
-    /** Earlier results get only the memory that is left, because a reader can always take a whole result. */
-    private void trimHistory() {
-        history.shrinkTo(config.bytesMax() - bytes());
-    }
-
-    private boolean hasCapacityFor(WatchTarget target) {
-        return targets.allows(target.namespace(), 1) && targetBytes.allows(target.namespace(), target.bytes());
-    }
-
     private static Overloaded tooMany() {
         return new Overloaded(
                 "too many watches on this node; retry on another node", Signal.TRY_ELSEWHERE, Optional.empty());
-    }
-
-    private void deliver(Subscription subscription, Subscription.Reader reader, WatchAnswer result) {
-        reader.compared = true;
-        if (reader.has(result)) {
-            pacer.remove(reader); // the change has been undone
-            history.expect(subscription, reader);
-            if (reader.waitElapsed) {
-                timeOut(subscription, reader);
-            }
-            trimHistory();
-        } else if (!pacer.holds(subscription, reader, result, ticker.getAsLong())) {
-            send(subscription, reader, result);
-        }
-    }
-
-    private void send(Subscription subscription, Subscription.Reader reader, WatchAnswer result) {
-        Update update = history.update(subscription, reader, result);
-        leave(subscription, reader);
-        reader.response.complete(update);
-        trimHistory();
-    }
-
-    private void timeOut(Subscription subscription, Subscription.Reader reader) {
-        Optional<WatchPacer.Held> held = pacer.remove(reader);
-        if (held.isPresent()) {
-            send(subscription, reader, held.get().result());
-            return;
-        }
-        Duration left = reader.timeout.minus(reader.wait);
-        boolean isKnown = reader.compared && subscription.failure == null;
-        if (!isKnown && !reader.waitElapsed && left.compareTo(Duration.ZERO) > 0 && reader.token.isPresent()) {
-            reader.waitElapsed = true;
-            reader.end = thread.later(left, () -> timeOut(subscription, reader));
-            return;
-        }
-        leave(subscription, reader);
-        if (reader.token.isPresent() && isKnown) {
-            reader.response.complete(new Update(reader.token.get(), Optional.empty()));
-        } else {
-            // This node cannot tell whether the result changed, but another node may.
-            Throwable failure = subscription.failure;
-            reader.response.completeExceptionally(
-                    failure != null
-                            ? failure
-                            : new NotReady("watch timed out before a result was available", Optional.empty()));
-        }
-    }
-
-    private void leave(Subscription subscription, Subscription.Reader reader) {
-        if (subscription.readers.remove(reader)) {
-            readers--;
-            pacer.remove(reader);
-            polls.add(subscription.target.namespace(), -1);
-            if (reader.end != null) {
-                reader.end.cancel();
-            }
-            subscription.idleSinceNanos = ticker.getAsLong();
-        }
     }
 
     // ------------------------------------------------------------ changes
@@ -433,7 +323,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
         }
         entryWaiters.tick();
         nameWaiters.tick();
-        pacer.tick(readers, nowNanos).forEach(held -> send(held.subscription(), held.reader(), held.result()));
+        readers.tick(nowNanos);
         String version = inference.closure().version();
         if (!version.equals(closureVersion)) {
             closureVersion = version;
@@ -449,9 +339,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
                     && !subscription.running
                     && nowNanos - subscription.idleSinceNanos > IDLE_RETENTION.toNanos()) {
                 each.remove();
-                cache(subscription, null);
-                history.forget(subscription);
-                count(subscription.target, -1);
+                memory.remove(subscription);
                 index.remove(subscription.target);
                 due.remove(subscription);
             }
@@ -479,7 +367,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
             if (subscription.running) {
                 subscription.rerun = true;
             } else if (subscription.readers.isEmpty()) {
-                cache(subscription, null); // the next reader reruns the query
+                memory.cache(subscription, null); // the next reader reruns the query
             } else if (delayNanos == 0) {
                 now.add(subscription);
             } else if (!subscription.deferred) {
@@ -533,14 +421,14 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
         subscription.stale = mayPass && isHeldBack(subscription, nowNanos);
         subscription.incomplete = mayPass;
         if (!subscription.stale) {
-            cache(subscription, result);
+            memory.cache(subscription, result);
             subscription.remember(result);
         }
         for (Subscription.Reader reader : List.copyOf(subscription.readers)) {
             boolean isOlder = reader.late && subscription.rerun && !mayPass;
             reader.late = false;
             if (!isOlder && (!subscription.stale || reader.token.isEmpty())) {
-                deliver(subscription, reader, result);
+                readers.deliver(subscription, reader, result);
             }
         }
         if (mayPass) {
@@ -553,15 +441,6 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
             // The feed does not report the end of a mark.
             rerunLater(subscription, isLasting ? MARK_INTERVAL : POLL_INTERVAL);
         }
-    }
-
-    /** Caches a result for later readers if it fits in the memory limit. */
-    private void cache(Subscription subscription, @Nullable WatchAnswer result) {
-        resultBytes -= subscription.result == null ? 0 : subscription.result.bytes();
-        subscription.result = result != null && bytes() + result.bytes() <= config.bytesMax() ? result : null;
-        resultBytes += subscription.result == null ? 0 : subscription.result.bytes();
-        subscription.encoder = null;
-        trimHistory();
     }
 
     /** A briefly incomplete result would look like a removal to a reader that has a complete one. */
@@ -582,8 +461,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
         subscription.failure = failure;
         for (Subscription.Reader reader : List.copyOf(subscription.readers)) {
             if (isPermanent || reader.token.isEmpty()) {
-                leave(subscription, reader);
-                reader.response.completeExceptionally(failure);
+                readers.fail(subscription, reader, failure);
             }
         }
         if (!isPermanent) {
@@ -620,8 +498,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
         CompletionException failure = new CompletionException(WatchThread.stopping());
         for (Subscription subscription : subscriptions.values()) {
             for (Subscription.Reader reader : List.copyOf(subscription.readers)) {
-                leave(subscription, reader);
-                reader.response.completeExceptionally(failure);
+                readers.fail(subscription, reader, failure);
             }
         }
         entryWaiters.stop();
