@@ -2,12 +2,7 @@
 package io.tagbahn.client;
 
 import io.tagbahn.annotation.Internal;
-import io.tagbahn.client.internal.transport.EntryPages;
-import io.tagbahn.client.internal.transport.LookupQuery;
-import io.tagbahn.client.internal.transport.QueryDeadline;
-import io.tagbahn.client.internal.transport.RegistryNode;
 import io.tagbahn.model.CallerKind;
-import io.tagbahn.model.Criticality;
 import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
@@ -36,7 +31,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -64,9 +58,11 @@ import java.util.function.LongSupplier;
 public final class RegistryClient implements AutoCloseable {
 
     private final ClientRuntime runtime;
+    private final ClientRequests requests;
 
     RegistryClient(ClientRuntime runtime) {
         this.runtime = runtime;
+        this.requests = new ClientRequests(runtime);
     }
 
     /**
@@ -196,21 +192,12 @@ public final class RegistryClient implements AutoCloseable {
      * @throws RegistryException {@code NotReady} without a majority, or while a node runs an earlier release
      */
     public LeaseGrant registerPersistent(Instance instance, List<Tag> tags) {
-        return runtime.awaitWrite(sendPersistent(instance, tags));
+        return runtime.awaitWrite(requests.sendPersistent(instance, tags));
     }
 
     /** Asynchronous version of {@link #registerPersistent}. */
     public CompletionStage<LeaseGrant> registerPersistentAsync(Instance instance, List<Tag> tags) {
-        return runtime.callbacks().on(sendPersistent(instance, tags));
-    }
-
-    private CompletableFuture<LeaseGrant> sendPersistent(Instance instance, List<Tag> tags) {
-        RegisterRequest request = RegisterRequest.persistent(instance, tags);
-        return runtime.calls()
-                .call(
-                        runtime.config().call().writeTimeout(),
-                        Criticality.CRITICAL,
-                        (node, context) -> node.advertise(request, context));
+        return runtime.callbacks().on(requests.sendPersistent(instance, tags));
     }
 
     // ------------------------------------------------------------ discovery
@@ -222,17 +209,12 @@ public final class RegistryClient implements AutoCloseable {
      *     service has no live instance
      */
     public ServicePeers discover(String serviceName) {
-        return runtime.awaitRead(lookUpService(serviceName));
+        return runtime.awaitRead(requests.lookUpService(serviceName));
     }
 
     /** Asynchronous version of {@link #discover(String)}. */
     public CompletionStage<ServicePeers> discoverAsync(String serviceName) {
-        return runtime.callbacks().on(lookUpService(serviceName));
-    }
-
-    private CompletableFuture<ServicePeers> lookUpService(String serviceName) {
-        ServiceName name = new ServiceName(serviceName);
-        return runtime.lookup(new LookupQuery.Named(name));
+        return runtime.callbacks().on(requests.lookUpService(serviceName));
     }
 
     /**
@@ -243,7 +225,7 @@ public final class RegistryClient implements AutoCloseable {
      *     if no tag has a live instance
      */
     public TagPeers tagDiscover(List<String> tags) {
-        return runtime.awaitRead(lookUpTags(tags));
+        return runtime.awaitRead(requests.lookUpTags(tags));
     }
 
     /** Returns the live instances registered under each tag; see {@link #tagDiscover(List)}. */
@@ -253,13 +235,7 @@ public final class RegistryClient implements AutoCloseable {
 
     /** Asynchronous version of {@link #tagDiscover(List)}. */
     public CompletionStage<TagPeers> tagDiscoverAsync(List<String> tags) {
-        return runtime.callbacks().on(lookUpTags(tags));
-    }
-
-    private CompletableFuture<TagPeers> lookUpTags(List<String> tags) {
-        List<String> requested = List.copyOf(tags);
-        Tag.parseAll("serviceTags", requested); // rejects invalid tags without a round trip
-        return runtime.lookup(new LookupQuery.Tagged(requested));
+        return runtime.callbacks().on(requests.lookUpTags(tags));
     }
 
     /**
@@ -299,16 +275,12 @@ public final class RegistryClient implements AutoCloseable {
      * @param near if present, the instances nearest to this locality come first
      */
     public SemanticAnswer semanticDiscover(MatchQuery query, Optional<Locality> near) {
-        return runtime.awaitRead(lookUpMatches(query, near));
+        return runtime.awaitRead(requests.lookUpMatches(query, near));
     }
 
     /** Asynchronous version of {@link #semanticDiscover(MatchQuery, Optional)}. */
     public CompletionStage<SemanticAnswer> semanticDiscoverAsync(MatchQuery query, Optional<Locality> near) {
-        return runtime.callbacks().on(lookUpMatches(query, near));
-    }
-
-    private CompletableFuture<SemanticAnswer> lookUpMatches(MatchQuery query, Optional<Locality> near) {
-        return runtime.lookup(new LookupQuery.Semantic(query, near));
+        return runtime.callbacks().on(requests.lookUpMatches(query, near));
     }
 
     /**
@@ -317,12 +289,12 @@ public final class RegistryClient implements AutoCloseable {
      * @throws RegistryException {@code InvalidArgument} if a term is ambiguous or matches too much
      */
     public QueryResult query(InstanceQuery query) {
-        return runtime.awaitRead(runtime.lookup(new LookupQuery.Ranked(query)));
+        return runtime.awaitRead(requests.query(query));
     }
 
     /** Asynchronous version of {@link #query}. */
     public CompletionStage<QueryResult> queryAsync(InstanceQuery query) {
-        return runtime.callbacks().on(runtime.lookup(new LookupQuery.Ranked(query)));
+        return runtime.callbacks().on(requests.query(query));
     }
 
     // ------------------------------------------------------------ watches
@@ -393,7 +365,7 @@ public final class RegistryClient implements AutoCloseable {
      * @param cursor {@link NamesPage#nextCursor} of the previous page
      */
     public NamesPage serviceNames(Optional<String> prefix, OptionalInt limit, Optional<String> cursor) {
-        return runtime.awaitRead(fetchNames(prefix, limit, cursor));
+        return runtime.awaitRead(requests.fetchNames(prefix, limit, cursor));
     }
 
     /** Returns the first page of the entries that start with a prefix. */
@@ -404,12 +376,7 @@ public final class RegistryClient implements AutoCloseable {
     /** Asynchronous version of {@link #serviceNames(Optional, OptionalInt, Optional)}. */
     public CompletionStage<NamesPage> serviceNamesAsync(
             Optional<String> prefix, OptionalInt limit, Optional<String> cursor) {
-        return runtime.callbacks().on(fetchNames(prefix, limit, cursor));
-    }
-
-    private CompletableFuture<NamesPage> fetchNames(
-            Optional<String> prefix, OptionalInt limit, Optional<String> cursor) {
-        return runtime.calls().read((node, context) -> node.serviceNames(prefix, limit, cursor, context));
+        return runtime.callbacks().on(requests.fetchNames(prefix, limit, cursor));
     }
 
     /**
@@ -419,18 +386,12 @@ public final class RegistryClient implements AutoCloseable {
      * @throws RegistryException {@code RegistryFault} if there are more than {@code inference.entriesMax} entries
      */
     public NamesPage allNames() {
-        return runtime.awaitQuery(fetchAllNames());
+        return runtime.awaitQuery(requests.fetchAllNames());
     }
 
     /** Asynchronous version of {@link #allNames}. */
     public CompletionStage<NamesPage> allNamesAsync() {
-        return runtime.callbacks().on(fetchAllNames());
-    }
-
-    private CompletableFuture<NamesPage> fetchAllNames() {
-        InferenceConfig limits = runtime.config().inference();
-        return EntryPages.fetch(
-                runtime.calls(), Optional.empty(), limits.entriesMax(), new QueryDeadline(runtime.nanos(), limits));
+        return runtime.callbacks().on(requests.fetchAllNames());
     }
 
     // ------------------------------------------------------------ low-level calls
@@ -443,31 +404,22 @@ public final class RegistryClient implements AutoCloseable {
      *     assigns a new generation to each attempt
      */
     public LeaseGrant advertise(RegisterRequest request) {
-        return runtime.awaitWrite(sendRegistration(request));
+        return runtime.awaitWrite(requests.sendRegistration(request));
     }
 
     /** Asynchronous version of {@link #advertise}. */
     public CompletionStage<LeaseGrant> advertiseAsync(RegisterRequest request) {
-        return runtime.callbacks().on(sendRegistration(request));
-    }
-
-    private CompletableFuture<LeaseGrant> sendRegistration(RegisterRequest request) {
-        return runtime.calls().write((node, context) -> node.advertise(request, context));
+        return runtime.callbacks().on(requests.sendRegistration(request));
     }
 
     /** Renews leases once. A {@link Registration} is renewed automatically and does not need this. */
     public HeartbeatResult heartbeat(List<LeaseRef> leases) {
-        return runtime.awaitWrite(renew(leases));
+        return runtime.awaitWrite(requests.renew(leases));
     }
 
     /** Asynchronous version of {@link #heartbeat}. */
     public CompletionStage<HeartbeatResult> heartbeatAsync(List<LeaseRef> leases) {
-        return runtime.callbacks().on(renew(leases));
-    }
-
-    private CompletableFuture<HeartbeatResult> renew(List<LeaseRef> leases) {
-        List<LeaseRef> sent = List.copyOf(leases);
-        return runtime.calls().write((node, context) -> node.heartbeat(sent, context));
+        return runtime.callbacks().on(requests.renew(leases));
     }
 
     /**
@@ -477,7 +429,7 @@ public final class RegistryClient implements AutoCloseable {
      * @throws RegistryException {@code StaleGeneration} if a newer generation is registered
      */
     public void deregister(LeaseRef lease) {
-        runtime.awaitWrite(sendDeregistration(lease));
+        runtime.awaitWrite(requests.sendDeregistration(lease));
     }
 
     /** Deregisters the current generation of an instance; see {@link #deregister(LeaseRef)}. */
@@ -487,11 +439,7 @@ public final class RegistryClient implements AutoCloseable {
 
     /** Asynchronous version of {@link #deregister(LeaseRef)}. */
     public CompletionStage<Void> deregisterAsync(LeaseRef lease) {
-        return runtime.callbacks().on(sendDeregistration(lease));
-    }
-
-    private CompletableFuture<Void> sendDeregistration(LeaseRef lease) {
-        return runtime.calls().write((node, context) -> node.deregister(lease, context));
+        return runtime.callbacks().on(requests.sendDeregistration(lease));
     }
 
     /**
@@ -501,7 +449,7 @@ public final class RegistryClient implements AutoCloseable {
      * @throws RegistryException {@code NotFound} if the instance is not registered
      */
     public void setStatus(InstanceId instance, InstanceStatus status, Optional<String> reason) {
-        runtime.awaitWrite(sendStatus(instance, status, reason));
+        runtime.awaitWrite(requests.sendStatus(instance, status, reason));
     }
 
     /** Overrides an instance's status; see {@link #setStatus(InstanceId, InstanceStatus, Optional)}. */
@@ -516,11 +464,7 @@ public final class RegistryClient implements AutoCloseable {
 
     /** Asynchronous version of {@link #setStatus(InstanceId, InstanceStatus, Optional)}. */
     public CompletionStage<Void> setStatusAsync(InstanceId instance, InstanceStatus status, Optional<String> reason) {
-        return runtime.callbacks().on(sendStatus(instance, status, reason));
-    }
-
-    private CompletableFuture<Void> sendStatus(InstanceId instance, InstanceStatus status, Optional<String> reason) {
-        return runtime.calls().write((node, context) -> node.setStatus(instance, status, reason, context));
+        return runtime.callbacks().on(requests.sendStatus(instance, status, reason));
     }
 
     /**
@@ -530,48 +474,44 @@ public final class RegistryClient implements AutoCloseable {
      * @throws RegistryException {@code NotFound} if the instance is not registered; {@code NotReady} until all nodes support weights
      */
     public void setWeight(InstanceId instance, OptionalInt weight, Optional<String> reason) {
-        runtime.awaitWrite(sendWeight(instance, weight, reason));
+        runtime.awaitWrite(requests.sendWeight(instance, weight, reason));
     }
 
     /** Asynchronous version of {@link #setWeight}. */
     public CompletionStage<Void> setWeightAsync(InstanceId instance, OptionalInt weight, Optional<String> reason) {
-        return runtime.callbacks().on(sendWeight(instance, weight, reason));
-    }
-
-    private CompletableFuture<Void> sendWeight(InstanceId instance, OptionalInt weight, Optional<String> reason) {
-        return runtime.calls().write((node, context) -> node.setWeight(instance, weight, reason, context));
+        return runtime.callbacks().on(requests.sendWeight(instance, weight, reason));
     }
 
     // ------------------------------------------------------------ cluster
 
     /** Returns the cluster's members as seen by the responding node. */
     public List<Member> members() {
-        return runtime.awaitRead(runtime.calls().read(RegistryNode::members));
+        return runtime.awaitRead(requests.members());
     }
 
     /** Asynchronous version of {@link #members}. */
     public CompletionStage<List<Member>> membersAsync() {
-        return runtime.callbacks().on(runtime.calls().read(RegistryNode::members));
+        return runtime.callbacks().on(requests.members());
     }
 
     /** Returns the ids of the nodes that own a tag, first owner first. */
     public List<String> owners(String tag) {
-        return runtime.awaitRead(runtime.calls().read((node, context) -> node.owners(tag, context)));
+        return runtime.awaitRead(requests.owners(tag));
     }
 
     /** Asynchronous version of {@link #owners}. */
     public CompletionStage<List<String>> ownersAsync(String tag) {
-        return runtime.callbacks().on(runtime.calls().read((node, context) -> node.owners(tag, context)));
+        return runtime.callbacks().on(requests.owners(tag));
     }
 
     /** Returns the status of the responding node. */
     public NodeStatus status() {
-        return runtime.awaitRead(runtime.calls().read(RegistryNode::status));
+        return runtime.awaitRead(requests.status());
     }
 
     /** Asynchronous version of {@link #status}. */
     public CompletionStage<NodeStatus> statusAsync() {
-        return runtime.callbacks().on(runtime.calls().read(RegistryNode::status));
+        return runtime.callbacks().on(requests.status());
     }
 
     /** Returns the client's monotonic clock, in nanoseconds from an arbitrary origin. */
