@@ -4,21 +4,16 @@ package io.tagbahn.server.node;
 import io.tagbahn.concurrent.NonBlockingOutput;
 import io.tagbahn.concurrent.Watchdog;
 import io.tagbahn.model.Criticality;
-import io.tagbahn.model.Member;
-import io.tagbahn.model.MemberState;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.model.NodeStatus;
 import io.tagbahn.model.Signal;
 import io.tagbahn.model.Unauthorized;
-import io.tagbahn.rpc.CloseReason;
 import io.tagbahn.rpc.RpcServerStats;
 import io.tagbahn.server.admission.AdmissionDecision;
 import io.tagbahn.server.cache.ReadCacheStats;
 import io.tagbahn.server.cluster.Cluster;
-import io.tagbahn.server.cluster.ClusterStats;
 import io.tagbahn.server.cluster.replica.LocalStore;
-import io.tagbahn.server.cluster.view.Quorum;
 import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.CallMeters;
 import io.tagbahn.server.edge.dns.DnsStats;
@@ -35,13 +30,11 @@ import io.tagbahn.server.service.Services;
 import io.tagbahn.server.swim.SwimCounter;
 import io.tagbahn.server.watch.WatchHub;
 import io.tagbahn.server.watch.WatchStats;
-import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
@@ -81,10 +74,6 @@ final class NodeMetrics {
             Supplier<Optional<DnsStats>> dns,
             Optional<ClusterKeys> keys) {}
 
-    private static final ClusterStats NO_CLUSTER = new ClusterStats(0, 0, false, false, 0, 0, 0, 0, 0, Duration.ZERO);
-    private static final DnsStats NO_DNS = new DnsStats(0, 0, 0, 0, 0, Map.of(), 0, 0, 0, 0);
-    private static final HttpStats NO_HTTP = new HttpStats(0, 0, 0, 0, 0, Map.of(), Map.of());
-
     private final Metrics metrics = new Metrics();
     private final Parts parts;
     private volatile Map<SwimCounter, Long> gossip = Map.of();
@@ -99,17 +88,18 @@ final class NodeMetrics {
         addData();
         addNamespaces();
         addDisk();
-        addCluster();
+        new ClusterMetrics(metrics, parts.cluster()).register();
         addHealth();
         addGossip();
         addInference();
         addReadCache();
         addWatches();
         addCalls();
-        addPort("clients", () -> Optional.of(parts.port().get()));
-        addPort("members", () -> parts.members().get().map(MemberPort::stats));
-        addHttp();
-        addDns();
+        PortMetrics ports = new PortMetrics(metrics);
+        ports.addThrift("clients", () -> Optional.of(parts.port().get()));
+        ports.addThrift("members", () -> parts.members().get().map(MemberPort::stats));
+        ports.addHttp(parts.http());
+        ports.addDns(parts.dns());
         addKeys();
     }
 
@@ -266,74 +256,6 @@ final class NodeMetrics {
         metrics.counter(name, help, () -> value.applyAsLong(health()), labels);
     }
 
-    private void addCluster() {
-        clusterGauge("tagbahn_ring_share", "This node's share of the ring, from 0 to 1.", ClusterStats::share);
-        clusterGauge("tagbahn_ring_members", "Nodes on the ring.", ClusterStats::members);
-        clusterGauge(
-                "tagbahn_ring_moving",
-                "1 while entries move to new owners after a membership change.",
-                stats -> flag(stats.isRebalancing()));
-        clusterGauge(
-                "tagbahn_hints_waiting",
-                "Hints (writes for unreachable nodes) waiting for handoff.",
-                ClusterStats::hintsWaiting);
-        clusterGauge(
-                "tagbahn_clock_skew_seconds",
-                "Largest difference between this node's clock and another node's.",
-                stats -> stats.clockSkew().toMillis() / 1e3);
-        for (MemberState state : MemberState.values()) {
-            metrics.gauge(
-                    "tagbahn_members",
-                    "Members known to this node, by state.",
-                    () -> parts.cluster().get().stream()
-                            .flatMap(cluster -> cluster.view().members().stream())
-                            .map(Member::state)
-                            .filter(each -> each == state)
-                            .count(),
-                    "state",
-                    lower(state));
-        }
-        metrics.gauge(
-                "tagbahn_voters",
-                "Nodes of which a majority must store a durable write.",
-                () -> quorum().map(quorum ->
-                                quorum.withoutAbsentTieBreaker().voters().size())
-                        .orElse(0));
-        metrics.gauge(
-                "tagbahn_voters_absent",
-                "Voters that this node does not reach.",
-                () -> quorum().map(quorum ->
-                                quorum.withoutAbsentTieBreaker().absent().size())
-                        .orElse(0));
-        String rounds = "Anti-entropy rounds, by outcome.";
-        clusterCounter("tagbahn_repair_rounds", rounds, ClusterStats::repairs, "outcome", "done");
-        clusterCounter("tagbahn_repair_rounds", rounds, ClusterStats::repairsFailed, "outcome", "failed");
-        clusterCounter(
-                "tagbahn_repair_copies",
-                "Copies sent, removed or moved by anti-entropy.",
-                ClusterStats::repairedCopies);
-        clusterCounter(
-                "tagbahn_records_listed",
-                "Records that this node has supplied to listings and scans.",
-                ClusterStats::recordsListed);
-    }
-
-    private Optional<Quorum> quorum() {
-        return parts.cluster().get().map(cluster -> cluster.context().quorum());
-    }
-
-    private ClusterStats clusterStats() {
-        return parts.cluster().get().map(Cluster::stats).orElse(NO_CLUSTER);
-    }
-
-    private void clusterGauge(String name, String help, Function<ClusterStats, Number> value) {
-        metrics.gauge(name, help, () -> value.apply(clusterStats()));
-    }
-
-    private void clusterCounter(String name, String help, ToLongFunction<ClusterStats> value, String... labels) {
-        metrics.counter(name, help, () -> value.applyAsLong(clusterStats()), labels);
-    }
-
     private void addGossip() {
         for (SwimCounter counter : SwimCounter.values()) {
             metrics.counter(
@@ -465,137 +387,6 @@ final class NodeMetrics {
                     "reason",
                     lower(reason));
         }
-    }
-
-    private void addPort(String port, Supplier<Optional<RpcServerStats>> stats) {
-        metrics.gauge(
-                "tagbahn_connections",
-                "Open Thrift connections.",
-                () -> stats.get().map(RpcServerStats::connectionsOpen).orElse(0),
-                "port",
-                port);
-        metrics.gauge(
-                "tagbahn_calls_in_flight",
-                "Thrift calls in progress.",
-                () -> stats.get().map(RpcServerStats::callsInFlight).orElse(0),
-                "port",
-                port);
-        portCounter(
-                port,
-                "tagbahn_connections_accepted",
-                "Thrift connections accepted.",
-                stats,
-                RpcServerStats::connectionsAccepted);
-        portCounter(
-                port,
-                "tagbahn_calls_received",
-                "Thrift calls received, including rejected ones.",
-                stats,
-                RpcServerStats::calls);
-        portCounter(
-                port,
-                "tagbahn_protocol_errors",
-                "Thrift messages that could not be decoded.",
-                stats,
-                RpcServerStats::protocolErrors);
-        portCounter(
-                port,
-                "tagbahn_unknown_methods",
-                "Calls to unknown Thrift methods.",
-                stats,
-                RpcServerStats::unknownMethods);
-        portCounter(
-                port,
-                "tagbahn_faults",
-                "Thrift calls that failed with an internal error.",
-                stats,
-                RpcServerStats::handlerFailures);
-        portCounter(port, "tagbahn_received_bytes", "Bytes received.", stats, RpcServerStats::bytesIn);
-        portCounter(port, "tagbahn_sent_bytes", "Bytes sent.", stats, RpcServerStats::bytesOut);
-        for (CloseReason reason : CloseReason.values()) {
-            portCounter(
-                    port,
-                    "tagbahn_connections_closed",
-                    "Thrift connections closed, by reason.",
-                    stats,
-                    each -> each.closes(reason),
-                    "reason",
-                    lower(reason));
-        }
-    }
-
-    private void portCounter(
-            String port,
-            String name,
-            String help,
-            Supplier<Optional<RpcServerStats>> stats,
-            ToLongFunction<RpcServerStats> count,
-            String... labels) {
-        String[] all = new String[labels.length + 2];
-        all[0] = "port";
-        all[1] = port;
-        System.arraycopy(labels, 0, all, 2, labels.length);
-        metrics.counter(name, help, () -> stats.get().map(count::applyAsLong).orElse(0L), all);
-    }
-
-    private void addHttp() {
-        metrics.gauge("tagbahn_http_connections", "Open HTTP connections.", () -> http().connectionsOpen());
-        metrics.gauge("tagbahn_http_streams", "Open event streams.", () -> http().streamsOpen());
-        metrics.counter("tagbahn_http_requests", "HTTP requests received.", () -> http().requests());
-        metrics.counter("tagbahn_http_events", "Server-sent events sent.", () -> http().events());
-        for (int kind = 2; kind <= 5; kind++) {
-            int first = kind;
-            metrics.counter(
-                    "tagbahn_http_responses",
-                    "HTTP responses, by status class.",
-                    () -> http().responses().entrySet().stream()
-                            .filter(response -> response.getKey() / 100 == first)
-                            .mapToLong(Map.Entry::getValue)
-                            .sum(),
-                    "status",
-                    kind + "xx");
-        }
-    }
-
-    private HttpStats http() {
-        return parts.http().get().orElse(NO_HTTP);
-    }
-
-    private void addDns() {
-        String queries = "DNS queries, by transport.";
-        metrics.counter("tagbahn_dns_queries", queries, () -> dns().queriesUdp(), "transport", "udp");
-        metrics.counter("tagbahn_dns_queries", queries, () -> dns().queriesTcp(), "transport", "tcp");
-        for (String code : DnsStats.CODES) {
-            metrics.counter(
-                    "tagbahn_dns_answers",
-                    "DNS responses, by response code.",
-                    () -> dns().answers().getOrDefault(code, 0L),
-                    "code",
-                    code);
-        }
-        metrics.counter("tagbahn_dns_truncated", "Truncated DNS responses.", () -> dns().truncated());
-        metrics.counter(
-                "tagbahn_dns_dropped",
-                "Datagrams dropped because they were not queries or the response could not be sent.",
-                () -> dns().dropped());
-        metrics.counter(
-                "tagbahn_dns_busy",
-                "DNS queries rejected because of overload or the sender's quota.",
-                () -> dns().busy());
-        metrics.gauge("tagbahn_dns_connections", "Open DNS connections over TCP.", () -> dns().connectionsOpen());
-        metrics.counter(
-                "tagbahn_dns_connections_refused",
-                "DNS connections rejected at the connection limit.",
-                () -> dns().connectionsRefused());
-        metrics.counter(
-                "tagbahn_dns_connections_timed_out",
-                "DNS connections closed because the client was idle or stopped reading.",
-                () -> dns().connectionsTimedOut());
-        metrics.gauge("tagbahn_dns_names", "Names in the case-insensitive DNS index.", () -> dns().names());
-    }
-
-    private DnsStats dns() {
-        return parts.dns().get().orElse(NO_DNS);
     }
 
     private void addKeys() {
