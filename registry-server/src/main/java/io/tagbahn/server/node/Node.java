@@ -9,7 +9,6 @@ import io.tagbahn.net.EventLoops;
 import io.tagbahn.net.LoopLoad;
 import io.tagbahn.rpc.RpcServer;
 import io.tagbahn.rpc.RpcServerStats;
-import io.tagbahn.rpc.RpcService;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.server.callers.report.CallerRecord;
 import io.tagbahn.server.cluster.Cluster;
@@ -18,24 +17,10 @@ import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.edge.AdmissionController;
 import io.tagbahn.server.edge.CallMeters;
-import io.tagbahn.server.edge.TracedCalls;
 import io.tagbahn.server.edge.dns.DnsServer;
-import io.tagbahn.server.edge.dns.DnsTerms;
-import io.tagbahn.server.edge.http.WebResource;
-import io.tagbahn.server.edge.metrics.MetricsResource;
-import io.tagbahn.server.edge.metrics.ServiceMetrics;
-import io.tagbahn.server.edge.peer.GossipEdge;
-import io.tagbahn.server.edge.sparql.SparqlResource;
-import io.tagbahn.server.edge.sparql.VocabularyResource;
-import io.tagbahn.server.edge.thrift.ThriftAdmission;
-import io.tagbahn.server.edge.thrift.ThriftEdge;
-import io.tagbahn.server.edge.thrift.ThriftMeter;
 import io.tagbahn.server.health.HealthStats;
 import io.tagbahn.server.inference.InferenceEngine;
 import io.tagbahn.server.limits.ServiceLimits;
-import io.tagbahn.server.node.config.BindFailure;
-import io.tagbahn.server.node.config.DnsSettings;
-import io.tagbahn.server.node.config.NodeSettings;
 import io.tagbahn.server.node.disk.AuditFile;
 import io.tagbahn.server.node.disk.AuditRouter;
 import io.tagbahn.server.node.disk.DataDirectory;
@@ -65,8 +50,6 @@ import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -108,6 +91,13 @@ public final class Node implements AutoCloseable {
 
         static Sources system() {
             return new Sources(System::nanoTime, InstantSource.system(), new SecureRandom(), Duration.ZERO);
+        }
+
+        /** Returns a new generator that is seeded from this one. Thread-safe. */
+        RandomGenerator forkRandom() {
+            synchronized (random) {
+                return new SplittableRandom(random.nextLong());
+            }
         }
     }
 
@@ -157,24 +147,21 @@ public final class Node implements AutoCloseable {
             this.tracing = config.tracing().map(settings -> opened.add(new Tracing(settings, id, version())));
             EventLoops loops = opened.add(config.rpc().startLoops(sources.ticker()));
             this.compat = new CompatApis(config, services, this::advertised, directory, watchdog, sources, opened);
-            CallMeters meters = new CallMeters();
-            this.metrics =
-                    new NodeMetrics(parts(storage.store(), storage.inference(), meters, directory.writer()), watchdog);
+            ClientPorts ports = new ClientPorts(services, compat, admission, tracing, joined, opened, resources);
+            this.metrics = new NodeMetrics(
+                    parts(storage.store(), storage.inference(), ports.meters(), directory.writer()), watchdog);
             DegradedCause.register(metrics.metrics(), joined);
             CredentialMetrics.register(metrics.metrics(), access, keys, sources.clock());
 
-            ConnectionBudget connections = connections(config);
-            this.server = openThrift(config, sources, loops, meters, connections);
-            opened.add(() -> server.close(config.drain()));
+            this.server = ports.openThrift(loops);
             this.advertised = AdvertisedAddress.of(config, server.address().getPort());
-            this.http = openHttp(config, sources, meters, connections);
+            this.http = ports.openHttp(server, metrics);
             reportWaits(storage.store().lateness(), loops, sources.ticker());
 
             storage.restoreLeases(resources);
-            join(joining, cancelled, storage, loops, connections);
+            join(joining, cancelled, storage, loops, ports.connections());
             compat.start();
-            this.dns = config.dns()
-                    .map(settings -> opened.add(dns(settings.withConnectionsMax(connections.dns()), sources)));
+            this.dns = ports.openDns(advertised);
             access.start(id, audit);
             dns.ifPresent(started -> started.progress().forEach(watchdog::watch));
             opened.add(watchdog).start();
@@ -216,7 +203,7 @@ public final class Node implements AutoCloseable {
                 (context, caller) ->
                         !config.quotas().isLimited() || joined.hasQuota(guard.quotaAccount(context, caller)),
                 sources.ticker(),
-                () -> forked(sources.random()));
+                sources::forkRandom);
     }
 
     private void reportWaits(Lateness lateness, EventLoops loops, LongSupplier ticker) {
@@ -224,44 +211,6 @@ public final class Node implements AutoCloseable {
         admission.onHeartbeat(waited, () -> lateness.shed(ticker.getAsLong()));
         loops.onHandshakeWait(waited);
         http.ifPresent(port -> port.onHandshakeWait(waited));
-    }
-
-    private RpcServer openThrift(
-            NodeConfig config, Sources sources, EventLoops loops, CallMeters meters, ConnectionBudget connections) {
-        ThriftAdmission thriftAdmission = new ThriftAdmission(admission);
-        return BindFailure.naming(
-                NodeSettings.LISTEN,
-                () -> RpcServer.start(
-                        loops,
-                        config.listen().socketAddress(),
-                        ThriftMeter.metered(
-                                traced(publicMethods(config, thriftAdmission, sources)), meters, sources.ticker()),
-                        config.rpc().limits().toBuilder()
-                                .connectionsMax(connections.rpc())
-                                .build(),
-                        thriftAdmission,
-                        access.tls()));
-    }
-
-    private Optional<HttpPort> openHttp(
-            NodeConfig config, Sources sources, CallMeters meters, ConnectionBudget connections) {
-        Optional<HttpPort> started = HttpPort.open(
-                config,
-                connections.http(),
-                services,
-                compat,
-                webResources(config, sources),
-                admission,
-                meters,
-                access.tls(),
-                tracing,
-                resources.watchdog(),
-                sources);
-        started.ifPresent(opened::add);
-        server.adviseHttpClients(started.map(port -> "The HTTP API and the console are on port "
-                        + port.address().getPort() + ".")
-                .orElse("HTTP is disabled on this node; set http.listen to enable it."));
-        return started;
     }
 
     private void join(
@@ -286,19 +235,6 @@ public final class Node implements AutoCloseable {
                         evicted,
                         opened)
                 .join(joining, cancelled, storage.store(), storage.changeLogs(), storage.inference());
-    }
-
-    private static ConnectionBudget connections(NodeConfig config) {
-        ConnectionBudget configured = ConnectionBudget.configured(config);
-        ConnectionBudget granted =
-                FileDescriptorLimit.ofThisProcess().map(configured::within).orElse(configured);
-        if (!granted.equals(configured)) {
-            log.warn(
-                    "the open file limit (ulimit -n) is too low: connection limits are {} instead of {}",
-                    granted,
-                    configured);
-        }
-        return granted;
     }
 
     private NodeData data(LocalStore store) {
@@ -337,19 +273,6 @@ public final class Node implements AutoCloseable {
                 new CallersService(guard, limits));
     }
 
-    /** Creates the resources that are mounted on the HTTP port. */
-    private List<WebResource> webResources(NodeConfig config, Sources sources) {
-        List<WebResource> resources = new ArrayList<>();
-        ServiceMetrics ofServices = opened.add(new ServiceMetrics(services.registrations(), services.callers()));
-        resources.add(opened.add(
-                new MetricsResource(metrics.metrics(), ofServices::scrape, guard::checkReadMetrics, metrics::refresh)));
-        resources.add(new VocabularyResource());
-        config.sparql()
-                .ifPresent(settings -> resources.add(
-                        opened.add(new SparqlResource(services, settings, sources.ticker(), sources.clock()))));
-        return resources;
-    }
-
     private NodeMetrics.Parts parts(LocalStore store, InferenceEngine inference, CallMeters meters, DiskWriter disk) {
         return new NodeMetrics.Parts(
                 services,
@@ -370,43 +293,6 @@ public final class Node implements AutoCloseable {
                 () -> Optional.ofNullable(http).flatMap(opened -> opened.map(HttpPort::stats)),
                 () -> Optional.ofNullable(dns).flatMap(opened -> opened.map(DnsServer::stats)),
                 keys);
-    }
-
-    private RpcService traced(RpcService methods) {
-        return tracing.map(spans -> TracedCalls.ofClients(methods, spans)).orElse(methods);
-    }
-
-    private RpcService publicMethods(NodeConfig config, ThriftAdmission thriftAdmission, Sources sources) {
-        return RpcService.builder()
-                .all(ThriftEdge.serviceOf(services, thriftAdmission))
-                .all(GossipEdge.seed(
-                        config.cluster().name(),
-                        config.joining().keys().isPresent(),
-                        () -> joined.memberPort().address(),
-                        () -> joined.memberPort().gossip().isNew(),
-                        sources.ticker()))
-                .build();
-    }
-
-    private DnsServer dns(DnsTerms settings, Sources sources) {
-        return BindFailure.naming(
-                DnsSettings.LISTEN,
-                () -> DnsServer.start(
-                        settings,
-                        services,
-                        compat.consulDirectory(),
-                        access.admitDns(),
-                        admission,
-                        advertised.host(),
-                        sources.ticker(),
-                        sources.clock(),
-                        forked(sources.random())));
-    }
-
-    private static RandomGenerator forked(RandomGenerator random) {
-        synchronized (random) {
-            return new SplittableRandom(random.nextLong());
-        }
     }
 
     HealthStats healthStats() {
