@@ -144,174 +144,65 @@ public record CallContext(
 
     /** Returns a copy with the caller's address. */
     public CallContext withFrom(String address) {
-        return new CallContext(
-                deadline,
-                criticality,
-                caller,
-                traceParent,
-                token,
-                attempt,
-                Optional.of(address),
-                namespace,
-                fallback,
-                stale,
-                callerKind,
-                origin,
-                background);
+        Builder copy = new Builder(this);
+        copy.from = Optional.of(address);
+        return copy.build();
     }
 
     /** Returns a copy whose deadline is the given time from now. */
     public CallContext withDeadline(Duration remaining) {
-        return new CallContext(
-                Optional.of(remaining),
-                criticality,
-                caller,
-                traceParent,
-                token,
-                attempt,
-                from,
-                namespace,
-                fallback,
-                stale,
-                callerKind,
-                origin,
-                background);
+        Builder copy = new Builder(this);
+        copy.deadline = Optional.of(remaining);
+        return copy.build();
     }
 
     public CallContext withAttempt(int newAttempt) {
-        return new CallContext(
-                deadline,
-                criticality,
-                caller,
-                traceParent,
-                token,
-                newAttempt,
-                from,
-                namespace,
-                fallback,
-                stale,
-                callerKind,
-                origin,
-                background);
+        Builder copy = new Builder(this);
+        copy.attempt = newAttempt;
+        return copy.build();
     }
 
     public CallContext withToken(Optional<String> newToken) {
-        return new CallContext(
-                deadline,
-                criticality,
-                caller,
-                traceParent,
-                newToken,
-                attempt,
-                from,
-                namespace,
-                fallback,
-                stale,
-                callerKind,
-                origin,
-                background);
+        Builder copy = new Builder(this);
+        copy.token = newToken;
+        return copy.build();
     }
 
     public CallContext withNamespace(Namespace newNamespace) {
-        return new CallContext(
-                deadline,
-                criticality,
-                caller,
-                traceParent,
-                token,
-                attempt,
-                from,
-                Optional.of(newNamespace),
-                fallback,
-                stale,
-                callerKind,
-                origin,
-                background);
+        Builder copy = new Builder(this);
+        copy.namespace = Optional.of(newNamespace);
+        return copy.build();
     }
 
     public CallContext withFallback(boolean newFallback) {
-        return new CallContext(
-                deadline,
-                criticality,
-                caller,
-                traceParent,
-                token,
-                attempt,
-                from,
-                namespace,
-                newFallback,
-                stale,
-                callerKind,
-                origin,
-                background);
+        Builder copy = new Builder(this);
+        copy.fallback = newFallback;
+        return copy.build();
     }
 
     public CallContext withStale(boolean newStale) {
-        return new CallContext(
-                deadline,
-                criticality,
-                caller,
-                traceParent,
-                token,
-                attempt,
-                from,
-                namespace,
-                fallback,
-                newStale,
-                callerKind,
-                origin,
-                background);
+        Builder copy = new Builder(this);
+        copy.stale = newStale;
+        return copy.build();
     }
 
     public CallContext withCaller(Optional<String> name, CallerKind kind) {
-        return new CallContext(
-                deadline,
-                criticality,
-                name,
-                traceParent,
-                token,
-                attempt,
-                from,
-                namespace,
-                fallback,
-                stale,
-                kind,
-                origin,
-                background);
+        Builder copy = new Builder(this);
+        copy.caller = name;
+        copy.callerKind = kind;
+        return copy.build();
     }
 
     public CallContext withOrigin(Origin newOrigin) {
-        return new CallContext(
-                deadline,
-                criticality,
-                caller,
-                traceParent,
-                token,
-                attempt,
-                from,
-                namespace,
-                fallback,
-                stale,
-                callerKind,
-                Optional.of(newOrigin),
-                background);
+        Builder copy = new Builder(this);
+        copy.origin = Optional.of(newOrigin);
+        return copy.build();
     }
 
     public CallContext inBackground() {
-        return new CallContext(
-                deadline,
-                criticality,
-                caller,
-                traceParent,
-                token,
-                attempt,
-                from,
-                namespace,
-                fallback,
-                stale,
-                callerKind,
-                origin,
-                true);
+        Builder copy = new Builder(this);
+        copy.background = true;
+        return copy.build();
     }
 
     /** Omits the token, because the result may be logged. */
@@ -321,5 +212,55 @@ public record CallContext(
                 + ", traceParent=" + traceParent + ", token=" + (token.isPresent() ? "given" : "none") + ", attempt="
                 + attempt + ", from=" + from + ", namespace=" + namespace + ", fallback=" + fallback + ", stale="
                 + stale + "]";
+    }
+
+    /** A mutable copy, so that a method names only the components that it changes. */
+    private static final class Builder {
+        Optional<Duration> deadline;
+        Criticality criticality;
+        Optional<String> caller;
+        Optional<String> traceParent;
+        Optional<String> token;
+        int attempt;
+        Optional<String> from;
+        Optional<Namespace> namespace;
+        boolean fallback;
+        boolean stale;
+        CallerKind callerKind;
+        Optional<Origin> origin;
+        boolean background;
+
+        Builder(CallContext original) {
+            deadline = original.deadline;
+            criticality = original.criticality;
+            caller = original.caller;
+            traceParent = original.traceParent;
+            token = original.token;
+            attempt = original.attempt;
+            from = original.from;
+            namespace = original.namespace;
+            fallback = original.fallback;
+            stale = original.stale;
+            callerKind = original.callerKind;
+            origin = original.origin;
+            background = original.background;
+        }
+
+        CallContext build() {
+            return new CallContext(
+                    deadline,
+                    criticality,
+                    caller,
+                    traceParent,
+                    token,
+                    attempt,
+                    from,
+                    namespace,
+                    fallback,
+                    stale,
+                    callerKind,
+                    origin,
+                    background);
+        }
     }
 }

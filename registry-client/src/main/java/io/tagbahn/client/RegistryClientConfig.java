@@ -149,20 +149,9 @@ public record RegistryClientConfig(
     }
 
     public RegistryClientConfig withRegistries(List<HostPort> newRegistries) {
-        return new RegistryClientConfig(
-                newRegistries,
-                caller,
-                token,
-                call,
-                lease,
-                connection,
-                inference,
-                nodes,
-                kept,
-                tls,
-                trace,
-                namespace,
-                fallback);
+        Builder copy = new Builder(this);
+        copy.registries = newRegistries;
+        return copy.build();
     }
 
     public RegistryClientConfig withRegistries(String... newRegistries) {
@@ -174,20 +163,9 @@ public record RegistryClientConfig(
     }
 
     public RegistryClientConfig withCaller(String newCaller) {
-        return new RegistryClientConfig(
-                registries,
-                Optional.of(newCaller),
-                token,
-                call,
-                lease,
-                connection,
-                inference,
-                nodes,
-                kept,
-                tls,
-                trace,
-                namespace,
-                fallback);
+        Builder copy = new Builder(this);
+        copy.caller = Optional.of(newCaller);
+        return copy.build();
     }
 
     /**
@@ -200,158 +178,59 @@ public record RegistryClientConfig(
     }
 
     public RegistryClientConfig withToken(TokenSource newToken) {
-        return new RegistryClientConfig(
-                registries,
-                caller,
-                newToken,
-                call,
-                lease,
-                connection,
-                inference,
-                nodes,
-                kept,
-                tls,
-                trace,
-                namespace,
-                fallback);
+        Builder copy = new Builder(this);
+        copy.token = newToken;
+        return copy.build();
     }
 
     public RegistryClientConfig withCall(CallConfig newCall) {
-        return new RegistryClientConfig(
-                registries,
-                caller,
-                token,
-                newCall,
-                lease,
-                connection,
-                inference,
-                nodes,
-                kept,
-                tls,
-                trace,
-                namespace,
-                fallback);
+        Builder copy = new Builder(this);
+        copy.call = newCall;
+        return copy.build();
     }
 
     public RegistryClientConfig withLease(LeaseConfig newLease) {
-        return new RegistryClientConfig(
-                registries,
-                caller,
-                token,
-                call,
-                newLease,
-                connection,
-                inference,
-                nodes,
-                kept,
-                tls,
-                trace,
-                namespace,
-                fallback);
+        Builder copy = new Builder(this);
+        copy.lease = newLease;
+        return copy.build();
     }
 
     public RegistryClientConfig withConnection(ConnectionConfig newConnection) {
-        return new RegistryClientConfig(
-                registries,
-                caller,
-                token,
-                call,
-                lease,
-                newConnection,
-                inference,
-                nodes,
-                kept,
-                tls,
-                trace,
-                namespace,
-                fallback);
+        Builder copy = new Builder(this);
+        copy.connection = newConnection;
+        return copy.build();
     }
 
     public RegistryClientConfig withInference(InferenceConfig newInference) {
-        return new RegistryClientConfig(
-                registries,
-                caller,
-                token,
-                call,
-                lease,
-                connection,
-                newInference,
-                nodes,
-                kept,
-                tls,
-                trace,
-                namespace,
-                fallback);
+        Builder copy = new Builder(this);
+        copy.inference = newInference;
+        return copy.build();
     }
 
     public RegistryClientConfig withNodes(NodesConfig newNodes) {
-        return new RegistryClientConfig(
-                registries,
-                caller,
-                token,
-                call,
-                lease,
-                connection,
-                inference,
-                newNodes,
-                kept,
-                tls,
-                trace,
-                namespace,
-                fallback);
+        Builder copy = new Builder(this);
+        copy.nodes = newNodes;
+        return copy.build();
     }
 
     public RegistryClientConfig withKept(KeptConfig newKept) {
-        return new RegistryClientConfig(
-                registries,
-                caller,
-                token,
-                call,
-                lease,
-                connection,
-                inference,
-                nodes,
-                newKept,
-                tls,
-                trace,
-                namespace,
-                fallback);
+        Builder copy = new Builder(this);
+        copy.kept = newKept;
+        return copy.build();
     }
 
     /** Returns a copy that connects to the nodes with TLS. */
     public RegistryClientConfig withTls(TlsConfig newTls) {
-        return new RegistryClientConfig(
-                registries,
-                caller,
-                token,
-                call,
-                lease,
-                connection,
-                inference,
-                nodes,
-                kept,
-                Optional.of(newTls),
-                trace,
-                namespace,
-                fallback);
+        Builder copy = new Builder(this);
+        copy.tls = Optional.of(newTls);
+        return copy.build();
     }
 
     /** Returns a copy that propagates trace context from this source. */
     public RegistryClientConfig withTrace(TraceSource newTrace) {
-        return new RegistryClientConfig(
-                registries,
-                caller,
-                token,
-                call,
-                lease,
-                connection,
-                inference,
-                nodes,
-                kept,
-                tls,
-                newTrace,
-                namespace,
-                fallback);
+        Builder copy = new Builder(this);
+        copy.trace = newTrace;
+        return copy.build();
     }
 
     /**
@@ -364,37 +243,65 @@ public record RegistryClientConfig(
     }
 
     public RegistryClientConfig withNamespace(Namespace newNamespace) {
-        return new RegistryClientConfig(
-                registries,
-                caller,
-                token,
-                call,
-                lease,
-                connection,
-                inference,
-                nodes,
-                kept,
-                tls,
-                trace,
-                Optional.of(newNamespace),
-                fallback);
+        Builder copy = new Builder(this);
+        copy.namespace = Optional.of(newNamespace);
+        return copy.build();
     }
 
     /** Returns a copy whose lookups and watches may (the default) or may not use the namespace's fallback list. */
     public RegistryClientConfig withFallback(boolean newFallback) {
-        return new RegistryClientConfig(
-                registries,
-                caller,
-                token,
-                call,
-                lease,
-                connection,
-                inference,
-                nodes,
-                kept,
-                tls,
-                trace,
-                namespace,
-                newFallback);
+        Builder copy = new Builder(this);
+        copy.fallback = newFallback;
+        return copy.build();
+    }
+
+    /** A mutable copy, so that a method names only the components that it changes. */
+    private static final class Builder {
+        List<HostPort> registries;
+        Optional<String> caller;
+        TokenSource token;
+        CallConfig call;
+        LeaseConfig lease;
+        ConnectionConfig connection;
+        InferenceConfig inference;
+        NodesConfig nodes;
+        KeptConfig kept;
+        Optional<TlsConfig> tls;
+        TraceSource trace;
+        Optional<Namespace> namespace;
+        boolean fallback;
+
+        Builder(RegistryClientConfig original) {
+            registries = original.registries;
+            caller = original.caller;
+            token = original.token;
+            call = original.call;
+            lease = original.lease;
+            connection = original.connection;
+            inference = original.inference;
+            nodes = original.nodes;
+            kept = original.kept;
+            tls = original.tls;
+            trace = original.trace;
+            namespace = original.namespace;
+            fallback = original.fallback;
+        }
+
+        RegistryClientConfig build() {
+            return new RegistryClientConfig(
+                    registries,
+                    caller,
+                    token,
+                    call,
+                    lease,
+                    connection,
+                    inference,
+                    nodes,
+                    kept,
+                    tls,
+                    trace,
+                    namespace,
+                    fallback);
+        }
     }
 }
