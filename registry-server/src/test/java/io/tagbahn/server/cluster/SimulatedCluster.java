@@ -24,11 +24,8 @@ import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.cluster.table.ReplicatedTable;
 import io.tagbahn.server.cluster.table.Tables;
 import io.tagbahn.server.cluster.view.ClusterMember;
-import io.tagbahn.server.cluster.view.LinkReport;
 import io.tagbahn.server.cluster.view.MemberSettings;
-import io.tagbahn.server.cluster.view.Membership;
 import io.tagbahn.server.cluster.view.NodeStage;
-import io.tagbahn.server.cluster.view.ReplicaPlan;
 import io.tagbahn.server.gossip.Roster;
 import io.tagbahn.server.health.HealthChecks;
 import io.tagbahn.server.health.ProbeResult;
@@ -54,7 +51,6 @@ import io.tagbahn.server.store.RegistrationStore;
 import io.tagbahn.server.store.SelfPreservationConfig;
 import io.tagbahn.server.store.StoreLimits;
 import io.tagbahn.server.swim.Effect;
-import io.tagbahn.server.swim.MemberView;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -226,12 +222,8 @@ public final class SimulatedCluster {
         final Optional<ReplicatedTable<String>> notes;
         final Optional<SimulatedServices> services;
         final Access access;
-        private final Roster roster;
-        private final List<Runnable> listeners = new ArrayList<>();
-        private final List<Runnable> doubters = new ArrayList<>();
+        private final SimulatedMembership membership;
         private final List<InlineWriter> writer = new ArrayList<>();
-        private final Set<String> unseen = new HashSet<>();
-        private boolean told;
         private long tickedNanos = nowNanos();
 
         SimulatedNode(int number, SimProcess process, int replicas) {
@@ -239,8 +231,11 @@ public final class SimulatedCluster {
             this.number = number;
             this.process = process;
             this.store = new RegistrationStore(limits, leases, selfPreservation);
-            this.roster = roster(number, replicas);
-            roster.update(process.machine().members());
+            this.membership = new SimulatedMembership(
+                    process,
+                    roster(number, replicas),
+                    roster -> metadata(id, roster),
+                    task -> later(Duration.ZERO, task));
             LocalStore replica = new LocalStore(
                     store,
                     tick -> {
@@ -291,7 +286,7 @@ public final class SimulatedCluster {
             this.cluster = new Cluster(
                     id,
                     config,
-                    new Members(),
+                    membership,
                     replica,
                     voterStores.computeIfAbsent(id, node -> new InMemoryVoterStore()),
                     changeLogs,
@@ -394,14 +389,7 @@ public final class SimulatedCluster {
         }
 
         private void start() {
-            process.watch(effect -> {
-                if (effect instanceof Effect.TakenForDead) {
-                    later(Duration.ZERO, () -> List.copyOf(doubters).forEach(Runnable::run));
-                } else if (!told) {
-                    told = true; // once for all simultaneous changes, as the gossip driver does
-                    later(Duration.ZERO, this::tell);
-                }
-            });
+            membership.start();
             Access used = servicesNeedTokens ? access : Access.open();
             BooleanSupplier mayJoin = () -> !keptJoining.contains(id);
             cluster.start(List.of(ontologies::isReady, tokens::isReady, tables::isReady, mayJoin), used::isAvailable);
@@ -420,19 +408,7 @@ public final class SimulatedCluster {
 
         /** Sets whether this node considers another member dead. */
         void lookAway(String member, boolean away) {
-            if (away ? unseen.add(member) : unseen.remove(member)) {
-                tell();
-            }
-        }
-
-        private void tell() {
-            told = false;
-            roster.update(process.machine().members().stream()
-                    .map(member -> unseen.contains(member.id())
-                            ? new MemberView(member.record(), member.incarnation(), MemberState.DEAD)
-                            : member)
-                    .toList());
-            List.copyOf(listeners).forEach(Runnable::run);
+            membership.lookAway(member, away);
         }
 
         private void tickStore() {
@@ -453,56 +429,6 @@ public final class SimulatedCluster {
 
         boolean isRunning() {
             return process.running();
-        }
-
-        private final class Members implements Membership {
-            @Override
-            public List<ClusterMember> members() {
-                return roster.members();
-            }
-
-            @Override
-            public void onChange(Runnable listener) {
-                listeners.add(listener);
-            }
-
-            @Override
-            public void onDeclaredDead(Runnable listener) {
-                doubters.add(listener);
-            }
-
-            @Override
-            public void synchronize(String member) {
-                process.synchronize(member);
-            }
-
-            @Override
-            public void announce(NodeStage stage) {
-                roster.announce(stage);
-                spreadOwnMetadata();
-            }
-
-            @Override
-            public void announce(ReplicaPlan plan) {
-                roster.announce(plan);
-                spreadOwnMetadata();
-            }
-
-            @Override
-            public void announce(LinkReport report) {
-                roster.announce(report);
-                spreadOwnMetadata();
-            }
-
-            private void spreadOwnMetadata() {
-                process.announce(metadata(id, roster));
-                later(Duration.ZERO, SimulatedNode.this::tell);
-            }
-
-            @Override
-            public void close() {
-                process.leave();
-            }
         }
     }
 
