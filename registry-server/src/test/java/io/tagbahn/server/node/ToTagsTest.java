@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node converts descriptions for a stock Thrift client, and over HTTP. */
 class ToTagsTest {
@@ -68,11 +69,16 @@ class ToTagsTest {
         return new ToTagsQuery(StandardCharsets.UTF_8.encode(document));
     }
 
-    private static List<TagWarning> register(List<String> tags) throws TException {
+    /** Returns what the warnings are about. */
+    private static List<String> register(List<String> tags) throws TException {
         Instance instance =
                 new Instance().setServiceName("acme").setHost("127.0.0.1").setPort(1);
-        return client.advertise(new RegisterQuery().setInstance(instance).setServiceTags(tags))
+        List<TagWarning> warnings = client.advertise(
+                        new RegisterQuery().setInstance(instance).setServiceTags(tags))
                 .getWarnings();
+        return warnings == null
+                ? List.of()
+                : warnings.stream().map(TagWarning::getTag).toList();
     }
 
     @Test
@@ -95,6 +101,22 @@ class ToTagsTest {
         assertThat(client.tagDiscover(new TagDiscoveryQuery().setServiceTags(tags))
                         .getPeers())
                 .containsOnlyKeys(tags);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {":acme", "<>", "<#me>", "[]", "<https://acme.example>"})
+    void onlyEditedTagsGetAWarning(String provider) throws TException {
+        String document = ACME.replace(":acme", provider);
+        String literals = "<#plan> <#note> 'Cafe\\u0301\\n'@EN-gb, 1.50, 1e1, 'x'^^<#type> .";
+        List<String> tags = client.toTags(query(document + literals)).getTags();
+        assertThat(register(tags)).doesNotContain("description");
+        assertThat(register(tags.subList(1, tags.size()))).doesNotContain("description");
+        assertThat(register(client.toTags(query(document + "<#plan> :of :bank . :bank :in :EU ."))
+                        .getTags()))
+                .doesNotContain("description");
+        assertThat(register(
+                        tags.stream().map(tag -> tag.replace("0.25", "0.19")).toList()))
+                .contains("description");
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.tagbahn.model.TagWarning;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Concepts;
 import io.tagbahn.semantics.description.DescriptionText;
+import io.tagbahn.semantics.description.EditedTags;
 import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.server.cluster.write.WriteResult;
 import io.tagbahn.server.protocol.OperatorOverride;
@@ -84,6 +85,17 @@ final class RegistrationWarnings {
                                 + (requested.compareTo(granted) < 0 ? "shortest" : "longest")
                                 + " lease that the registry allows")));
         return warnings;
+    }
+
+    /** Edited tags are accepted, because they work as long as all replicas have the same ones. */
+    static Optional<TagWarning> ofDescription(RegisterRequest request) {
+        if (request.mode() != RegisterMode.REPLACE || !EditedTags.areAmong(request.tags())) {
+            return Optional.empty();
+        }
+        return Optional.of(new TagWarning(
+                "description",
+                "its tags have been edited, so reasoners leave out the description for all replicas as soon as their tags"
+                        + " differ; change the document instead, and convert it again"));
     }
 
     private static TagWarning ofOverride(String value, String command) {

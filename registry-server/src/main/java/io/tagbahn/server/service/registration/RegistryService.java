@@ -144,6 +144,7 @@ public final class RegistryService {
 
     private List<TagWarning> warnings(RegisterRequest request) {
         List<TagWarning> warnings = new ArrayList<>();
+        RegistrationWarnings.ofDescription(request).ifPresent(warnings::add);
         int bytes = 0;
         Closure closure = guard.closureIfCurrent().orElseGet(Closure::empty);
         int checked = 0;

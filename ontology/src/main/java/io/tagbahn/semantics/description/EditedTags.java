@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics.description;
+
+import io.tagbahn.annotation.Internal;
+import io.tagbahn.model.Statement;
+import io.tagbahn.model.Tag;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Checks the tags of a description against the digest in their IRIs.
+ *
+ * @hidden
+ */
+@Internal
+public final class EditedTags {
+
+    private EditedTags() {}
+
+    /**
+     * Returns true if a registration has all statements of one description, but not as they were generated. It cannot tell
+     * if there are other statements, because the digest also covers the shared ones, which look like any other.
+     */
+    public static boolean areAmong(Collection<Tag> tags) {
+        OwnedIri first = null;
+        List<Statement> statements = new ArrayList<>();
+        for (Tag tag : tags) {
+            if (tag instanceof Statement statement) {
+                Optional<OwnedIri> subject = OwnedIri.parse(statement.subject().value());
+                if (subject.isEmpty()
+                        || (first != null
+                                && !first.description().equals(subject.get().description()))) {
+                    return false;
+                }
+                first = first == null ? subject.get() : first;
+                statements.add(statement);
+            }
+        }
+        return first != null && statements.size() >= first.statements() && !hasDigestOf(first, statements);
+    }
+
+    private static boolean hasDigestOf(OwnedIri node, List<Statement> statements) {
+        Stream<String> spellings = statements.stream()
+                .filter(statement -> !Facts.isLinkToOriginal(statement))
+                .map(statement -> statement.spelling().replace(node.description(), DescriptionEncoder.BASE.value()))
+                .distinct();
+        return node.description()
+                .equals(OwnedIri.ofProvider(
+                        node.originalProvider(), DescriptionEncoder.digest(spellings), node.statements()));
+    }
+}
