@@ -14,6 +14,7 @@ import io.tagbahn.semantics.syntax.Warnings;
 import io.tagbahn.semantics.syntax.XmlPrecheck;
 import io.tagbahn.semantics.syntax.XmlRepair;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -35,6 +36,8 @@ final class Conversion {
     private final OntologyLimits limits;
     private final ParseMeter meter;
     private final Warnings warnings = new Warnings();
+    private final Set<String> bases = new HashSet<>();
+    private Optional<BadDocument> mistake = Optional.empty();
     private Set<Node> graphNames = Set.of();
 
     /** A stored document and its triples. */
@@ -52,6 +55,7 @@ final class Conversion {
             this.document = document;
             meter.limitWork(Math.max(bytes.length, document.length));
             this.parsed = RdfDocument.strict(base, storedFormat, document, limits, meter);
+            bases.addAll(parsed.bases());
         }
 
         OntologyName name() {
@@ -68,7 +72,8 @@ final class Conversion {
                     parsed.toOntology(name.iri(), document, warnings.list()),
                     storedFormat,
                     document,
-                    !name.isDeclared());
+                    !name.isDeclared(),
+                    new SourceNotes(bases, mistake));
         }
     }
 
@@ -140,7 +145,7 @@ final class Conversion {
         if (format == SourceFormat.RDF_JSON) {
             return convert(lenient(format, text, UnaryOperator.identity()), format);
         }
-        String repaired = JsonRepair.repaired(text, VocabularyLint::isAxiomName, warnings, meter);
+        String repaired = JsonRepair.repaired(text, VocabularyLint::isAxiomName, bases::add, warnings, meter);
         RdfDocument whole = lenient(format, repaired, UnaryOperator.identity());
         // The processor resolves a reference that it cannot parse, such as ":Card", to the base IRI itself.
         if (whole.graph().stream().anyMatch(this::isAxiomAboutBase)) {
@@ -193,6 +198,8 @@ final class Conversion {
         meter.limitWork(bytes.length);
         RdfDocument document = RdfDocument.lenient(base, actual, text, repaired, datatypes, limits, warnings, meter);
         graphNames = document.graphNames();
+        bases.addAll(document.bases());
+        mistake = document.mistake();
         if (graphNames.size() > 1) {
             warnings.add("merges", "merged " + graphNames.size() + " named graphs into one ontology");
         }

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
@@ -30,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * registry.register(instance, Description.read(Path.of("acme.ttl")).tags());
  * }</pre>
  *
- * <p>The provider is the resource that you name, or else {@code <>}, or else the only resource that no other refers to. It
- * needs a type, and only its types make the host match a concept.
+ * <p>The provider is the resource that you name, or else {@code <>}, or else the only resource that no other refers to, or else the
+ * declared base. It needs a type, and only its types make the host match a concept.
  *
  * <p>A description owns its provider, its blank nodes and its relative IRIs. Their IRIs become the provider's IRI followed
  * by a digest of the content, so replicas share their tags, and the facts of one version never select another. A reasoner
@@ -121,7 +122,7 @@ public final class Description {
                 throw new InvalidArgument("model", "more than " + STATEMENTS_MAX + " triples");
             }
             return new Description(
-                            DescriptionEncoder.encode(graph, provider, MemoryBudget.UNLIMITED::charge),
+                            DescriptionEncoder.encode(graph, provider, Set.of(), MemoryBudget.UNLIMITED::charge),
                             VocabularyLint.of(graph))
                     .logWarnings("model");
         } catch (InvalidArgument e) {
@@ -165,19 +166,18 @@ public final class Description {
                 .withIri(DescriptionEncoder.BASE)
                 .expecting(expected.orElse(SourceFormat.TURTLE));
         try {
-            Ontology parsed = reader.read(document, memory).ontology();
-            for (String warning : parsed.warnings()) {
-                // An ontology can do without such a triple, but a rule may depend on any fact.
-                if (warning.startsWith(RdfDocument.IGNORED_TRIPLE)) {
-                    throw new InvalidArgument(
-                            "document",
-                            warning.substring(RdfDocument.IGNORED_TRIPLE.length())
-                                    .replaceFirst("(.*) \\((line [^()]*)\\)$", "$2: $1"));
-                }
-            }
+            StorableOntology read = reader.read(document, memory);
+            // An ontology can do without a malformed triple, but a rule may depend on any fact.
+            read.source().mistake().ifPresent(mistake -> {
+                throw mistake.asInvalidArgument();
+            });
+            Ontology parsed = read.ontology();
             Optional<Node> named = provider.map(
                     text -> Vocabulary.node(expand(text.strip(), parsed.notes().prefixes())));
-            return new Description(DescriptionEncoder.encode(parsed.graph(), named, memory::charge), parsed.warnings());
+            return new Description(
+                    DescriptionEncoder.encode(
+                            parsed.graph(), named, read.source().bases(), memory::charge),
+                    parsed.warnings());
         } catch (InvalidArgument e) {
             throw new InvalidArgument("document", DescriptionEncoder.withoutBase(e.reason()));
         }

@@ -219,7 +219,7 @@ public final class OntologyReader {
                         compiled.warnings(),
                         meter);
         return new StorableOntology(
-                ontology, RdfFormat.TURTLE, compiled.turtle().array(), false);
+                ontology, RdfFormat.TURTLE, compiled.turtle().array(), false, SourceNotes.NONE);
     }
 
     private StorableOntology detectAndRead(byte[] bytes, String text, ParseMeter meter) {

@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -45,9 +46,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The triples of one document. This is the only class that runs Jena's parsers, and it lets them fetch nothing. */
 final class RdfDocument {
-
-    /** Starts the warning about a triple with a malformed term. */
-    static final String IGNORED_TRIPLE = "ignored a triple that matching does not use, because ";
 
     private static final int PREFIXES_MAX = 1_000;
     private static final int LOCATED_MAX = 5;
@@ -71,6 +69,8 @@ final class RdfDocument {
 
     private final Set<Node> graphNames = new HashSet<>();
     private final Map<String, String> prefixes = new TreeMap<>();
+    private final Set<String> bases = new HashSet<>();
+    private Optional<BadDocument> mistake = Optional.empty();
     private int count;
     private boolean hasDropped;
     /** The first error of this class or the context loader. It is recorded because a parser may replace it. */
@@ -162,6 +162,15 @@ final class RdfDocument {
 
     Map<String, String> prefixes() {
         return prefixes;
+    }
+
+    Set<String> bases() {
+        return bases;
+    }
+
+    /** See {@link SourceNotes#mistake}. */
+    Optional<BadDocument> mistake() {
+        return mistake;
     }
 
     /** Returns whether a lenient parse left out a defective triple. */
@@ -287,17 +296,28 @@ final class RdfDocument {
                     throw fail(atFirstUse(defect));
                 }
                 if (defect != null) {
+                    if (mistake.isEmpty() && !mayBeText(node, triple)) {
+                        mistake = Optional.of(atFirstUse(defect));
+                    }
                     if (located.size() < LOCATED_MAX) {
                         located.computeIfAbsent(
                                 defect, first -> atFirstUse(first).position());
                     }
                     warnings.add(
                             "triples with a malformed term",
-                            IGNORED_TRIPLE + defect + located.getOrDefault(defect, ""));
+                            "ignored a triple, because " + defect + located.getOrDefault(defect, ""));
                     return false;
                 }
             }
             return true;
+        }
+
+        /** A JSON-LD context can turn a value that its author meant as text, such as the unit {@code %}, into an IRI. */
+        private boolean mayBeText(Node node, Triple triple) {
+            return format == SourceFormat.JSON_LD
+                    && node.isURI()
+                    && !node.equals(triple.getSubject())
+                    && !node.equals(triple.getPredicate());
         }
 
         @Override
@@ -317,6 +337,7 @@ final class RdfDocument {
             // A resolved base keeps the one before it.
             meter.charge(8 * (ENTRY_BYTES + base.length()));
             meter.spend(base.length(), RdfTerms.LONG_IRIS);
+            bases.add(base);
         }
 
         @Override

@@ -8,12 +8,18 @@ public final class StorableOntology {
     private final RdfFormat format;
     private final byte[] document;
     private final boolean isIriGuessed;
+    private final SourceNotes source;
 
-    StorableOntology(Ontology ontology, RdfFormat format, byte[] document, boolean isIriGuessed) {
+    StorableOntology(Ontology ontology, RdfFormat format, byte[] document, boolean isIriGuessed, SourceNotes source) {
         this.ontology = ontology;
         this.format = format;
         this.document = document;
         this.isIriGuessed = isIriGuessed;
+        this.source = source;
+    }
+
+    SourceNotes source() {
+        return source;
     }
 
     /** Returns the ontology. Its warnings include those about the original file. */

@@ -61,12 +61,13 @@ public final class DescriptionEncoder {
 
     /**
      * @param named the provider, if the user has named it
+     * @param bases the base IRIs that the document declares
      * @param memory is charged the bytes that the tags take, and may throw to stop the work
      * @throws InvalidArgument if there is no single provider with a type, or a statement does not fit in a tag
      */
-    public static Encoded encode(Graph graph, Optional<Node> named, LongConsumer memory) {
+    public static Encoded encode(Graph graph, Optional<Node> named, Set<String> bases, LongConsumer memory) {
         DescriptionEncoder encoder = new DescriptionEncoder(graph, memory);
-        return encoder.encodeFor(named.map(SourceTerms::resource).orElseGet(encoder::findProvider));
+        return encoder.encodeFor(named.map(SourceTerms::resource).orElseGet(() -> encoder.findProvider(bases)));
     }
 
     /** Removes {@link #BASE} from a parser's message. */
@@ -97,7 +98,7 @@ public final class DescriptionEncoder {
         }
     }
 
-    private Iri findProvider() {
+    private Iri findProvider(Set<String> bases) {
         Set<Iri> typed = typedSubjects();
         Set<Iri> roots = facts.stream().map(Statement::subject).collect(Collectors.toCollection(HashSet::new));
         // A label does not make a class or an ontology's header a candidate.
@@ -113,10 +114,21 @@ public final class DescriptionEncoder {
                 roots.remove(object);
             }
         }
+        // Under a base, <> is that base without its fragment. A typed root comes first, so that stored tags stay the
+        // same.
+        Set<String> documents =
+                bases.stream().map(base -> base.split("#", 2)[0]).collect(Collectors.toSet());
+        List<Iri> declared = typed.stream()
+                .filter(subject -> documents.contains(subject.value()))
+                .toList();
+        if (declared.size() == 1 && !(roots.size() == 1 && typed.containsAll(roots))) {
+            return declared.get(0);
+        }
         if (roots.size() != 1) {
             throw new InvalidArgument(
                     "document",
-                    "cannot tell which resource is the provider; name it, or write it as <>"
+                    "cannot tell which resource is the provider; name it (with --provider on the command line)"
+                            + (bases.isEmpty() ? ", or write it as <>" : "")
                             + candidates(roots.isEmpty() ? typed : roots));
         }
         return roots.iterator().next();

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -34,6 +35,7 @@ public final class JsonRepair {
             + "|index|json|language|list|nest|none|prefix|propagate|protected|reverse|set|type|value|version|vocab)");
 
     private final Predicate<String> isAxiomName;
+    private final Consumer<String> bases;
     private final Warnings warnings;
     private final ParseMeter meter;
     private long maskedChars;
@@ -49,8 +51,10 @@ public final class JsonRepair {
     private boolean hasContext;
     private boolean hasPlainKey;
 
-    private JsonRepair(Predicate<String> isAxiomName, Warnings warnings, ParseMeter meter, int chars) {
+    private JsonRepair(
+            Predicate<String> isAxiomName, Consumer<String> bases, Warnings warnings, ParseMeter meter, int chars) {
         this.isAxiomName = isAxiomName;
+        this.bases = bases;
         this.meter = meter;
         this.maskedChars = chars;
         this.warnings = warnings;
@@ -59,9 +63,11 @@ public final class JsonRepair {
     /**
      * @param text JSON that has passed {@link JsonPrecheck}
      * @param isAxiomName selects the keys that get a warning if no context defines them
+     * @param bases receives each declared base IRI, which the processor does not report
      */
-    public static String repaired(String text, Predicate<String> isAxiomName, Warnings warnings, ParseMeter meter) {
-        JsonRepair repair = new JsonRepair(isAxiomName, warnings, meter, text.length());
+    public static String repaired(
+            String text, Predicate<String> isAxiomName, Consumer<String> bases, Warnings warnings, ParseMeter meter) {
+        JsonRepair repair = new JsonRepair(isAxiomName, bases, warnings, meter, text.length());
         StringWriter masked = new StringWriter(text.length());
         try (JsonParser parser = JsonProvider.instance().createParser(new StringReader(text))) {
             JsonGenerator out = JsonProvider.instance().createGenerator(masked);
@@ -120,6 +126,9 @@ public final class JsonRepair {
     }
 
     private void value(String value) {
+        if (lastKey.equals("@base")) {
+            bases.accept(value);
+        }
         if (lastKey.equals("@language") && !RdfTerms.isLanguageTag(value)) {
             warnings.add(
                     "malformed language tags",
