@@ -33,6 +33,8 @@ def read_frame(stream):
 class Relay(socketserver.StreamRequestHandler):
     """Passes calls to a node. Its server's `mode` can make it a node that is `down`, or too `old` to know toTags."""
 
+    disable_nagle_algorithm = True
+
     def handle(self):
         with contextlib.suppress(OSError), socket.create_connection(self.server.node) as node:
             with node.makefile("rb") as responses:
