@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.jena.datatypes.TypeMapper;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,6 +36,30 @@ class DescriptionSourceTest {
             })
     void declaredBaseIsTheProviderIfNoRootIs(String document) {
         assertThat(read(document).provider().value()).startsWith("https://acme.example/pay~");
+    }
+
+    /** A node converts any number of documents, and Jena's table of datatypes is global. */
+    @Test
+    void manyDocumentsLeaveBoundedDatatypesBehind() {
+        List<String> datatypes =
+                IntStream.range(0, 2_000).mapToObj(i -> "urn:unit:" + i).toList();
+        for (int first = 0; first < datatypes.size(); first += 100) {
+            String values = datatypes.subList(first, first + 100).stream()
+                    .map(iri -> "'1'^^<" + iri + ">")
+                    .collect(joining(", "));
+            assertThat(read("<> a <urn:payment> ; <urn:fee> " + values + " .").tags())
+                    .hasSizeGreaterThan(100);
+        }
+        String overlong = "urn:unit:" + "x".repeat(10_000);
+        assertThatThrownBy(() -> read("<> a <urn:payment> ; <urn:fee> '1'^^<" + overlong + "> ."))
+                .hasMessageContaining("limit");
+
+        TypeMapper known = TypeMapper.getInstance();
+        assertThat(datatypes.stream()
+                        .filter(iri -> known.getTypeByName(iri) != null)
+                        .count())
+                .isLessThanOrEqualTo(1_000);
+        assertThat(known.getTypeByName(overlong)).isNull();
     }
 
     /** The tags of such documents are stored. */

@@ -6,6 +6,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,6 +40,12 @@ public final class RdfTerms extends FactoryRDFStd {
 
     /** Jena remembers every datatype that it sees, for good. A document may leave this many. */
     private static final int DATATYPES_KEPT_MAX = 100;
+
+    /** All documents together may leave this many datatypes. */
+    private static final int ALL_DATATYPES_KEPT_MAX = 1_000;
+
+    /** The least recently used datatype comes first. Guarded by the class. */
+    private static final Set<RDFDatatype> ALL_DATATYPES_KEPT = new LinkedHashSet<>();
 
     /** An entry in one of the tables here, without its characters. */
     private static final long ENTRY_BYTES = 100;
@@ -157,8 +164,9 @@ public final class RdfTerms extends FactoryRDFStd {
     @Override
     public Node createTypedLiteral(String lexical, RDFDatatype datatype) {
         if (datatype.getClass() == BaseDatatype.class && !datatypesKept.contains(datatype.getURI())) {
-            if (datatypesKept.size() < DATATYPES_KEPT_MAX) {
+            if (datatypesKept.size() < DATATYPES_KEPT_MAX && datatype.getURI().length() <= IriLimits.CHARS_MAX) {
                 datatypesKept.add(datatype.getURI());
+                keep(datatype);
             } else {
                 TypeMapper.getInstance().unregisterDatatype(datatype);
                 meter.charge(ENTRY_BYTES + 2L * datatype.getURI().length());
@@ -167,6 +175,16 @@ public final class RdfTerms extends FactoryRDFStd {
         String iri = createURI(datatypes.apply(datatype.getURI())).getURI();
         return super.createTypedLiteral(
                 unmask(lexical), iri.equals(datatype.getURI()) ? datatype : new BaseDatatype(iri));
+    }
+
+    private static synchronized void keep(RDFDatatype datatype) {
+        ALL_DATATYPES_KEPT.remove(datatype);
+        ALL_DATATYPES_KEPT.add(datatype);
+        if (ALL_DATATYPES_KEPT.size() > ALL_DATATYPES_KEPT_MAX) {
+            RDFDatatype eldest = ALL_DATATYPES_KEPT.iterator().next();
+            ALL_DATATYPES_KEPT.remove(eldest);
+            TypeMapper.getInstance().unregisterDatatype(eldest);
+        }
     }
 
     @Override
