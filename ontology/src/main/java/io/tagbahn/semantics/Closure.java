@@ -7,8 +7,6 @@ import io.tagbahn.model.Match;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagWarning;
-import io.tagbahn.semantics.description.Facts;
-import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.text.Sha256;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -20,8 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 public final class Closure {
 
     private static final int NO_NODE = IntMap.ABSENT;
-    private static final String EXCHANGED = " (exchanged)";
 
     private final String version;
     private final OntologyScope scope;
@@ -82,44 +77,17 @@ public final class Closure {
         this.derived = new HashSet<>(derived.axioms());
         this.nodes = new HashMap<>();
         this.names = new ArrayList<>();
-        this.mentioned = new HashSet<>();
-        this.domains = new HashMap<>();
-        this.ranges = new HashMap<>();
         List<Ontology> ordered = byIri(ontologies);
-        List<String> allWarnings = new ArrayList<>();
+        MergedOntologies merged = MergedOntologies.of(ordered, scope);
+        this.mentioned = merged.mentioned();
+        this.domains = merged.domains();
+        this.ranges = merged.ranges();
         List<Axiom> allAxioms = new ArrayList<>(derived.axioms());
         allAxioms.addAll(ofTags);
-        Set<Iri> seen = new HashSet<>();
-        Set<String> shared = new HashSet<>();
-        for (Ontology ontology : ordered) {
-            for (String subject : ontology.stated().subjects()) {
-                if (!mentioned.add(subject)) {
-                    shared.add(subject);
-                }
-            }
-        }
-        for (int i = 0; i < ordered.size(); i++) {
-            Ontology ontology = ordered.get(i);
-            if (!seen.add(ontology.iri())) {
-                throw new IllegalArgumentException("two documents have the IRI " + ontology.iri());
-            }
-            AxiomReader reader = new AxiomReader(ontology, scope, "d" + i).read();
-            allAxioms.addAll(reader.axioms());
-            Set<String> subjects = ontology.stated().subjects();
-            reader.warnings(term -> (subjects.contains(term) ? shared : mentioned).contains(term))
-                    .forEach(warning -> allWarnings.add(ontology.iri() + ": " + warning));
-            ontology.stated()
-                    .domains()
-                    .forEach((property, classes) -> domains.computeIfAbsent(property, fresh -> new HashSet<>())
-                            .addAll(classes));
-            ontology.stated()
-                    .ranges()
-                    .forEach((property, classes) -> ranges.computeIfAbsent(property, fresh -> new HashSet<>())
-                            .addAll(classes));
-        }
+        allAxioms.addAll(merged.axioms());
         // Sorted, so that all nodes with the same documents give the same results and explanations.
         this.axioms = allAxioms.stream().sorted().distinct().toList();
-        this.warnings = List.copyOf(allWarnings);
+        this.warnings = merged.warnings();
         this.hasOntologies = !ordered.isEmpty();
         this.scope = scope;
         this.version = versionOf(ordered, scope);
@@ -134,7 +102,7 @@ public final class Closure {
         this.namedSwapped = hasSwaps ? predicates.classesUnder(this::isNamedSwapped) : new BitSet();
         this.plainNames = new PlainNames(names);
         this.plainNameTerms = new Segment(this, plainNames.sortedTerms());
-        this.concepts = new Concepts(this, ordered);
+        this.concepts = new Concepts(this, new ConceptTable(this, ordered));
     }
 
     private Closure(Closure other, ConceptHistory history) {
@@ -313,19 +281,7 @@ public final class Closure {
 
     /** Returns the terms of a tag that no ontology knows, in N-Triples syntax. Empty if there are no ontologies. */
     public List<String> unknownTerms(Tag tag) {
-        List<String> unknown = new ArrayList<>();
-        if (hasOntologies && tag instanceof Iri iri) {
-            addUnknown(iri, unknown);
-        } else if (hasOntologies && tag instanceof Statement statement) {
-            Facts.writtenTerms(statement).forEach(term -> addUnknown(term, unknown));
-        }
-        return unknown;
-    }
-
-    private void addUnknown(Iri term, List<String> unknown) {
-        if (!knows(term)) {
-            unknown.add(term.ntriples());
-        }
+        return new TagLint(this).unknownTerms(tag);
     }
 
     /** Returns whether any ontology mentions the term. An unknown term matches only itself. */
@@ -383,23 +339,7 @@ public final class Closure {
 
     /** Returns warnings about a tag: unknown terms, former names, and conflicts with a property's domain or range. */
     public List<TagWarning> warnings(Tag tag) {
-        List<TagWarning> found = new ArrayList<>();
-        if (tag instanceof Iri iri) {
-            warnAbout(tag, iri, found);
-        } else if (tag instanceof Statement statement) {
-            // A description is full of links and undeclared properties, which are no mistakes.
-            boolean mayBeUnknown = OwnedIri.isOwned(statement.subject())
-                    && !statement.predicate().equals(Statement.RDF_TYPE);
-            for (Iri term : Facts.writtenTerms(statement)) {
-                if (!mayBeUnknown || knows(term) || probablyMeant(term).isPresent()) {
-                    warnAbout(tag, term, found);
-                }
-            }
-            found.addAll(DomainRangeCheck.of(this, statement));
-        } else {
-            concepts.namedByTag(tag.spelling()).forEach(concept -> warnAbout(tag, concept, found));
-        }
-        return found;
+        return new TagLint(this).warnings(tag);
     }
 
     /** Returns whether there is any ontology. If not, {@link #warnings(Tag)} is always empty. */
@@ -410,13 +350,6 @@ public final class Closure {
     /** Does the same as {@link #hasOntologies()}, under its earlier name. */
     public boolean hasAnythingToSay() {
         return hasOntologies();
-    }
-
-    private void warnAbout(Tag tag, Iri term, List<TagWarning> found) {
-        if (hasOntologies && !knows(term)) {
-            found.add(new TagWarning(tag.spelling(), unknown(term)));
-        }
-        concepts.deprecation(term).ifPresent(warning -> found.add(new TagWarning(tag.spelling(), warning)));
     }
 
     /** Returns the warning for an unknown term. */
@@ -440,29 +373,6 @@ public final class Closure {
     /** Returns the number of axioms, plus that of the terms in them. */
     int size() {
         return axioms.size() + names.size();
-    }
-
-    /** Returns the first names, in sorted order, that are equivalent to or narrower than both nodes. */
-    Set<String> namesUnderBoth(int one, int other, int limit) {
-        TreeSet<String> found = new TreeSet<>();
-        IntPredicate underOne = isUnder(terms.classOf(one));
-        IntPredicate underOther = isUnder(terms.classOf(other));
-        for (int i = 0; i < names.size(); i++) {
-            int c = terms.classOf(i);
-            if (underOne.test(c)
-                    && underOther.test(c)
-                    && !Axiom.isBlank(names.get(i))
-                    && found.add(names.get(i))
-                    && found.size() > limit) {
-                found.pollLast();
-            }
-        }
-        return found;
-    }
-
-    private IntPredicate isUnder(int top) {
-        ReachableClasses below = terms.narrower(top);
-        return c -> c == top || below.distance(c) >= 0;
     }
 
     /** Returns a term's node, or -1 if it occurs in no axiom. */
@@ -523,20 +433,7 @@ public final class Closure {
 
     /** Returns all query terms that any term of the tag matches, in any position, in N-Triples syntax. */
     public Set<String> termsAnswered(Tag tag) {
-        Set<String> found = new HashSet<>();
-        plainNames.terms(tag.spelling()).forEach(term -> found.addAll(matchedBy(term)));
-        if (tag instanceof Iri iri) {
-            found.addAll(matchedBy(iri));
-            matchedByPredicate(iri).forEach(term -> found.add(term.replace(EXCHANGED, "")));
-        } else if (tag instanceof Statement statement) {
-            found.addAll(matchedBy(statement.subject()));
-            found.addAll(matchedBy(statement.predicate()));
-            matchedByPredicate(statement.predicate()).forEach(term -> found.add(term.replace(EXCHANGED, "")));
-            if (statement.object() instanceof Iri object) {
-                found.addAll(matchedBy(object));
-            }
-        }
-        return found;
+        return new AnsweredTerms(this).byTag(tag);
     }
 
     /**
@@ -544,13 +441,7 @@ public final class Closure {
      * N-Triples syntax.
      */
     public Set<String> termsAnsweredInPlace(Iri term) {
-        Set<String> found = matchedBy(term);
-        for (String predicate : matchedByPredicate(term)) {
-            if (!predicate.endsWith(EXCHANGED)) {
-                found.add(predicate);
-            }
-        }
-        return found;
+        return new AnsweredTerms(this).inPlace(term);
     }
 
     /** Returns the IRIs in a tag, in N-Triples syntax. */
@@ -571,35 +462,12 @@ public final class Closure {
 
     /** Returns the query terms that an advertised term matches: itself, its broader terms and its types. */
     Set<String> matchedBy(Iri term) {
-        Set<String> found = new HashSet<>();
-        add(found, term.value(), "");
-        int node = node(term);
-        if (node >= 0) {
-            terms.forEachAbove(node, above -> {
-                if (above < names.size()) {
-                    add(found, names.get(above), "");
-                }
-            });
-        }
-        return found;
+        return new AnsweredTerms(this).matchedBy(term);
     }
 
     /** Like {@link #matchedBy} for a predicate. Terms that match only when swapped get a marker suffix. */
     Set<String> matchedByPredicate(Iri term) {
-        Set<String> found = new HashSet<>();
-        add(found, term.value(), "");
-        int node = node(term);
-        if (node >= 0) {
-            predicates.forEachAbove(
-                    node, above -> add(found, names.get(above % names.size()), above < names.size() ? "" : EXCHANGED));
-        }
-        return found;
-    }
-
-    private static void add(Set<String> found, String name, String mark) {
-        if (!Axiom.isBlank(name)) {
-            found.add("<" + name + ">" + mark);
-        }
+        return new AnsweredTerms(this).matchedByPredicate(term);
     }
 
     /** Formats an axiom as a step of an explanation. */

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import static io.tagbahn.semantics.ConceptTable.folded;
+
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.TagPattern;
-import io.tagbahn.text.Suggestions;
+import io.tagbahn.semantics.ConceptTable.Entry;
 import io.tagbahn.text.TermWarnings;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -14,15 +16,11 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -46,139 +44,17 @@ public final class Concepts {
     private static final int SUGGESTED_NAMESPACES_MAX = 16;
     private static final int SUGGESTIONS_CACHED_MAX = 1_000;
 
-    /** With more concepts than this, only names that are one edit away are suggested, which needs no scan of all. */
-    private static final int SUGGESTED_AMONG_MAX = 5_000;
-
     private static final String TYPE_INFIX = "> " + Statement.RDF_TYPE.ntriples() + " <";
 
-    /** @param isBorrowed true if documents only refer to the concept, as schema.org does to other vocabularies */
-    private record Entry(
-            Iri iri, Optional<String> label, List<String> synonyms, List<String> otherLabels, boolean isBorrowed) {
-
-        Entry merge(Entry other) {
-            return new Entry(
-                    iri,
-                    label.or(other::label),
-                    Stream.concat(synonyms.stream(), other.synonyms.stream())
-                            .distinct()
-                            .toList(),
-                    Stream.of(otherLabels.stream(), other.label.stream(), other.otherLabels.stream())
-                            .flatMap(texts -> texts)
-                            .distinct()
-                            .toList(),
-                    isBorrowed && other.isBorrowed);
-        }
-    }
-
     private final Closure closure;
-    private final Suggestions names;
-    private final Map<String, Entry> entries = new HashMap<>();
-    private final List<Iri> listed = new ArrayList<>();
-    private final Map<Integer, List<Iri>> listedByClass = new HashMap<>();
-    private final Map<String, List<Entry>> byFoldedName = new HashMap<>();
-    private final Map<String, List<Entry>> byFoldedSynonym = new HashMap<>();
-    private final Map<String, Set<String>> namespacesByPrefix = new HashMap<>();
-    private final Map<String, Set<String>> prefixesByNamespace = new HashMap<>();
-    private final List<Set<String>> conceptTags = new ArrayList<>();
-    private final Map<String, List<String>> deprecated = new HashMap<>();
-    private final Map<Iri, Iri> renamed = new HashMap<>();
-    private final Map<Iri, List<Iri>> formerNames = new HashMap<>();
+    private final ConceptTable table;
 
     /** Cached, because a valid query such as {@code not: deprecated} needs them each time that it runs. */
     private final Map<String, List<String>> suggestions = new ConcurrentHashMap<>();
 
-    /** Where the short names of properties and individuals are sought. */
-    private final Set<String> namespaces = new TreeSet<>();
-
-    /** @param closure must have its hierarchy compiled */
-    Concepts(Closure closure, List<Ontology> ontologies) {
+    Concepts(Closure closure, ConceptTable table) {
         this.closure = closure;
-        ontologies.forEach(this::read);
-        List<Entry> sorted = entries.values().stream()
-                .sorted(Comparator.comparing(entry -> entry.iri().value()))
-                .toList();
-        if (!deprecated.isEmpty()) {
-            findFormerNames(sorted);
-        }
-        sorted.forEach(this::index);
-        this.names = new Suggestions(
-                listed.size() > SUGGESTED_AMONG_MAX
-                        ? List.of()
-                        : listed.stream().map(Concepts::shortName).toList());
-    }
-
-    /** Of several equivalent concepts, a former name belongs to the one that its own axiom names. */
-    private void findFormerNames(List<Entry> sorted) {
-        Map<Integer, Iri> firstByClass = new HashMap<>();
-        sorted.stream()
-                .filter(this::isCurrent)
-                .forEach(entry -> classOf(entry.iri()).ifPresent(of -> firstByClass.putIfAbsent(of, entry.iri())));
-        for (Entry entry : sorted) {
-            List<String> equivalents = deprecated.getOrDefault(entry.iri().value(), List.of());
-            OptionalInt of = classOf(entry.iri());
-            Iri first = equivalents.isEmpty() ? null : firstByClass.get(of.orElse(-1));
-            if (first != null) {
-                Iri current = equivalents.stream()
-                        .sorted()
-                        .flatMap(other -> Stream.ofNullable(entries.get(other)))
-                        .filter(other ->
-                                isCurrent(other) && classOf(other.iri()).equals(of))
-                        .map(Entry::iri)
-                        .findFirst()
-                        .orElse(first);
-                renamed.put(entry.iri(), current);
-                add(formerNames, current, entry.iri());
-            }
-        }
-    }
-
-    private boolean isCurrent(Entry entry) {
-        return !entry.isBorrowed() && !deprecated.containsKey(entry.iri().value());
-    }
-
-    private void read(Ontology ontology) {
-        ConceptNotes notes = ontology.notes();
-        conceptTags.add(notes.conceptTags());
-        deprecated.putAll(notes.deprecated());
-        String base = ontology.iri().value();
-        namespaces.addAll(base.endsWith("#") || base.endsWith("/") ? List.of(base) : List.of(base + "#", base + "/"));
-        namespaces.addAll(notes.prefixes().values());
-        notes.prefixes().forEach((prefix, namespace) -> {
-            namespacesByPrefix.computeIfAbsent(prefix, fresh -> new TreeSet<>()).add(namespace);
-            prefixesByNamespace
-                    .computeIfAbsent(namespace, fresh -> new TreeSet<>())
-                    .add(prefix);
-        });
-        Set<String> labelledNamespaces =
-                notes.labels().keySet().stream().map(Vocabulary::namespace).collect(Collectors.toSet());
-        for (String concept : notes.concepts()) {
-            boolean isBorrowed = !labelledNamespaces.isEmpty()
-                    && !labelledNamespaces.contains(Vocabulary.namespace(concept))
-                    && !ontology.owns(concept);
-            Optional<String> label = Optional.ofNullable(notes.labels().get(concept));
-            List<String> synonyms = notes.synonyms().getOrDefault(concept, List.of());
-            List<String> otherLabels = notes.otherLabels().getOrDefault(concept, List.of());
-            iri(concept)
-                    .ifPresent(iri -> entries.merge(
-                            concept, new Entry(iri, label, synonyms, otherLabels, isBorrowed), Entry::merge));
-        }
-    }
-
-    private void index(Entry entry) {
-        add(byFoldedName, folded(shortName(entry.iri())), entry);
-        entry.synonyms().forEach(synonym -> add(byFoldedSynonym, folded(synonym), entry));
-        if (!entry.isBorrowed() && !renamed.containsKey(entry.iri())) {
-            listed.add(entry.iri());
-            classOf(entry.iri()).ifPresent(of -> add(listedByClass, of, entry.iri()));
-        }
-    }
-
-    private static <K, V> void add(Map<K, List<V>> map, K key, V value) {
-        map.computeIfAbsent(key, fresh -> new ArrayList<>(1)).add(value);
-    }
-
-    private static String folded(String text) {
-        return text.toLowerCase(Locale.ROOT);
+        this.table = table;
     }
 
     static Optional<Iri> iri(String text) {
@@ -187,11 +63,6 @@ public final class Concepts {
         } catch (InvalidArgument e) {
             return Optional.empty();
         }
-    }
-
-    private OptionalInt classOf(Iri concept) {
-        int node = closure.node(concept);
-        return node < 0 ? OptionalInt.empty() : OptionalInt.of(closure.terms().classOf(node));
     }
 
     /** Returns the last segment of an IRI, after {@code #}, {@code /} or {@code :}. */
@@ -210,8 +81,8 @@ public final class Concepts {
             List<Iri> expanded = expansions(name);
             return expanded.isEmpty() ? expanded : distinct(expanded.stream().filter(closure::knows));
         }
-        List<Entry> named = byFoldedName.getOrDefault(folded(name), List.of());
-        if (named.isEmpty() && !byFoldedSynonym.containsKey(folded(name))) {
+        List<Entry> named = table.byFoldedName.getOrDefault(folded(name), List.of());
+        if (named.isEmpty() && !table.byFoldedSynonym.containsKey(folded(name))) {
             return List.of(); // the usual case for the tags of a registration
         }
         if (named.size() == 1 && !named.get(0).isBorrowed()) {
@@ -222,7 +93,7 @@ public final class Concepts {
         List<Entry> exact = defined.stream()
                 .filter(entry -> shortName(entry.iri()).equals(name))
                 .toList();
-        return Stream.of(exact, defined, byFoldedSynonym.getOrDefault(folded(name), named))
+        return Stream.of(exact, defined, table.byFoldedSynonym.getOrDefault(folded(name), named))
                 .filter(found -> !found.isEmpty())
                 .findFirst()
                 .map(found -> distinct(found.stream().map(Entry::iri)))
@@ -231,13 +102,13 @@ public final class Concepts {
 
     /** Returns all concepts and former names whose short name is this one in any letter case. */
     public Stream<Iri> namedInAnyCase(String name) {
-        return byFoldedName.getOrDefault(folded(name), List.of()).stream().map(Entry::iri);
+        return table.byFoldedName.getOrDefault(folded(name), List.of()).stream().map(Entry::iri);
     }
 
     private List<Iri> distinct(Stream<Iri> terms) {
         Set<Integer> seen = new HashSet<>();
-        return terms.filter(term ->
-                        classOf(term).isEmpty() || seen.add(classOf(term).getAsInt()))
+        return terms.filter(term -> table.classOf(term).isEmpty()
+                        || seen.add(table.classOf(term).getAsInt()))
                 .toList();
     }
 
@@ -247,7 +118,7 @@ public final class Concepts {
         if (colon < 0 || text.startsWith("//", colon + 1)) {
             return List.of();
         }
-        Set<String> declared = namespacesByPrefix.get(text.substring(0, colon));
+        Set<String> declared = table.namespacesByPrefix.get(text.substring(0, colon));
         if (declared == null) {
             return List.of();
         }
@@ -334,14 +205,14 @@ public final class Concepts {
         Stream<String> oneEditAway = inEachNamespace(local)
                 .limit(SUGGESTED_NAMESPACES_MAX)
                 .flatMap(term -> closure.probablyMeant(term).stream())
-                .filter(term -> Optional.ofNullable(entries.get(term.value()))
-                        .filter(this::isCurrent)
+                .filter(term -> Optional.ofNullable(table.entries.get(term.value()))
+                        .filter(table::isCurrent)
                         .isPresent())
                 .map(Concepts::shortName);
-        List<String> similar = names.closest(local, SUGGESTIONS_MAX);
+        List<String> similar = table.names.closest(local, SUGGESTIONS_MAX);
         return Stream.concat(
                         similar.isEmpty() ? oneEditAway : similar.stream(),
-                        local.length() > 2 ? names.containing(local, SUGGESTIONS_MAX).stream() : Stream.empty())
+                        local.length() > 2 ? table.names.containing(local, SUGGESTIONS_MAX).stream() : Stream.empty())
                 .distinct()
                 .limit(SUGGESTIONS_MAX)
                 .toList();
@@ -382,14 +253,14 @@ public final class Concepts {
     }
 
     private Stream<Iri> inEachNamespace(String name) {
-        return namespaces.stream()
+        return table.namespaces.stream()
                 .filter(namespace -> !Vocabulary.isReserved(namespace + name))
                 .flatMap(namespace -> iri(namespace + name).stream());
     }
 
     /** Returns the concepts that a plain tag names, in the taxonomies that have {@code concept-tags: true}. */
     public List<Iri> namedByTag(String tag) {
-        return byFoldedName.getOrDefault(folded(tag), List.of()).stream()
+        return table.byFoldedName.getOrDefault(folded(tag), List.of()).stream()
                 .map(Entry::iri)
                 .filter(concept -> shortName(concept).equals(tag) && hasConceptTag(concept))
                 .toList();
@@ -397,7 +268,7 @@ public final class Concepts {
 
     /** Returns whether a concept is in a taxonomy that has {@code concept-tags: true}. */
     public boolean hasConceptTag(Iri concept) {
-        return conceptTags.stream().anyMatch(concepts -> concepts.contains(concept.value()));
+        return table.conceptTags.stream().anyMatch(concepts -> concepts.contains(concept.value()));
     }
 
     /**
@@ -456,7 +327,7 @@ public final class Concepts {
 
     /** Returns a concept as {@code prefix:name}, if an ontology declares a prefix that resolves to it. */
     public Optional<String> prefixedName(Iri concept) {
-        return prefixesByNamespace.getOrDefault(Vocabulary.namespace(concept.value()), Set.of()).stream()
+        return table.prefixesByNamespace.getOrDefault(Vocabulary.namespace(concept.value()), Set.of()).stream()
                 .filter(prefix -> !prefix.isEmpty())
                 .map(prefix -> prefix + ":" + shortName(concept))
                 .filter(name -> resolvesTo(name, concept))
@@ -471,12 +342,12 @@ public final class Concepts {
 
     /** Returns the concept of which a term is a former name. Empty if the term is not a former name. */
     public Optional<Iri> renamedTo(Iri term) {
-        return Optional.ofNullable(renamed.get(term));
+        return Optional.ofNullable(table.renamed.get(term));
     }
 
     /** Returns the former names of a concept, sorted by IRI. */
     public List<Iri> formerNames(Iri concept) {
-        return Collections.unmodifiableList(formerNames.getOrDefault(concept, List.of()));
+        return Collections.unmodifiableList(table.formerNames.getOrDefault(concept, List.of()));
     }
 
     /** Returns the warning for those who use a former name. Empty if the term is not a former name. */
@@ -495,21 +366,21 @@ public final class Concepts {
 
     /** Returns the concepts that the ontologies define, sorted by IRI. */
     public List<Iri> all() {
-        return Collections.unmodifiableList(listed);
+        return Collections.unmodifiableList(table.listed);
     }
 
     /** Returns {@link #all} concepts, their former names, and the concepts that the ontologies only refer to. */
     public Set<Iri> allNamed() {
-        return entries.values().stream().map(Entry::iri).collect(Collectors.toSet());
+        return table.entries.values().stream().map(Entry::iri).collect(Collectors.toSet());
     }
 
     public Optional<String> label(Iri concept) {
-        return Optional.ofNullable(entries.get(concept.value())).flatMap(Entry::label);
+        return Optional.ofNullable(table.entries.get(concept.value())).flatMap(Entry::label);
     }
 
     /** Returns all texts by which a search finds a concept: its labels in every language, its synonyms and its former names. */
     public List<String> searchTexts(Iri concept) {
-        Entry entry = entries.get(concept.value());
+        Entry entry = table.entries.get(concept.value());
         List<String> texts = new ArrayList<>(synonyms(concept));
         formerNames(concept).forEach(former -> texts.add(shortName(former)));
         if (entry != null) {
@@ -521,11 +392,12 @@ public final class Concepts {
 
     /** Returns a concept's alternative labels, and the short names of the concepts that are equivalent to it. */
     public List<String> synonyms(Iri concept) {
-        Entry entry = entries.get(concept.value());
-        Stream<String> equivalents = listedByClass.getOrDefault(classOf(concept).orElse(-1), List.of()).stream()
-                .limit(ConceptNotes.SYNONYMS_MAX)
-                .map(Concepts::shortName)
-                .filter(name -> !name.equals(shortName(concept)));
+        Entry entry = table.entries.get(concept.value());
+        Stream<String> equivalents =
+                table.listedByClass.getOrDefault(table.classOf(concept).orElse(-1), List.of()).stream()
+                        .limit(ConceptNotes.SYNONYMS_MAX)
+                        .map(Concepts::shortName)
+                        .filter(name -> !name.equals(shortName(concept)));
         return Stream.concat(entry == null ? Stream.empty() : entry.synonyms().stream(), equivalents)
                 .distinct()
                 .toList();
@@ -546,12 +418,12 @@ public final class Concepts {
         List<Iri> found = new ArrayList<>();
         Set<Integer> seen = new HashSet<>();
         Deque<Integer> pending = new ArrayDeque<>();
-        classOf(concept).ifPresent(pending::add);
+        table.classOf(concept).ifPresent(pending::add);
         while (!pending.isEmpty()) {
             int from = pending.remove();
             for (int edge = edges.first(from); edge < edges.first(from + 1); edge++) {
                 int next = edges.target(edge);
-                if (seen.add(next) && !found.addAll(listedByClass.getOrDefault(next, List.of()))) {
+                if (seen.add(next) && !found.addAll(table.listedByClass.getOrDefault(next, List.of()))) {
                     pending.add(next);
                 }
             }
@@ -597,13 +469,13 @@ public final class Concepts {
 
     /** Returns the former names among the {@linkplain #advertisedTerms terms} of an instance. */
     public List<Iri> formerNamesAmong(Set<String> advertisedTerms) {
-        return renamed.isEmpty()
+        return table.renamed.isEmpty()
                 ? List.of()
                 : advertisedTerms.stream()
                         .flatMap(term -> PlainNames.isTerm(term)
                                 ? namedByTag(PlainNames.name(term)).stream()
                                 : iri(term).stream())
-                        .filter(renamed::containsKey)
+                        .filter(table.renamed::containsKey)
                         .toList();
     }
 
@@ -615,7 +487,8 @@ public final class Concepts {
                 .mapToInt(closure::node)
                 .filter(node -> node >= 0)
                 .forEach(node -> terms.forEachAbove(
-                        node, above -> offered.addAll(listedByClass.getOrDefault(terms.classOf(above), List.of()))));
+                        node,
+                        above -> offered.addAll(table.listedByClass.getOrDefault(terms.classOf(above), List.of()))));
         return offered;
     }
 
@@ -627,7 +500,7 @@ public final class Concepts {
                 .mapToInt(closure::node)
                 .filter(node -> node >= 0)
                 .forEach(node -> closure.terms().forEachAbove(node, above -> {
-                    Entry entry = above < iris.size() ? entries.get(iris.get(above)) : null;
+                    Entry entry = above < iris.size() ? table.entries.get(iris.get(above)) : null;
                     if (entry != null) {
                         named.add(entry.iri());
                     }

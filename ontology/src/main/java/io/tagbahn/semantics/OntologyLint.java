@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 
 /**
  * Finds likely mistakes in a document, given all ontologies: undefined terms, former names, cycles, and terms under two disjoint
@@ -113,7 +114,7 @@ final class OntologyLint {
                 if (one < 0 || other < 0 || pairsLeft-- <= 0) {
                     continue;
                 }
-                Set<String> both = closure.namesUnderBoth(one, other, EACH_MAX + 1);
+                Set<String> both = namesUnderBoth(one, other, EACH_MAX + 1);
                 if (!both.isEmpty() && count++ < EACH_MAX) {
                     found.add(listed(both) + " " + (both.size() == 1 ? "is" : "are") + " under both <" + pairs.getKey()
                             + "> and <" + name + ">, which are declared disjoint (owl:disjointWith)");
@@ -140,5 +141,28 @@ final class OntologyLint {
                 .map(name -> Axiom.isBlank(name) ? name : new Iri(name).ntriples())
                 .toList();
         return String.join(", ", some) + (names.size() > EACH_MAX ? " and others" : "");
+    }
+
+    /** Returns the first names, in sorted order, that are equivalent to or narrower than both nodes. */
+    private Set<String> namesUnderBoth(int one, int other, int limit) {
+        TreeSet<String> found = new TreeSet<>();
+        IntPredicate underOne = isUnder(closure.terms().classOf(one));
+        IntPredicate underOther = isUnder(closure.terms().classOf(other));
+        for (int i = 0; i < closure.names().size(); i++) {
+            int c = closure.terms().classOf(i);
+            if (underOne.test(c)
+                    && underOther.test(c)
+                    && !Axiom.isBlank(closure.names().get(i))
+                    && found.add(closure.names().get(i))
+                    && found.size() > limit) {
+                found.pollLast();
+            }
+        }
+        return found;
+    }
+
+    private IntPredicate isUnder(int top) {
+        ReachableClasses below = closure.terms().narrower(top);
+        return c -> c == top || below.distance(c) >= 0;
     }
 }

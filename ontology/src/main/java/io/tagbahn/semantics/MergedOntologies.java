@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import io.tagbahn.model.Iri;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What a set of ontologies states, from which a {@link Closure} is compiled.
+ *
+ * @param mentioned the IRIs that occur as subjects
+ */
+record MergedOntologies(
+        List<Axiom> axioms,
+        List<String> warnings,
+        Set<String> mentioned,
+        Map<String, Set<String>> domains,
+        Map<String, Set<String>> ranges) {
+
+    /** @throws IllegalArgumentException if two ontologies have the same IRI */
+    static MergedOntologies of(List<Ontology> ordered, OntologyScope scope) {
+        List<Axiom> axioms = new ArrayList<>();
+        List<String> warnings = new ArrayList<>();
+        Set<String> mentioned = new HashSet<>();
+        Map<String, Set<String>> domains = new HashMap<>();
+        Map<String, Set<String>> ranges = new HashMap<>();
+        Set<Iri> seen = new HashSet<>();
+        Set<String> shared = new HashSet<>();
+        for (Ontology ontology : ordered) {
+            for (String subject : ontology.stated().subjects()) {
+                if (!mentioned.add(subject)) {
+                    shared.add(subject);
+                }
+            }
+        }
+        for (int i = 0; i < ordered.size(); i++) {
+            Ontology ontology = ordered.get(i);
+            if (!seen.add(ontology.iri())) {
+                throw new IllegalArgumentException("two documents have the IRI " + ontology.iri());
+            }
+            AxiomReader reader = new AxiomReader(ontology, scope, "d" + i).read();
+            axioms.addAll(reader.axioms());
+            Set<String> subjects = ontology.stated().subjects();
+            reader.warnings(term -> (subjects.contains(term) ? shared : mentioned).contains(term))
+                    .forEach(warning -> warnings.add(ontology.iri() + ": " + warning));
+            ontology.stated()
+                    .domains()
+                    .forEach((property, classes) -> domains.computeIfAbsent(property, fresh -> new HashSet<>())
+                            .addAll(classes));
+            ontology.stated()
+                    .ranges()
+                    .forEach((property, classes) -> ranges.computeIfAbsent(property, fresh -> new HashSet<>())
+                            .addAll(classes));
+        }
+        return new MergedOntologies(axioms, List.copyOf(warnings), mentioned, domains, ranges);
+    }
+}
