@@ -3,6 +3,7 @@ package io.tagbahn.semantics;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Deque;
@@ -150,9 +151,13 @@ final class Hierarchy {
         }
         ReachableClasses.Builder found = breadthFirst(classId, narrowerClasses, work);
         int below = found.size();
+        // Read first, because a narrower class may also be a nearer instance, which does not shorten the path of its
+        // own instances.
+        int[] distances = new int[below];
+        Arrays.setAll(distances, i -> found.distance(found.classAt(i)));
         for (int i = 0; i < below; i++) {
             int c = found.classAt(i);
-            int distance = found.distance(c) + 1;
+            int distance = distances[i] + 1;
             work.spend(STEPS_PER_EDGE * (instanceClasses.first(c + 1) - instanceClasses.first(c)));
             for (int edge = instanceClasses.first(c); edge < instanceClasses.first(c + 1); edge++) {
                 // A term narrower than an instance is not itself an instance, so the search stops here.
