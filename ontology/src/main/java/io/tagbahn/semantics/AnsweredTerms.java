@@ -41,16 +41,22 @@ record AnsweredTerms(Closure closure) {
 
     Set<String> matchedBy(Iri term) {
         Set<String> found = new HashSet<>();
-        add(found, term.value(), "");
+        addAbove(term.value(), closure.terms(), found);
+        // A leaf does not have the types of its parents, which the order of predicates leaves out.
+        closure.leaves().linksOf(term.value()).forEach(link -> addAbove(link.parent(), closure.predicates(), found));
+        return found;
+    }
+
+    private void addAbove(String term, Hierarchy order, Set<String> found) {
+        add(found, term, "");
         int node = closure.node(term);
         if (node >= 0) {
-            closure.terms().forEachAbove(node, above -> {
+            order.forEachAbove(node, above -> {
                 if (above < closure.names().size()) {
                     add(found, closure.names().get(above), "");
                 }
             });
         }
-        return found;
     }
 
     Set<String> matchedByPredicate(Iri term) {

@@ -47,6 +47,7 @@ public final class Closure {
     private final Reasoning.Derivation derivation;
     private final Set<Axiom> derived;
     private final Optional<TagFacts> facts;
+    private final Leaves leaves;
     private final Hierarchy terms;
     private final Hierarchy predicates;
     private final boolean hasSwaps;
@@ -72,6 +73,7 @@ public final class Closure {
             Optional<TagFacts> facts,
             ConceptHistory history) {
         this.facts = facts;
+        this.leaves = Leaves.NONE;
         this.history = history;
         this.derivation = derived;
         this.derived = new HashSet<>(derived.axioms());
@@ -105,7 +107,7 @@ public final class Closure {
         this.concepts = new Concepts(this, new ConceptTable(this, ordered));
     }
 
-    private Closure(Closure other, ConceptHistory history) {
+    private Closure(Closure other, ConceptHistory history, Leaves leaves, Optional<TagFacts> facts) {
         this.history = history;
         this.version = other.version;
         this.scope = other.scope;
@@ -117,15 +119,16 @@ public final class Closure {
         this.axioms = other.axioms;
         this.derivation = other.derivation;
         this.derived = other.derived;
-        this.facts = other.facts;
+        this.facts = facts;
+        this.leaves = leaves;
         this.terms = other.terms;
         this.predicates = other.predicates;
         this.hasSwaps = other.hasSwaps;
         this.namedSwapped = other.namedSwapped;
         this.suggester = other.suggester;
         this.plainNames = other.plainNames;
-        this.plainNameTerms = other.plainNameTerms;
-        this.concepts = other.concepts;
+        this.plainNameTerms = other.plainNameTerms.on(this);
+        this.concepts = leaves.equals(other.leaves) ? other.concepts : other.concepts.on(this);
         this.domains = other.domains;
         this.ranges = other.ranges;
     }
@@ -137,7 +140,16 @@ public final class Closure {
      */
     @Internal
     public Closure withHistory(ConceptHistory other) {
-        return new Closure(this, other);
+        return new Closure(this, other, leaves, facts);
+    }
+
+    /** Returns the same hierarchy with other descriptions. */
+    Closure withDescriptions(Leaves newLeaves, TagFacts newFacts) {
+        return new Closure(this, history, newLeaves, Optional.of(newFacts));
+    }
+
+    Leaves leaves() {
+        return leaves;
     }
 
     /**
@@ -288,6 +300,8 @@ public final class Closure {
     public boolean knows(Iri term) {
         return nodes.containsKey(term.value())
                 || mentioned.contains(term.value())
+                || leaves.isParent(term.value())
+                || !leaves.linksOf(term.value()).isEmpty()
                 || Vocabulary.isReserved(term.value());
     }
 
@@ -303,7 +317,7 @@ public final class Closure {
         int lower = node(term);
         int upper = node(concept);
         if (lower < 0 || upper < 0) {
-            return false;
+            return !leaves.linksOf(term).isEmpty() && matchedBy(new Iri(term)).contains("<" + concept + ">");
         }
         int conceptClass = terms.classOf(upper);
         int termClass = terms.classOf(lower);
@@ -325,7 +339,7 @@ public final class Closure {
     /** Returns whether any other term {@linkplain #isUnder is under} this one. */
     public boolean coversOthers(Iri term) {
         int node = node(term);
-        return node >= 0 && terms.coversOthers(node);
+        return (node >= 0 && terms.coversOthers(node)) || leaves.isParent(term.value());
     }
 
     /**

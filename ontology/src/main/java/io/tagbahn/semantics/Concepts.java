@@ -57,6 +57,11 @@ public final class Concepts {
         this.table = table;
     }
 
+    /** Returns the same concepts for a closure with the same hierarchy. */
+    Concepts on(Closure other) {
+        return new Concepts(other, table);
+    }
+
     static Optional<Iri> iri(String text) {
         try {
             return Optional.of(new Iri(text));

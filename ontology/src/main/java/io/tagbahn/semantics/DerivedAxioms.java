@@ -4,6 +4,7 @@ package io.tagbahn.semantics;
 import io.tagbahn.semantics.syntax.ParseMeter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
@@ -14,6 +15,8 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
@@ -32,23 +35,44 @@ final class DerivedAxioms {
     private static final Set<AxiomKind> NOT_QUERIED =
             Set.of(AxiomKind.INTERSECTION_OF, AxiomKind.UNION_OF, AxiomKind.SYMMETRIC);
 
+    /**
+     * What a whole run has found out about the shared terms. A run over some descriptions sees too little of the ontologies to find it again.
+     *
+     * @param entailed the broader terms of each term, by the stated axioms and all conclusions
+     * @param compiled the same, by the stated axioms and the conclusions that were kept
+     */
+    record SharedOrder(
+            Map<String, Collection<String>> entailed,
+            Map<String, Collection<String>> compiled,
+            Set<String> unsatisfiable) {
+        static final SharedOrder NONE = new SharedOrder(Map.of(), Map.of(), Set.of());
+    }
+
     private final ReasoningBudget budget;
+    private final Predicate<String> isSubject;
     private final Set<Axiom> stated;
+    private final Set<Axiom> conclusions;
     private final SortedSet<String> unsatisfiable = new TreeSet<>();
     private final List<Axiom> kept = new ArrayList<>();
 
     /** Stated axioms and all conclusions. */
-    private final Order entailed = new Order();
+    private final Order entailed;
 
     /** Stated axioms and the conclusions kept so far. */
-    private final Order compiled = new Order();
+    private final Order compiled;
 
     private final Map<String, Integer> depths = new HashMap<>();
 
-    DerivedAxioms(Graph data, Graph inferred, ReasoningBudget budget) {
+    /** @param isSubject selects the terms whose axioms are wanted; the shared order stands in for the axioms of the others */
+    DerivedAxioms(Graph data, Graph inferred, SharedOrder shared, Predicate<String> isSubject, ReasoningBudget budget) {
+        this.isSubject = isSubject;
+        this.entailed = new Order(shared.entailed());
+        this.compiled = new Order(shared.compiled());
         this.budget = budget;
         this.stated = StatedAxioms.axiomsOf(data, ParseMeter.unlimited());
-        Set<Axiom> conclusions = conclusions(inferred);
+        stated.removeIf(axiom -> !isSubject.test(axiom.subject()));
+        this.conclusions = conclusions(inferred);
+        conclusions.removeIf(axiom -> shared.unsatisfiable().contains(axiom.object()));
         stated.forEach(compiled::add);
         stated.forEach(entailed::add);
         conclusions.forEach(entailed::add);
@@ -67,8 +91,20 @@ final class DerivedAxioms {
     }
 
     /** Named classes that can have no instance. */
-    SortedSet<String> unsatisfiable() {
-        return unsatisfiable;
+    List<String> unsatisfiable() {
+        return unsatisfiable.stream().filter(name -> !Axiom.isBlank(name)).toList();
+    }
+
+    /** Returns the stated axioms and the conclusions, before the reduction. */
+    Stream<Axiom> unreduced() {
+        return Stream.concat(stated.stream(), conclusions.stream());
+    }
+
+    SharedOrder orderOf(Predicate<String> isShared) {
+        return new SharedOrder(
+                entailed.edgesFrom(isShared),
+                compiled.edgesFrom(isShared),
+                unsatisfiable.stream().filter(isShared).collect(Collectors.toSet()));
     }
 
     private Set<Axiom> conclusions(Graph inferred) {
@@ -80,7 +116,6 @@ final class DerivedAxioms {
             }
         }
         found.removeIf(axiom -> unsatisfiable.contains(axiom.subject()) || unsatisfiable.contains(axiom.object()));
-        unsatisfiable.removeIf(Axiom::isBlank);
         return found;
     }
 
@@ -91,7 +126,7 @@ final class DerivedAxioms {
         }
         String subject = StatedAxioms.name(triple.getSubject());
         String object = StatedAxioms.name(triple.getObject());
-        if (Vocabulary.isReserved(subject)) {
+        if (Vocabulary.isReserved(subject) || !isSubject.test(subject)) {
             return;
         }
         if (object.equals(NOTHING) && kind != AxiomKind.TYPE) {
@@ -165,6 +200,17 @@ final class DerivedAxioms {
         private final Map<String, Set<String>> broader = new HashMap<>();
         private final Map<String, Set<String>> types = new HashMap<>();
         private final Set<Axiom> swaps = new HashSet<>();
+        private final Map<String, Collection<String>> sharedBroader;
+
+        Order(Map<String, Collection<String>> sharedBroader) {
+            this.sharedBroader = sharedBroader;
+        }
+
+        Map<String, Collection<String>> edgesFrom(Predicate<String> isWanted) {
+            return broader.entrySet().stream()
+                    .filter(edges -> isWanted.test(edges.getKey()))
+                    .collect(Collectors.toMap(Map.Entry::getKey, edges -> List.copyOf(edges.getValue())));
+        }
 
         void add(Axiom axiom) {
             switch (axiom.kind().effect()) {
@@ -205,7 +251,8 @@ final class DerivedAxioms {
             Deque<String> pending = new ArrayDeque<>(start);
             while (!pending.isEmpty()) {
                 budget.check();
-                for (String next : broader.getOrDefault(pending.remove(), Set.of())) {
+                String term = pending.remove();
+                for (String next : sharedBroader.getOrDefault(term, broader.getOrDefault(term, Set.of()))) {
                     if (seen.add(next) && passable.test(next)) {
                         pending.add(next);
                     }

@@ -11,7 +11,10 @@ import io.tagbahn.model.Term;
 import io.tagbahn.semantics.description.DescriptionText;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Builds the explanation of a match: the axioms that lead from the pattern to the tag, position by position. */
 final class Explanation {
@@ -63,8 +66,45 @@ final class Explanation {
 
     private void term(Term requested, Term advertised) {
         if (requested instanceof Iri from && advertised instanceof Iri to && !from.equals(to)) {
-            appendPath(closure.terms(), closure.node(from), closure.node(to));
+            List<Leaves.Link> ofTag = closure.leaves().linksOf(to.value());
+            List<Leaves.Link> ofQuery = closure.leaves().linksOf(from.value());
+            if (!ofTag.isEmpty()) {
+                LeafPath path = shortest(ofTag.stream(), from);
+                List<Integer> fromQuery = new ArrayList<>(path.rest());
+                Collections.reverse(fromQuery);
+                append(fromQuery);
+                append(path.link());
+            } else if (!ofQuery.isEmpty()) {
+                LeafPath path = shortest(ofQuery.stream().filter(link -> !link.isType()), to);
+                append(path.link());
+                append(path.rest());
+            } else {
+                appendPath(closure.terms(), closure.node(from), closure.node(to));
+            }
         }
+    }
+
+    /** A path upwards from a leaf: its link, and the axioms from the parent on, which take this many steps between classes. */
+    private record LeafPath(Leaves.Link link, List<Integer> rest, int steps) {}
+
+    private LeafPath shortest(Stream<Leaves.Link> links, Iri top) {
+        return links.flatMap(link -> pathThrough(link, top).stream())
+                .min(Comparator.comparingInt(LeafPath::steps)
+                        .thenComparingInt(path -> path.rest().size()))
+                .orElseThrow();
+    }
+
+    private Optional<LeafPath> pathThrough(Leaves.Link link, Iri top) {
+        int parent = closure.node(link.parent());
+        int goal = closure.node(top);
+        if (parent < 0 || goal < 0) {
+            return link.parent().equals(top.value()) ? Optional.of(new LeafPath(link, List.of(), 0)) : Optional.empty();
+        }
+        Hierarchy terms = closure.terms();
+        int steps = terms.classOf(parent) == terms.classOf(goal)
+                ? 0
+                : terms.broader(terms.classOf(parent)).distance(terms.classOf(goal));
+        return steps < 0 ? Optional.empty() : Optional.of(new LeafPath(link, terms.path(parent, goal), steps));
     }
 
     private void predicate(Iri requested, Iri advertised, boolean swapped) {
@@ -103,6 +143,13 @@ final class Explanation {
             append(fromTag);
         } else {
             append(hierarchy.path(requested, advertised));
+        }
+    }
+
+    private void append(Leaves.Link link) {
+        axioms.add(link.axiom().ntriples() + (link.isDerived() ? Match.DERIVED : Match.TAG));
+        if (link.isDerived()) {
+            derivedSubjects.add(link.axiom().subject());
         }
     }
 

@@ -6,6 +6,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.semantics.description.OwnedIri;
+import io.tagbahn.semantics.local.DescriptionGraph;
 import io.tagbahn.semantics.sparql.Budget;
 import io.tagbahn.semantics.sparql.FollowedLink;
 import io.tagbahn.text.TermWarnings;
@@ -13,9 +14,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
@@ -41,6 +44,9 @@ public final class FactGraph {
     /** The stack that {@link #select} needs. ARQ follows a path by recursion, and a description may be one long chain. */
     public static final long STACK_BYTES = 32 << 20;
 
+    /** The most links whose checks pass from one version of the graph to the next. */
+    private static final int INHERITED_LINKS_MAX = 1_000;
+
     private final Graph graph;
     private final Closure closure;
     private final List<Ontology> ontologies;
@@ -50,7 +56,7 @@ public final class FactGraph {
     // These checks scan all instances of a class, so their results are kept for the terms that the graph has.
     private final Map<String, Boolean> originalNames = new ConcurrentHashMap<>();
     private final Map<Node, Boolean> classesLackingInstances = new ConcurrentHashMap<>();
-    private final Map<FollowedLink, Boolean> linksMissingFacts = new ConcurrentHashMap<>();
+    private final Map<FollowedLink, Optional<Node>> missedProviders = new ConcurrentHashMap<>();
 
     /** Built on first use. No lock is needed, because all threads build equal ones. */
     private volatile @Nullable TermSuggester suggester;
@@ -63,8 +69,34 @@ public final class FactGraph {
         this.ruleTerms = reasoning.ruleTerms();
     }
 
+    /** Takes over the checks that would scan all descriptions, from a version that differs only in some of them. */
+    void inheritChecks(FactGraph earlier, List<Triple> added) {
+        earlier.missedProviders.entrySet().stream().limit(INHERITED_LINKS_MAX).forEach(check -> {
+            Optional<Node> missed = check.getKey()
+                    .missedAmong(
+                            Stream.concat(
+                                    check.getValue().stream(), added.stream().map(Triple::getObject)),
+                            graph);
+            if (missed.isPresent() || check.getValue().isEmpty()) {
+                missedProviders.put(check.getKey(), missed);
+            }
+        });
+        TermSuggester known = earlier.suggester;
+        if (known != null && added.stream().allMatch(earlier::knowsVocabularyOf)) {
+            suggester = known;
+        }
+    }
+
+    private boolean knowsVocabularyOf(Triple triple) {
+        return triple.getPredicate().hasURI(Facts.SPECIALIZATION_OF.value())
+                || termsOf(triple)
+                        .filter(Node::isURI)
+                        .map(Node::getURI)
+                        .allMatch(term -> OwnedIri.parse(term).isPresent() || knows(term));
+    }
+
     /** Copies what an inference graph entails, without the triples in which rules keep their intermediate results. */
-    static void materialize(Graph inferred, Graph target, ReasoningBudget budget) {
+    static void materialize(Graph inferred, Consumer<Triple> target, ReasoningBudget budget) {
         Map<Node, Node> literals = new HashMap<>();
         inferred.find()
                 .filterKeep(triple -> termsOf(triple).noneMatch(FactGraph::isAuxiliary))
@@ -72,15 +104,15 @@ public final class FactGraph {
                     budget.charge(1);
                     Node object = triple.getObject();
                     if (!triple.getSubject().isLiteral()) {
-                        target.add(
+                        target.accept(Triple.create(
                                 triple.getSubject(),
                                 triple.getPredicate(),
-                                object.isLiteral() ? literals.computeIfAbsent(object, first -> first) : object);
+                                object.isLiteral() ? literals.computeIfAbsent(object, first -> first) : object));
                     }
                 });
     }
 
-    private static Stream<Node> termsOf(Triple triple) {
+    static Stream<Node> termsOf(Triple triple) {
         return Stream.of(triple.getSubject(), triple.getPredicate(), triple.getObject());
     }
 
@@ -143,7 +175,9 @@ public final class FactGraph {
                         "has subclasses whose instances the query misses; add @include <RDFS>. to the rules")));
         selector.query().links().stream()
                 .filter(link -> graph.contains(Node.ANY, link.property(), link.value())
-                        && linksMissingFacts.computeIfAbsent(link, first -> link.missesFactsIn(graph)))
+                        && missedProviders
+                                .computeIfAbsent(link, first -> link.missedProvider(graph))
+                                .isPresent())
                 .map(FollowedLink::warning)
                 .distinct()
                 .forEach(diagnostics::add);
@@ -189,6 +223,7 @@ public final class FactGraph {
                 iri,
                 TermWarnings.UNKNOWN
                         + known.nearest(iri)
+                                .filter(meant -> factTerms.contains(meant) || knows(meant))
                                 .map(meant -> "; did you mean " + meant + "?")
                                 .orElse(""));
     }
@@ -199,8 +234,10 @@ public final class FactGraph {
 
     /** Tries one instance of each subclass, which shows whether the rules know the hierarchy. */
     private boolean lacksInstancesOfSubclasses(Node type) {
+        // A description that has instances is among the shared triples.
+        Graph classes = graph instanceof DescriptionGraph described ? described.shared() : graph;
         return !Vocabulary.isReserved(type.getURI())
-                && graph.stream(Node.ANY, RDFS.Nodes.subClassOf, type)
+                && classes.stream(Node.ANY, RDFS.Nodes.subClassOf, type)
                         .flatMap(axiom ->
                                 graph.find(Node.ANY, RDF.Nodes.type, axiom.getSubject()).nextOptional().stream())
                         .anyMatch(instance -> !graph.contains(instance.getSubject(), RDF.Nodes.type, type));

@@ -48,6 +48,11 @@ final class FactInput {
         this.readsPredicate = readsPredicate;
     }
 
+    /** Returns the memory of a tag that is read, in the facts of a {@link ReasoningBudget}. */
+    static long sizeOf(String spelling) {
+        return TAG_FACTS + spelling.length() / ReasoningBudget.FACT_BYTES;
+    }
+
     static String predicateOf(String spelling) {
         int start = spelling.indexOf('>') + "> <".length();
         return spelling.substring(start, spelling.indexOf('>', start));
@@ -64,7 +69,7 @@ final class FactInput {
         Function<Iri, Node> shared = iri -> nodes.computeIfAbsent(iri, key -> Vocabulary.node(key.value()));
         for (String spelling : whole.facts()) {
             if (readsPredicate.test(predicateOf(spelling))) {
-                budget.charge(TAG_FACTS + spelling.length() / ReasoningBudget.FACT_BYTES);
+                budget.charge(sizeOf(spelling));
                 accept(spelling, shared)
                         .filter(triple -> predicates.contains(Node.ANY) || predicates.contains(triple.getPredicate()))
                         .ifPresent(data::add);
@@ -121,8 +126,9 @@ final class FactInput {
                 : new BaseDatatype(iri);
     }
 
-    TagFacts accepted() {
-        return new TagFacts(accepted, incomplete);
+    /** Returns the facts that were read, sorted. */
+    List<String> accepted() {
+        return accepted;
     }
 
     List<String> descriptions() {

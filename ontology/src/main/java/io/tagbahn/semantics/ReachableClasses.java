@@ -4,7 +4,7 @@ package io.tagbahn.semantics;
 import java.util.Arrays;
 
 /**
- * The classes reachable from one class in one direction, nearest first, with their distances. Excludes the start class.
+ * The classes reachable from one class in one direction, with their distances. Excludes the start class.
  */
 final class ReachableClasses {
 
@@ -31,7 +31,7 @@ final class ReachableClasses {
         return distances.get(toClass);
     }
 
-    /** Collects classes in order of increasing distance. */
+    /** Collects classes with their distances. */
     static final class Builder {
 
         private int[] found = new int[16];
@@ -67,6 +67,17 @@ final class ReachableClasses {
 
         int distance(int reached) {
             return distances.get(reached);
+        }
+
+        /** Adds the classes that are reachable from a class at this distance. */
+        void addAll(ReachableClasses further, int distance) {
+            for (int reached : further.classes) {
+                addNearest(reached, distance + further.distance(reached));
+            }
+        }
+
+        ReachableClasses build() {
+            return new ReachableClasses(Arrays.copyOf(found, size), distances);
         }
 
         /** Builds the result, omitting the start class. */

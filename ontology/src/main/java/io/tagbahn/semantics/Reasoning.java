@@ -25,11 +25,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
+import org.apache.jena.graph.Triple;
 import org.apache.jena.rdf.model.Model;
 import org.apache.jena.rdf.model.ModelFactory;
 import org.apache.jena.reasoner.InfGraph;
@@ -99,6 +102,38 @@ public final class Reasoning {
 
         static final Derivation NONE = new Derivation(List.of(), List.of(), Set.of());
     }
+
+    /** @param data the stated triples that the rules ran on */
+    record Inference(Graph data, DerivedAxioms derived, SafeBuiltins builtins) {}
+
+    /** The rules that a run needs, and the predicates of the triples that they need. */
+    record Plan(Optional<RuleSet> rules, List<Node> predicates) {
+
+        /** Runs the rules, on the thread of the budget. {@link DerivedAxioms} describes the order and the subjects. */
+        Inference infer(
+                Graph data,
+                DerivedAxioms.SharedOrder order,
+                Predicate<String> isSubject,
+                Optional<Consumer<Triple>> entailed,
+                ReasoningBudget budget) {
+            SafeBuiltins builtins = new SafeBuiltins(budget);
+            Graph inferred = rules.isPresent() ? rules.get().bind(data, builtins, budget) : data;
+            DerivedAxioms derived = new DerivedAxioms(data, inferred, order, isSubject, budget);
+            entailed.ifPresent(target -> FactGraph.materialize(inferred, target, budget));
+            if (!derived.unsatisfiable().isEmpty()) {
+                log.warn(
+                        "ignoring the reasoner's conclusions about {} unsatisfiable classes: {}",
+                        derived.unsatisfiable().size(),
+                        derived.unsatisfiable().stream()
+                                .limit(CLASSES_LOGGED_MAX)
+                                .toList());
+            }
+            return new Inference(data, derived, builtins);
+        }
+    }
+
+    /** A run over all ontologies and facts. */
+    record WholeRun(Plan plan, Inference inference, Derivation derivation) {}
 
     private Reasoning(Optional<RuleSet> rules, Optional<Graph> model, boolean isRdfs) {
         this(rules, model, ReasoningLimits.DEFAULT, isRdfs, /* readsTags= */ false, Set.of());
@@ -276,8 +311,9 @@ public final class Reasoning {
         if (rules.isEmpty()) {
             return Closure.of(all, scope);
         }
-        Derivation derivation =
-                derive(all, scope, new FactInput(List.of(), predicate -> false), terms(), memory, Optional.empty());
+        Derivation derivation = derive(
+                        all, scope, new FactInput(List.of(), predicate -> false), terms(), memory, Optional.empty())
+                .derivation();
         derivation.diagnostics().forEach(log::warn);
         return Closure.withDerived(all, scope, derivation);
     }
@@ -341,6 +377,10 @@ public final class Reasoning {
         return limits;
     }
 
+    Optional<RuleSet> ruleSet() {
+        return rules;
+    }
+
     RuleTerms terms() {
         return RuleTerms.of(rules.map(RuleSet::rules).orElse(List.of()));
     }
@@ -368,13 +408,13 @@ public final class Reasoning {
      *
      * @param entailed if present, receives all triples, stated and concluded
      */
-    Derivation derive(
+    WholeRun derive(
             List<Ontology> documents,
             OntologyScope scope,
             FactInput facts,
             RuleTerms terms,
             MemoryBudget memory,
-            Optional<Graph> entailed) {
+            Optional<Consumer<Triple>> entailed) {
         List<Ontology> included = included(documents);
         List<String> diagnostics = new ArrayList<>();
         excluded.stream()
@@ -384,8 +424,18 @@ public final class Reasoning {
                 .sorted()
                 .forEachOrdered(diagnostics::add);
         try {
-            List<Axiom> axioms = run(included, scope, facts, memory, diagnostics, entailed);
-            return new Derivation(axioms, List.copyOf(diagnostics), terms.concluded());
+            return ReasoningBudget.run(limits, memory, budget -> {
+                Plan plan = plan(included, entailed.isPresent());
+                Graph data = ReasonerInput.merge(included, plan.predicates(), scope, budget);
+                facts.addTo(data, plan.predicates(), budget);
+                Inference inference =
+                        plan.infer(data, DerivedAxioms.SharedOrder.NONE, subject -> true, entailed, budget);
+                diagnostics.addAll(inference.builtins().diagnostics());
+                return new WholeRun(
+                        plan,
+                        inference,
+                        new Derivation(inference.derived().axioms(), List.copyOf(diagnostics), terms.concluded()));
+            });
         } catch (InvalidArgument e) {
             throw hasModel() || included.size() < 2
                     ? e
@@ -404,34 +454,11 @@ public final class Reasoning {
                         "; leave out one that you do not need with Reasoning.withoutOntology or --without-ontology"));
     }
 
-    private List<Axiom> run(
-            List<Ontology> all,
-            OntologyScope scope,
-            FactInput facts,
-            MemoryBudget memory,
-            List<String> diagnostics,
-            Optional<Graph> entailed) {
-        DerivedAxioms derived = ReasoningBudget.run(limits, memory, budget -> {
-            boolean axiomsSuffice = isRdfs && ReasonerInput.hasNoAxiomAliases(all);
-            List<Node> predicates =
-                    axiomsSuffice && entailed.isEmpty() ? ReasonerInput.AXIOM_PREDICATES : ReasonerInput.ALL_PREDICATES;
-            Graph data = ReasonerInput.merge(all, predicates, scope, budget);
-            facts.addTo(data, predicates, budget);
-            Optional<RuleSet> needed = axiomsSuffice ? rules.map(RuleSet::withoutAxiomAliases) : rules;
-            SafeBuiltins builtins = new SafeBuiltins(budget);
-            Graph inferred = needed.isPresent() ? needed.get().bind(data, builtins, budget) : data;
-            DerivedAxioms result = new DerivedAxioms(data, inferred, budget);
-            entailed.ifPresent(target -> FactGraph.materialize(inferred, target, budget));
-            diagnostics.addAll(builtins.diagnostics());
-            return result;
-        });
-        if (!derived.unsatisfiable().isEmpty()) {
-            log.warn(
-                    "ignoring the reasoner's conclusions about {} unsatisfiable classes: {}",
-                    derived.unsatisfiable().size(),
-                    derived.unsatisfiable().stream().limit(CLASSES_LOGGED_MAX).toList());
-        }
-        return derived.axioms();
+    private Plan plan(List<Ontology> included, boolean needsAllTriples) {
+        boolean axiomsSuffice = isRdfs && ReasonerInput.hasNoAxiomAliases(included);
+        return new Plan(
+                axiomsSuffice ? rules.map(RuleSet::withoutAxiomAliases) : rules,
+                axiomsSuffice && !needsAllTriples ? ReasonerInput.AXIOM_PREDICATES : ReasonerInput.ALL_PREDICATES);
     }
 
     /** A class of its own, so that {@link Reasoning} loads without Jena and can say that it is missing. */

@@ -109,6 +109,12 @@ final class ReasoningBudget {
         }
     }
 
+    /** Counts the facts that earlier runs have left in memory. Call it before any charge. */
+    void keep(long count) {
+        facts = count;
+        peakFacts = count;
+    }
+
     /** Accounts for facts that are about to be stored; a negative count releases them. */
     void charge(long count) {
         check();

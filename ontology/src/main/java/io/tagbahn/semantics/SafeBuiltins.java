@@ -2,13 +2,17 @@
 package io.tagbahn.semantics;
 
 import io.tagbahn.semantics.description.DescriptionText;
+import io.tagbahn.semantics.local.FactGroups;
 import io.tagbahn.semantics.syntax.Warnings;
 import io.tagbahn.text.Causes;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -40,6 +44,9 @@ final class SafeBuiltins {
     /** The first failure of each call in a rule. */
     private final Map<Builtin, String> failures = new LinkedHashMap<>();
 
+    private final Set<String> failedDescriptions = new HashSet<>();
+    private Optional<String> failedBackwardRule = Optional.empty();
+
     SafeBuiltins(ReasoningBudget budget) {
         this.budget = budget;
     }
@@ -56,6 +63,16 @@ final class SafeBuiltins {
     /** Names the rules whose builtins have failed, with the values by which the user finds the facts. */
     List<String> diagnostics() {
         return List.copyOf(failures.values());
+    }
+
+    /** Returns the descriptions on whose values a builtin of a forward rule has failed. */
+    Set<String> failedDescriptions() {
+        return failedDescriptions;
+    }
+
+    /** Returns a backward rule in which a builtin has failed. Jena does not tell on which description. */
+    Optional<String> failedBackwardRule() {
+        return failedBackwardRule;
     }
 
     private static String shown(Stream<Node> values) {
@@ -140,6 +157,13 @@ final class SafeBuiltins {
 
         private void noteFailure(Node[] args, int length, RuleContext context, Throwable cause) {
             budget.check(); // a limit that the builtin has reached still ends the run
+            if (context.getEnv() instanceof BindingVector values) {
+                Stream.of(values.getEnvironment())
+                        .filter(Objects::nonNull)
+                        .forEach(value -> FactGroups.ownerOf(value).ifPresent(failedDescriptions::add));
+            } else if (failedBackwardRule.isEmpty()) {
+                failedBackwardRule = Optional.of(rule.toShortString());
+            }
             if (failures.size() == DIAGNOSTICS_MAX || failures.containsKey(this)) {
                 return;
             }

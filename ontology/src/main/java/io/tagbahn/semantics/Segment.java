@@ -12,6 +12,7 @@ import io.tagbahn.semantics.description.OwnedIri;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntPredicate;
 
 /**
@@ -30,6 +31,7 @@ final class Segment {
     private final Postings subjects;
     private final Postings predicates;
     private final Postings objects;
+    private final Leaves.Index leaves;
 
     /** The class at each position of each tag. Terms unknown to the closure get classes local to this segment. */
     private static final class Columns {
@@ -66,10 +68,12 @@ final class Segment {
         this.subjects = new Postings(columns.subject, terms);
         this.predicates = new Postings(columns.predicate, closure.predicates().classes());
         this.objects = new Postings(columns.object, terms);
+        this.leaves = Leaves.Index.of(closure, columns.unknownTerms);
     }
 
-    private Segment(Segment original, BitSet deleted) {
-        this.closure = original.closure;
+    private Segment(Segment original, Closure closure, BitSet deleted) {
+        this.closure = closure;
+        this.leaves = original.leaves;
         this.tags = original.tags;
         this.deleted = deleted;
         this.columns = original.columns;
@@ -82,7 +86,28 @@ final class Segment {
     Segment without(BitSet ids) {
         BitSet all = (BitSet) deleted.clone();
         all.or(ids);
-        return new Segment(this, all);
+        return new Segment(this, closure, all);
+    }
+
+    /** Returns this segment under a closure with the same hierarchy. The caller must remove the tags of the leaves that differ. */
+    Segment on(Closure other) {
+        return new Segment(this, other, deleted);
+    }
+
+    /** Adds the tags in which a leaf occurs. */
+    void addTagsOf(String leaf, Set<String> found) {
+        int leafClass = unknownClass(leaf, closure.terms());
+        if (leafClass == NO_CLASS) {
+            return;
+        }
+        for (Postings postings : List.of(concepts, subjects, objects)) {
+            int slot = postings.slotOf(leafClass);
+            for (int i = 0; slot >= 0 && i < postings.count(slot); i++) {
+                if (!deleted.get(postings.tag(slot, i))) {
+                    found.add(tags[postings.tag(slot, i)]);
+                }
+            }
+        }
     }
 
     int size() {
@@ -227,16 +252,41 @@ final class Segment {
     }
 
     private PositionFilter filter(Term term, MatchMode mode, WorkLimit work) {
-        int node = term instanceof Iri iri ? closure.node(iri) : NO_CLASS;
-        if (node < 0) {
+        if (!(term instanceof Iri iri)) {
             return unknownTermFilter(term, closure.terms());
         }
-        Hierarchy terms = closure.terms();
-        int exact = terms.classOf(node);
         return new PositionFilter(
-                exact,
-                mode == MatchMode.COVER ? ReachableClasses.NOTHING : terms.narrower(exact, work),
-                mode == MatchMode.SPECIALISE ? ReachableClasses.NOTHING : terms.broader(exact, work));
+                classOf(iri.value()),
+                mode == MatchMode.COVER ? ReachableClasses.NOTHING : leaves.under(iri.value(), closure, work),
+                mode == MatchMode.SPECIALISE ? ReachableClasses.NOTHING : above(iri.value(), work));
+    }
+
+    private ReachableClasses above(String term, WorkLimit work) {
+        if (closure.node(term) >= 0) {
+            return closure.terms().broader(classOf(term), work);
+        }
+        List<Leaves.Link> links = closure.leaves().linksOf(term);
+        if (links.isEmpty()) {
+            return ReachableClasses.NOTHING;
+        }
+        ReachableClasses.Builder found = new ReachableClasses.Builder();
+        for (Leaves.Link link : links) {
+            if (!link.isType() && classOf(link.parent()) != NO_CLASS) {
+                found.addNearest(classOf(link.parent()), 1);
+                found.addAll(above(link.parent(), work), 1);
+            }
+        }
+        return found.build();
+    }
+
+    private int classOf(String term) {
+        int node = closure.node(term);
+        return node < 0 ? unknownClass(term, closure.terms()) : closure.terms().classOf(node);
+    }
+
+    private int unknownClass(String term, Hierarchy hierarchy) {
+        int own = columns.unknownTerms.find(term);
+        return own == UnknownTermIds.ABSENT ? NO_CLASS : hierarchy.classes() + own;
     }
 
     private PositionFilter predicateFilter(Iri term, MatchMode mode, boolean swapped, WorkLimit work) {
@@ -255,9 +305,8 @@ final class Segment {
     }
 
     private PositionFilter unknownTermFilter(Term term, Hierarchy hierarchy) {
-        int own = columns.unknownTerms.find(term instanceof Iri iri ? iri.value() : term.ntriples());
         return new PositionFilter(
-                own == UnknownTermIds.ABSENT ? NO_CLASS : hierarchy.classes() + own,
+                unknownClass(term instanceof Iri iri ? iri.value() : term.ntriples(), hierarchy),
                 ReachableClasses.NOTHING,
                 ReachableClasses.NOTHING);
     }

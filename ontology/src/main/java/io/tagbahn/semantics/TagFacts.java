@@ -7,10 +7,12 @@ import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.semantics.description.OwnedIri;
+import io.tagbahn.semantics.local.PersistentMap;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** The tags that a reasoner has read as facts, for the explanations of a {@link Closure}. Immutable. */
@@ -19,13 +21,39 @@ final class TagFacts {
     /** The most tags about one subject that an explanation shows. */
     static final int SHOWN_MAX = 20;
 
-    private final String[] spellings;
+    private final List<String> shared;
+    private final PersistentMap<String, List<String>> byDescription;
     private final List<String> incomplete;
 
-    /** @param sorted canonical spellings in their natural order, so that those with the same subject are adjacent */
-    TagFacts(List<String> sorted, List<String> incomplete) {
+    /**
+     * All lists of facts have canonical spellings in their natural order, so that those with the same subject are adjacent.
+     *
+     * @param shared the facts that are not listed by description
+     */
+    TagFacts(List<String> shared, PersistentMap<String, List<String>> byDescription, List<String> incomplete) {
+        this.shared = List.copyOf(shared);
+        this.byDescription = byDescription;
         this.incomplete = incomplete;
-        this.spellings = sorted.toArray(String[]::new);
+    }
+
+    /** Returns facts in which each of these descriptions has exactly the given ones, which may be none. */
+    TagFacts with(Map<String, List<String>> replacements, List<String> newIncomplete) {
+        PersistentMap.Editor<String, List<String>> next = byDescription.edit();
+        replacements.forEach((description, facts) -> {
+            if (facts.isEmpty()) {
+                next.remove(description);
+            } else {
+                next.put(description, List.copyOf(facts));
+            }
+        });
+        return new TagFacts(shared, next.build(), newIncomplete);
+    }
+
+    /** Returns the list that has the facts with the same subject as this one. */
+    private List<String> listFor(String fact) {
+        return OwnedIri.subjectOf(fact)
+                .map(subject -> byDescription.getOrDefault(subject.description(), shared))
+                .orElse(shared);
     }
 
     /** Returns messages about the descriptions that the reasoner has left out. */
@@ -34,8 +62,9 @@ final class TagFacts {
     }
 
     boolean contains(String spelling) {
-        return Arrays.binarySearch(spellings, spelling) >= 0
-                || Arrays.binarySearch(spellings, spelling.replace(Statement.RDF_TYPE.value(), Facts.TYPE.value()))
+        List<String> spellings = listFor(spelling);
+        return Collections.binarySearch(spellings, spelling) >= 0
+                || Collections.binarySearch(spellings, spelling.replace(Statement.RDF_TYPE.value(), Facts.TYPE.value()))
                         >= 0;
     }
 
@@ -56,9 +85,12 @@ final class TagFacts {
 
     private void addAbout(String subject, List<String> facts) {
         String prefix = "<" + subject + "> ";
-        int next = -Arrays.binarySearch(spellings, prefix) - 1;
-        while (next < spellings.length && facts.size() < SHOWN_MAX && spellings[next].startsWith(prefix)) {
-            facts.add(spellings[next++]);
+        List<String> spellings = listFor(prefix);
+        int next = -Collections.binarySearch(spellings, prefix) - 1;
+        while (next < spellings.size()
+                && facts.size() < SHOWN_MAX
+                && spellings.get(next).startsWith(prefix)) {
+            facts.add(spellings.get(next++));
         }
     }
 }

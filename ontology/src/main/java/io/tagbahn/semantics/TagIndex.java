@@ -7,6 +7,7 @@ import io.tagbahn.model.Tag;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -76,8 +77,17 @@ public final class TagIndex {
         return false;
     }
 
-    /** Returns an index of the same tags under another closure. */
+    /** Returns an index of the same tags under another closure. If only some leaves differ, only their tags are indexed again. */
     public TagIndex on(Closure other) {
+        if (other.terms().equals(closure.terms())) {
+            Set<String> affected = new HashSet<>();
+            other.leaves()
+                    .forEachDifference(
+                            closure.leaves(), leaf -> segments.forEach(segment -> segment.addTagsOf(leaf, affected)));
+            List<Segment> moved =
+                    segments.stream().map(segment -> segment.on(other)).toList();
+            return new TagIndex(other, moved, isRegistered).withSpellings(affected, affected);
+        }
         List<String> all = new ArrayList<>();
         for (Segment segment : segments) {
             addLive(segment, all);

@@ -7,12 +7,16 @@ import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.semantics.description.OwnedIri;
+import io.tagbahn.semantics.local.PersistentMap;
 import io.tagbahn.semantics.rules.PredicateSet;
 import io.tagbahn.semantics.rules.RuleTerms;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.jena.graph.Graph;
+import org.apache.jena.graph.Triple;
 import org.apache.jena.rdf.model.ModelFactory;
 
 /**
@@ -26,7 +30,7 @@ public final class TagReasoner {
     /**
      * The result of a run. The closure adds the last two lists to the diagnostics of every query.
      *
-     * @param descriptions the generated IRIs of the providers whose descriptions were read
+     * @param descriptions the set of the generated IRIs of the providers whose descriptions were read
      * @param illTyped the plain tags that were left out, because their literals are not valid for their datatypes, or are NaN or infinite
      * @param incomplete messages about the descriptions that were left out
      * @param diagnostics other messages, such as those about builtins that failed on a value
@@ -34,7 +38,7 @@ public final class TagReasoner {
      */
     public record Conclusions(
             Closure closure,
-            List<String> descriptions,
+            PersistentMap<String, String> descriptions,
             List<String> illTyped,
             List<String> incomplete,
             List<String> diagnostics,
@@ -67,8 +71,7 @@ public final class TagReasoner {
     }
 
     private PredicateSet predicatesFor(PredicateSet wanted) {
-        return terms.readUnder(
-                reasoning.included(ontologies).stream().map(Ontology::graph).toList(), wanted);
+        return terms.readUnder(graphs(), wanted);
     }
 
     /** Returns a reasoner whose graph has every statement with one of these predicates, whether stated or concluded. */
@@ -129,18 +132,50 @@ public final class TagReasoner {
 
     private Conclusions conclude(Collection<String> facts, MemoryBudget memory, Optional<Graph> entailed) {
         FactInput input = new FactInput(facts, readsPredicate);
+        Reasoning.Derivation derived = run(input, facts.size(), memory, entailed.map(graph -> graph::add))
+                .derivation();
+        Closure closure = compile(
+                derived, input.types(), new TagFacts(input.accepted(), PersistentMap.empty(), input.incomplete()));
+        return new Conclusions(
+                closure,
+                PersistentMap.setOf(input.descriptions()),
+                input.illTyped(),
+                input.incomplete(),
+                derived.diagnostics(),
+                entailed.map(graph -> factGraph(graph, closure)));
+    }
+
+    Reasoning.WholeRun run(FactInput input, int facts, MemoryBudget memory, Optional<Consumer<Triple>> entailed) {
         try {
-            Reasoning.Derivation derived = reasoning.derive(ontologies, stated.scope(), input, terms, memory, entailed);
-            Closure closure = Closure.withFacts(ontologies, stated.scope(), derived, input.types(), input.accepted());
-            return new Conclusions(
-                    closure,
-                    input.descriptions(),
-                    input.illTyped(),
-                    input.incomplete(),
-                    derived.diagnostics(),
-                    entailed.map(graph -> new FactGraph(graph, closure, ontologies, reasoning)));
+            return reasoning.derive(ontologies, stated.scope(), input, terms, memory, entailed);
         } catch (InvalidArgument e) {
-            throw new InvalidArgument(e.field(), e.reason() + " (tags that state facts: " + facts.size() + ")");
+            throw withFactCount(e, facts);
         }
+    }
+
+    static InvalidArgument withFactCount(InvalidArgument failure, int facts) {
+        return new InvalidArgument(failure.field(), failure.reason() + " (tags that state facts: " + facts + ")");
+    }
+
+    Closure compile(Reasoning.Derivation derived, List<Axiom> types, TagFacts facts) {
+        return Closure.withFacts(ontologies, stated.scope(), derived, types, facts);
+    }
+
+    FactGraph factGraph(Graph graph, Closure closure) {
+        return new FactGraph(graph, closure, ontologies, reasoning);
+    }
+
+    Reasoning reasoning() {
+        return reasoning;
+    }
+
+    /** Returns the ontologies that the reasoner reads. */
+    List<Graph> graphs() {
+        return reasoning.included(ontologies).stream().map(Ontology::graph).toList();
+    }
+
+    /** Returns the predicates of the facts and axioms that a rule may read. */
+    Predicate<String> readByRules() {
+        return predicatesFor(PredicateSet.NONE).or(Facts::isSchemaTerm);
     }
 }

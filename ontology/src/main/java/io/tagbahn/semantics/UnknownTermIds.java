@@ -32,6 +32,14 @@ final class UnknownTermIds {
         this.tags = tags;
     }
 
+    int size() {
+        return count;
+    }
+
+    String term(int id) {
+        return tags[tagOf[id]].substring(startOf[id], startOf[id] + lengthOf[id]);
+    }
+
     /** Returns a term's id, or {@link #ABSENT}. */
     int find(String term) {
         return table[slot(term, hash(term))] - 1;

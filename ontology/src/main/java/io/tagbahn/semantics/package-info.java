@@ -17,6 +17,7 @@
  *   <li><b>Jena's reasoners.</b> {@link Reasoning} selects the reasoner or rules of a client. {@code ReasonerInput}
  *       builds the graph that they read, {@code BoundedInfGraph} runs them within limits, and {@code DerivedAxioms}
  *       turns their conclusions into axioms for a closure. {@code TagReasoner} adds the registered tags as facts.
+ *       {@code IncrementalReasoner} follows their changes, and {@code LocalConclusions} replaces single descriptions.
  * </ul>
  *
  * <p>{@link Description} turns a provider's RDF document into tags, with the package {@code description}. The package {@code

@@ -34,9 +34,14 @@ public record JudgedDescriptions(List<Long> words) {
 
     /** @param descriptions the generated IRIs of their providers */
     public static JudgedDescriptions of(Collection<String> descriptions) {
-        long[] words = new long[Math.min(WORDS_MAX, WORDS_MIN + descriptions.size() / DESCRIPTIONS_PER_WORD)];
+        long[] words = new long[wordsFor(descriptions.size())];
         descriptions.forEach(each -> bits(each, words.length).forEach(bit -> words[bit / Long.SIZE] |= 1L << bit));
         return new JudgedDescriptions(Arrays.stream(words).boxed().toList());
+    }
+
+    /** Returns the size of the filter for this many descriptions. */
+    public static int wordsFor(int descriptions) {
+        return Math.min(WORDS_MAX, WORDS_MIN + descriptions / DESCRIPTIONS_PER_WORD);
     }
 
     /** Returns true if the caller reads descriptions, and one of an instance's tags belongs to a description that it has not read. */
@@ -48,8 +53,8 @@ public record JudgedDescriptions(List<Long> words) {
                         .anyMatch(bit -> (words.get(bit / Long.SIZE) & (1L << bit)) == 0);
     }
 
-    /** The IRI has a digest in it, so the parts of its hash code are independent enough. */
-    private static IntStream bits(String description, int words) {
+    /** Returns the bits that a description sets. The IRI has a digest in it, so the parts of its hash code are independent enough. */
+    public static IntStream bits(String description, int words) {
         return IntStream.range(0, HASHES)
                 .map(i -> Math.floorMod(Integer.rotateLeft(description.hashCode(), 11 * i), words * Long.SIZE));
     }

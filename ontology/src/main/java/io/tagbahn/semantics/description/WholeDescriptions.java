@@ -6,12 +6,15 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.Statement;
 import io.tagbahn.model.Tag;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 
 /**
  * Holds back the facts of descriptions whose tags have not all arrived. A rule about absence would misjudge them.
@@ -25,7 +28,7 @@ public final class WholeDescriptions {
 
     private final List<String> facts = new ArrayList<>();
     private final List<String> providers = new ArrayList<>();
-    private final List<String> diagnostics = new ArrayList<>();
+    private final List<String> diagnostics;
 
     /** @param sorted distinct canonical spellings of statements, sorted so that those with the same subject are adjacent */
     public WholeDescriptions(List<String> sorted) {
@@ -44,19 +47,18 @@ public final class WholeDescriptions {
         }
         Predicate<OwnedIri> isWhole =
                 node -> descriptions.getOrDefault(provider(node), List.of()).size() == node.statements();
-        int incomplete = 0;
+        Map<String, Integer> incomplete = new TreeMap<>();
         for (Map.Entry<OwnedIri, List<String>> description : descriptions.entrySet()) {
             if (isWhole.test(description.getKey())) {
                 facts.addAll(description.getValue());
                 providers.add(description.getKey().description());
-            } else if (++incomplete <= DIAGNOSTICS_MAX) {
-                diagnostics.add(
-                        diagnostic(description.getKey(), description.getValue().size()));
+            } else {
+                incomplete.put(
+                        description.getKey().description(),
+                        description.getValue().size());
             }
         }
-        if (incomplete > DIAGNOSTICS_MAX) {
-            diagnostics.add("the reasoner leaves out " + incomplete + " incomplete descriptions in all");
-        }
+        diagnostics = diagnostics(incomplete.keySet(), description -> incomplete.getOrDefault(description, 0));
         for (String fact : shared) {
             if (fact.indexOf('~') < 0 || ownedObject(fact).map(isWhole::test).orElse(true)) {
                 facts.add(fact);
@@ -73,6 +75,19 @@ public final class WholeDescriptions {
         return ((Statement) Tag.parse(fact)).object() instanceof Iri object
                 ? OwnedIri.parse(object.value())
                 : Optional.empty();
+    }
+
+    /** Names the first incomplete descriptions, given the number of statements that each has. */
+    public static List<String> diagnostics(Collection<String> incomplete, ToIntFunction<String> found) {
+        List<String> messages = new ArrayList<>();
+        incomplete.stream()
+                .limit(DIAGNOSTICS_MAX)
+                .forEachOrdered(
+                        each -> messages.add(diagnostic(OwnedIri.parse(each).orElseThrow(), found.applyAsInt(each))));
+        if (incomplete.size() > DIAGNOSTICS_MAX) {
+            messages.add("the reasoner leaves out " + incomplete.size() + " incomplete descriptions in all");
+        }
+        return messages;
     }
 
     private static String diagnostic(OwnedIri provider, int found) {

@@ -51,20 +51,7 @@ public final class RuleTerms {
 
     /** Returns the IRIs in a rule or a part of one, except the standard ones. */
     public static Stream<String> irisOf(ClauseEntry clause) {
-        if (clause instanceof Rule rule) {
-            return Stream.of(rule.getBody(), rule.getHead()).flatMap(Stream::of).flatMap(RuleTerms::irisOf);
-        }
-        Stream<Node> terms = clause instanceof TriplePattern pattern
-                ? Stream.of(pattern.getSubject(), pattern.getPredicate(), pattern.getObject())
-                : Stream.of(((Functor) clause).getArgs());
-        return terms.flatMap(RuleTerms::irisOfTerm);
-    }
-
-    private static Stream<String> irisOfTerm(Node term) {
-        if (Functor.isFunctor(term)) {
-            return irisOf((Functor) term.getLiteralValue());
-        }
-        return term.isURI() && !Facts.isStandard(term.getURI()) ? Stream.of(term.getURI()) : Stream.empty();
+        return RuleLocality.terms(clause).filter(Node::isURI).map(Node::getURI).filter(iri -> !Facts.isStandard(iri));
     }
 
     private void scan(Rule rule) {

@@ -70,6 +70,10 @@ public final class StandardRules {
         return Rule.parseRules(TRANSITIVITY);
     }
 
+    static List<Rule> ofRdfsReasoner() {
+        return ((FBRuleReasoner) RDFSRuleReasonerFactory.theInstance().create(null)).getRules();
+    }
+
     /** Returns the rules that {@code @include <NAME>} stands for, if Jena has them built in. */
     public static Optional<List<Rule>> named(String name) {
         return switch (name.toLowerCase(Locale.ROOT)) {
@@ -85,7 +89,7 @@ public final class StandardRules {
     static List<Rule> others(List<Rule> rules) {
         List<Supplier<List<Rule>>> sets = List.of(
                 StandardRules::transitivity,
-                () -> ((FBRuleReasoner) RDFSRuleReasonerFactory.theInstance().create(null)).getRules(),
+                StandardRules::ofRdfsReasoner,
                 StandardRules::classification,
                 OWLMicroReasoner::loadRules,
                 RDFSFBRuleReasoner::loadRules,

@@ -6,7 +6,9 @@ import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.text.TermWarnings;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.NodeFactory;
@@ -43,14 +45,18 @@ public record FollowedLink(Node link, Node property, Node value) {
                 .toList();
     }
 
-    /** Returns whether the link leads to a provider's original IRI, while only the provider's versions have the wanted fact. */
-    public boolean missesFactsIn(Graph graph) {
-        return graph.stream(Node.ANY, link, Node.ANY)
-                .map(Triple::getObject)
-                .distinct()
-                .filter(target -> !graph.contains(target, property, value))
-                .flatMap(target -> graph.stream(Node.ANY, VERSION_OF, target))
-                .anyMatch(version -> graph.contains(version.getSubject(), property, value));
+    /** Returns a provider's original IRI to which the link leads, while only the provider's versions have the wanted fact. */
+    public Optional<Node> missedProvider(Graph graph) {
+        return missedAmong(graph.stream(Node.ANY, link, Node.ANY).map(Triple::getObject), graph);
+    }
+
+    /** Like {@link #missedProvider}, but tries only some terms. */
+    public Optional<Node> missedAmong(Stream<Node> targets, Graph graph) {
+        return targets.distinct()
+                .filter(target -> graph.contains(Node.ANY, link, target) && !graph.contains(target, property, value))
+                .filter(target -> graph.stream(Node.ANY, VERSION_OF, target)
+                        .anyMatch(version -> graph.contains(version.getSubject(), property, value)))
+                .findFirst();
     }
 
     public String warning() {

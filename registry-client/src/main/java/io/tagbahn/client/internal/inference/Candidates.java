@@ -4,6 +4,7 @@ package io.tagbahn.client.internal.inference;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.Providers;
 import io.tagbahn.semantics.SelectionReport;
+import io.tagbahn.semantics.local.PersistentMap;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.stream.IntStream;
  * @param tagsMax how many of the best tags the answer has examined
  * @param judged the descriptions that the reasoner had read
  */
-record Candidates(NamespaceTags source, Providers providers, int tagsMax, List<String> judged) {
+record Candidates(NamespaceTags source, Providers providers, int tagsMax, PersistentMap<String, String> judged) {
 
     /** Call on the tags' thread. */
     Candidates(NamespaceTags source, Matches matches) {

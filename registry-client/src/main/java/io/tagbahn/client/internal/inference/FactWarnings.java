@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Logs the facts that a reasoner could not use, once for as long as each problem lasts. Thread-safe. */
+/** Logs the facts that a reasoner could not use, once for as long as each problem lasts, and why its runs are slow. Thread-safe. */
 final class FactWarnings {
 
     /** Every description is incomplete for a moment while its tags arrive or leave, so a warning waits this long. */
@@ -30,6 +30,9 @@ final class FactWarnings {
     /** The messages about incomplete descriptions, and when each appeared. */
     @GuardedBy("this")
     private final Map<String, Long> incompleteSinceNanos = new HashMap<>();
+
+    @GuardedBy("this")
+    private boolean hasExplainedDelay;
 
     FactWarnings(PollingContext polling, Consumer<String> log) {
         this.polling = polling;
@@ -63,6 +66,16 @@ final class FactWarnings {
     private synchronized void warnIfStillIncomplete(String message, long sinceNanos) {
         if (Objects.equals(incompleteSinceNanos.get(message), sinceNanos)) {
             log.accept(message);
+        }
+    }
+
+    /** Says once what keeps the reasoning from being local, after a run has ended so late that answers were stale. */
+    synchronized void fellBehind(Duration delay, String obstacle) {
+        if (!hasExplainedDelay) {
+            hasExplainedDelay = true;
+            log.accept("the reasoner is " + delay.toMillis()
+                    + " ms behind, and must read all descriptions when one changes, because " + obstacle
+                    + "; see \"Local reasoning\" in docs/reference/rules.md");
         }
     }
 

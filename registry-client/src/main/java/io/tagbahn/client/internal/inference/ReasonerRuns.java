@@ -8,15 +8,19 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.semantics.FactGraph;
+import io.tagbahn.semantics.IncrementalReasoner;
 import io.tagbahn.semantics.ReasoningLimits;
 import io.tagbahn.semantics.TagIndex;
 import io.tagbahn.semantics.TagReasoner;
 import io.tagbahn.semantics.description.FactCounts;
+import io.tagbahn.semantics.local.PersistentMap;
 import io.tagbahn.semantics.rules.PredicateSet;
 import io.tagbahn.text.Causes;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -74,17 +78,26 @@ final class ReasonerRuns {
 
     private final ExecutorService worker;
 
+    /** Belongs to the worker during a run. */
+    private final IncrementalReasoner incremental = new IncrementalReasoner();
+
     private final FactCounts counts = new FactCounts();
     private final FactDemand demand;
     private final Set<String> facts = new HashSet<>();
-    private Set<String> factsRead = Set.of();
+
+    /** The facts that have changed since the last run began, and whether each exists now. */
+    private Map<String, Boolean> changes = new HashMap<>();
+
+    /** The first change of each fact that was handed to the worker since the last run ended. */
+    private Map<String, Boolean> changesInRun = new HashMap<>();
+
     private @Nullable TagReasoner reasoner;
     private @Nullable TagReasoner lastUsed;
     private @Nullable PredicateSet lastQueried;
     private @Nullable Run running;
     private @Nullable Run queued;
     private long ended;
-    private List<String> descriptions = List.of();
+    private PersistentMap<String, String> descriptions = PersistentMap.empty();
     private boolean keepsGraph;
     private Optional<Graph> graph = Optional.empty();
     private volatile Optional<InvalidArgument> failure = Optional.empty();
@@ -139,13 +152,13 @@ final class ReasonerRuns {
         for (String entry : removed) {
             if (facts.remove(entry)) {
                 counts.remove(entry);
-                hasChanged |= matters(entry);
+                hasChanged |= noteChange(entry, false);
             }
         }
         for (String fact : addedFacts) {
             if (facts.add(fact)) {
                 counts.add(fact);
-                hasChanged |= matters(fact);
+                hasChanged |= noteChange(fact, true);
             }
         }
         demand.factsChanged();
@@ -153,6 +166,14 @@ final class ReasonerRuns {
         if (hasChanged && reasoner != null) {
             enqueue();
         }
+    }
+
+    /** Records a change, or cancels the opposite one, and returns whether it needs a run. */
+    private boolean noteChange(String fact, boolean exists) {
+        if (changes.remove(fact) == null) {
+            changes.put(fact, exists);
+        }
+        return matters(fact);
     }
 
     /** Returns whether a fact can affect the conclusions. The others are kept too, because new ontologies or selectors may make them matter. */
@@ -213,7 +234,7 @@ final class ReasonerRuns {
     }
 
     /** Returns the descriptions that the last successful run has read. */
-    List<String> descriptions() {
+    PersistentMap<String, String> descriptions() {
         thread.assertCurrent();
         return descriptions;
     }
@@ -227,7 +248,8 @@ final class ReasonerRuns {
     /** Returns whether the last run has read a fact, or had no need to. */
     boolean hasRead(String fact) {
         thread.assertCurrent();
-        return factsRead.contains(fact) || !matters(fact);
+        Boolean firstChange = changesInRun.containsKey(fact) ? changesInRun.get(fact) : changes.get(fact);
+        return (firstChange == null ? facts.contains(fact) : !firstChange) || !matters(fact);
     }
 
     /** Returns whether the ontologies have changed since the last run that has ended. */
@@ -285,7 +307,9 @@ final class ReasonerRuns {
         }
         running = run;
         queued = null;
-        Set<String> input = new HashSet<>(facts);
+        Map<String, Boolean> input = changes;
+        input.forEach(changesInRun::putIfAbsent);
+        changes = new HashMap<>();
         TagIndex tags = target.runStarted();
         boolean withGraph = keepsGraph;
         CompletionStage<Result> work =
@@ -298,7 +322,10 @@ final class ReasonerRuns {
                             repeat(run);
                             return;
                         }
-                        factsRead = input;
+                        changesInRun = new HashMap<>();
+                        if (current.equals(lastUsed) && !input.isEmpty()) {
+                            explainDelay(run);
+                        }
                         lastUsed = current;
                         finish(run, current, beganNanos, result, error);
                         run.done().complete(null);
@@ -324,10 +351,20 @@ final class ReasonerRuns {
         startTask.request();
     }
 
-    private static Result conclude(TagReasoner reasoner, Set<String> facts, TagIndex tags, boolean withGraph) {
-        OntologyBudget memory = OntologyBudget.forReasoner();
-        TagReasoner.Conclusions conclusions =
-                withGraph ? reasoner.concludeWithGraph(facts, memory) : reasoner.conclude(facts, memory);
+    private void explainDelay(Run run) {
+        Duration delay =
+                Duration.ofNanos(client.nanos().getAsLong() - run.backlog().sinceNanos());
+        if (delay.compareTo(Lag.PATIENCE) >= 0) {
+            incremental.obstacle().ifPresent(obstacle -> warnings.fellBehind(delay, obstacle));
+        }
+    }
+
+    private Result conclude(TagReasoner current, Map<String, Boolean> input, TagIndex tags, boolean withGraph) {
+        TagReasoner.Conclusions conclusions = incremental.conclude(current, withGraph, input, keptBytes -> {
+            OntologyBudget memory = OntologyBudget.forReasoner();
+            memory.keep(keptBytes);
+            return memory;
+        });
         return new Result(tags.on(conclusions.closure()), conclusions);
     }
 

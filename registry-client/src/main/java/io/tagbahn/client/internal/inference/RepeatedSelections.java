@@ -44,7 +44,7 @@ final class RepeatedSelections {
                 selector.hasTies(),
                 selected.matches().hashCode(),
                 selected.lag().candidates().stream()
-                        .map(found -> Objects.hash(found.providers(), System.identityHashCode(found.judged())))
+                        .map(found -> Objects.hash(found.providers(), found.judged()))
                         .toList());
         Long sentNanos = sent.get(key);
         if (sentNanos != null && nowNanos - sentNanos < REPEAT_AFTER.toNanos()) {

@@ -12,6 +12,7 @@ import io.tagbahn.semantics.SelectionReport.Question;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.semantics.description.JudgedDescriptions;
+import io.tagbahn.semantics.local.JudgedCounts;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -35,8 +36,7 @@ final class ReportWriter {
     private final OntologySource ontologies;
 
     // All questions share the filter until the reasoner runs again.
-    private List<List<String>> descriptions = List.of();
-    private JudgedDescriptions judged = JudgedDescriptions.NOT_READ;
+    private final JudgedCounts judged = new JudgedCounts();
 
     ReportWriter(OntologySource ontologies) {
         this.ontologies = ontologies;
@@ -123,11 +123,8 @@ final class ReportWriter {
     }
 
     private JudgedDescriptions judged(List<Candidates> candidates) {
-        List<List<String>> read = candidates.stream().map(Candidates::judged).toList();
-        if (ontologies.readsTags() && !read.equals(descriptions)) {
-            judged = JudgedDescriptions.of(read.stream().flatMap(List::stream).toList());
-        }
-        descriptions = read;
-        return judged;
+        return ontologies.readsTags()
+                ? judged.update(candidates.stream().map(Candidates::judged).toList())
+                : JudgedDescriptions.NOT_READ;
     }
 }

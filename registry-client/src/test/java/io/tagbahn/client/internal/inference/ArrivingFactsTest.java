@@ -16,6 +16,7 @@ import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.TagReasoner;
+import io.tagbahn.semantics.local.PersistentMap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,7 +96,12 @@ class ArrivingFactsTest {
 
         for (List<String> incomplete : List.of(List.of("arriving", "hidden"), List.of("hidden"), List.of("hidden"))) {
             warnings.update(new TagReasoner.Conclusions(
-                    Closure.empty(), List.of(), List.of(), incomplete, List.of("divisor 0"), Optional.empty()));
+                    Closure.empty(),
+                    PersistentMap.empty(),
+                    List.of(),
+                    incomplete,
+                    List.of("divisor 0"),
+                    Optional.empty()));
             client.timer.run(FactWarnings.INCOMPLETE_DELAY.minusSeconds(1));
         }
 

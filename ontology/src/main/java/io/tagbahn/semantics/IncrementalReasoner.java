@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import io.tagbahn.annotation.Internal;
+import io.tagbahn.semantics.TagReasoner.Conclusions;
+import io.tagbahn.semantics.local.FactGroups;
+import io.tagbahn.semantics.rules.RuleLocality;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongFunction;
+
+/**
+ * Follows the facts of one namespace. If the rules are {@linkplain RuleLocality local} and only descriptions have changed, Jena runs on just
+ * those. Otherwise it runs on everything. The answers are the same either way. Used by one thread at a time.
+ *
+ * @hidden
+ */
+@Internal
+public final class IncrementalReasoner {
+
+    private final FactGroups facts = new FactGroups();
+
+    /** The descriptions that have changed since the last successful run. */
+    private Set<String> changed = new HashSet<>();
+
+    /** Empty if the next run must read everything. */
+    private Optional<LocalConclusions> local = Optional.empty();
+
+    private Optional<String> obstacle = Optional.empty();
+    private long wholeRuns;
+
+    /**
+     * Applies changes, and runs the reasoner. Blocks until it finishes or reaches a limit. The changes are kept even if it fails.
+     *
+     * @param changes canonical spellings of tags that {@linkplain TagReasoner#isFact state facts}, and whether each exists now
+     * @param memory creates the budget of a run, given the bytes that earlier runs have left in memory
+     * @throws InvalidArgument if a limit is exceeded or a rule fails
+     */
+    public Conclusions conclude(
+            TagReasoner reasoner, boolean withGraph, Map<String, Boolean> changes, LongFunction<MemoryBudget> memory) {
+        obstacle = Optional.empty();
+        local = local.filter(kept -> kept.isFor(reasoner, withGraph));
+        changed.addAll(facts.apply(changes, shared -> {
+            if (reasoner.reads(shared)) {
+                local = Optional.empty();
+            }
+        }));
+        if (local.isPresent()) {
+            LocalConclusions kept = local.get();
+            changed.removeIf(description -> !facts.isWhole(description) && !kept.hasRead(description));
+            obstacle = kept.update(changed, memory);
+            local = local.filter(same -> obstacle.isEmpty());
+        }
+        changed = new HashSet<>(); // clear() would keep a large table, and scan it each time
+        return local.isPresent() ? local.get().conclusions() : concludeAll(reasoner, withGraph, memory.apply(0));
+    }
+
+    private Conclusions concludeAll(TagReasoner reasoner, boolean withGraph, MemoryBudget memory) {
+        wholeRuns++;
+        if (facts.hasDescriptions()) {
+            Optional<RuleSet> rules = reasoner.reasoning().ruleSet();
+            RuleLocality locality = new RuleLocality(rules.map(RuleSet::rules).orElse(List.of()));
+            Optional<String> ofRules = locality.obstacle(reasoner.graphs())
+                    .or(() -> rules.flatMap(set -> set.hooks().stream().findFirst())
+                            .map(hook -> "the reasoner has the hook "
+                                    + hook.getClass().getSimpleName()));
+            if (ofRules.isEmpty()) {
+                local = Optional.of(new LocalConclusions(reasoner, withGraph, facts, locality.constants(), memory));
+                return local.get().conclusions();
+            }
+            obstacle = ofRules;
+        }
+        return withGraph ? reasoner.concludeWithGraph(facts.all(), memory) : reasoner.conclude(facts.all(), memory);
+    }
+
+    /** Names the rule or description that kept the last run from being local, if one did. */
+    public Optional<String> obstacle() {
+        return obstacle;
+    }
+
+    /** Returns the number of runs that have read all facts. */
+    long wholeRuns() {
+        return wholeRuns;
+    }
+}

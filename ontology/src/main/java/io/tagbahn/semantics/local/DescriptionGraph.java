@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics.local;
+
+import io.tagbahn.annotation.Internal;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.apache.jena.atlas.iterator.Iter;
+import org.apache.jena.graph.Graph;
+import org.apache.jena.graph.Node;
+import org.apache.jena.graph.Triple;
+import org.apache.jena.graph.impl.GraphBase;
+import org.apache.jena.util.iterator.ExtendedIterator;
+import org.apache.jena.util.iterator.WrappedIterator;
+
+/**
+ * A graph of shared triples, together with the triples about descriptions, which can be replaced by subject. Like a model's graph, it
+ * compares literals by value. Immutable and thread-safe.
+ *
+ * @hidden
+ */
+@Internal
+public final class DescriptionGraph extends GraphBase {
+
+    /** A subject with more triples than this is not scanned if the index of objects has fewer candidates. */
+    private static final int SCANNED_MAX = 32;
+
+    private final Graph shared;
+    private final PersistentMap<Node, List<Triple>> bySubject;
+
+    /** Sets of triples, by predicate and then by the value of the object. */
+    private final PersistentMap<Node, PersistentMap<Object, PersistentMap<Triple, Triple>>> byPredicate;
+
+    /** @param shared must not change, and has no subject in common with the descriptions */
+    public DescriptionGraph(Graph shared) {
+        this(shared, PersistentMap.empty(), PersistentMap.empty());
+    }
+
+    private DescriptionGraph(
+            Graph shared,
+            PersistentMap<Node, List<Triple>> bySubject,
+            PersistentMap<Node, PersistentMap<Object, PersistentMap<Triple, Triple>>> byPredicate) {
+        this.shared = shared;
+        this.bySubject = bySubject;
+        this.byPredicate = byPredicate;
+    }
+
+    public Graph shared() {
+        return shared;
+    }
+
+    /** Returns a graph in which each of these subjects has exactly the given triples, which may be none. */
+    public DescriptionGraph with(Map<Node, List<Triple>> replacements) {
+        var subjects = bySubject.edit();
+        Map<Node, Map<Object, PersistentMap.Editor<Triple, Triple>>> sets = new HashMap<>();
+        Function<Triple, PersistentMap.Editor<Triple, Triple>> setOf =
+                triple -> sets.computeIfAbsent(triple.getPredicate(), first -> new HashMap<>())
+                        .computeIfAbsent(
+                                triple.getObject().getIndexingValue(),
+                                first -> triplesWith(objectsOf(triple.getPredicate()), triple.getObject())
+                                        .edit());
+        replacements.forEach((subject, triples) -> {
+            about(subject).forEach(triple -> setOf.apply(triple).remove(triple));
+            triples.forEach(triple -> setOf.apply(triple).put(triple, triple));
+            if (triples.isEmpty()) {
+                subjects.remove(subject);
+            } else {
+                subjects.put(subject, List.copyOf(new LinkedHashSet<>(triples)));
+            }
+        });
+        var predicates = byPredicate.edit();
+        sets.forEach((predicate, changed) -> {
+            var objects = objectsOf(predicate).edit();
+            changed.forEach((value, set) -> putUnlessEmpty(objects, value, set.build()));
+            putUnlessEmpty(predicates, predicate, objects.build());
+        });
+        return new DescriptionGraph(shared, subjects.build(), predicates.build());
+    }
+
+    private static <K, V extends PersistentMap<?, ?>> void putUnlessEmpty(
+            PersistentMap.Editor<K, V> map, K key, V value) {
+        if (value.isEmpty()) {
+            map.remove(key);
+        } else {
+            map.put(key, value);
+        }
+    }
+
+    private List<Triple> about(Node subject) {
+        return bySubject.getOrDefault(subject, List.of());
+    }
+
+    private PersistentMap<Object, PersistentMap<Triple, Triple>> objectsOf(Node predicate) {
+        return byPredicate.getOrDefault(predicate, PersistentMap.empty());
+    }
+
+    private static PersistentMap<Triple, Triple> triplesWith(
+            PersistentMap<Object, PersistentMap<Triple, Triple>> objects, Node object) {
+        return objects.getOrDefault(object.getIndexingValue(), PersistentMap.empty());
+    }
+
+    @Override
+    protected ExtendedIterator<Triple> graphBaseFind(Triple pattern) {
+        Node predicate = pattern.getPredicate();
+        Node object = pattern.getObject();
+        if (!pattern.getSubject().isConcrete()) {
+            Iterator<Triple> candidates = predicate.isConcrete()
+                    ? candidates(objectsOf(predicate), object)
+                    : Iter.flatMap(byPredicate.values(), objects -> candidates(objects, object));
+            return matching(candidates, pattern).andThen(shared.find(pattern));
+        }
+        List<Triple> triples = about(pattern.getSubject());
+        if (triples.size() > SCANNED_MAX && predicate.isConcrete() && object.isConcrete()) {
+            PersistentMap<Triple, Triple> indexed = triplesWith(objectsOf(predicate), object);
+            if (indexed.size() < triples.size()) {
+                return matching(indexed.values(), pattern);
+            }
+        }
+        return triples.isEmpty() ? shared.find(pattern) : matching(triples.iterator(), pattern);
+    }
+
+    private static Iterator<Triple> candidates(
+            PersistentMap<Object, PersistentMap<Triple, Triple>> objects, Node object) {
+        return object.isConcrete()
+                ? triplesWith(objects, object).values()
+                : Iter.flatMap(objects.values(), PersistentMap::values);
+    }
+
+    private static ExtendedIterator<Triple> matching(Iterator<Triple> candidates, Triple pattern) {
+        return WrappedIterator.createNoRemove(candidates)
+                .filterKeep(triple -> matches(pattern.getPredicate(), triple.getPredicate())
+                        && matches(pattern.getObject(), triple.getObject())
+                        && matches(pattern.getSubject(), triple.getSubject()));
+    }
+
+    private static boolean matches(Node wanted, Node term) {
+        return !wanted.isConcrete() || wanted.sameValueAs(term);
+    }
+}
