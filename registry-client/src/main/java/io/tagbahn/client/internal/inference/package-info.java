@@ -10,6 +10,7 @@
  *   <li><b>Conclusions.</b> {@link NamespaceTags} indexes the entries under the ontologies. If a reasoner reads the tags,
  *       {@code ReasonerRuns} runs it in the background, and the index moves to its conclusions when the run ends.
  *       For a selector, the run also keeps its graph, in which {@code SelectorRuns} finds the providers that name the tags.
+ *       {@code FactDemand} decides which facts a run reads for the selectors.
  *   <li><b>Hosts, for an index.</b> For each lookup, {@link RegistryIndex} tries one namespace after another. In each,
  *       {@code NamespaceIndex} refreshes the mirror, finds the {@code Matches}, and lets {@code TagHosts} fetch their hosts.
  *   <li><b>Hosts, for a copy.</b> {@link RegistryCopy} has a {@code NamespaceCopy} for each namespace, with one
