@@ -82,7 +82,7 @@ public final class IncrementalReasoner {
     }
 
     /** Returns the number of runs that have read all facts. */
-    long wholeRuns() {
+    public long wholeRuns() {
         return wholeRuns;
     }
 }

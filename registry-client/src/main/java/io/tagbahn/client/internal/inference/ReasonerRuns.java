@@ -245,6 +245,11 @@ final class ReasonerRuns {
         return ended;
     }
 
+    /** Returns the number of runs that have read all facts. Call it only between runs. */
+    long wholeRuns() {
+        return incremental.wholeRuns();
+    }
+
     /** Returns whether the last run has read a fact, or had no need to. */
     boolean hasRead(String fact) {
         thread.assertCurrent();
