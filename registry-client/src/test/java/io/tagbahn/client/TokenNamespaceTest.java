@@ -165,6 +165,48 @@ class TokenNamespaceTest {
         }
     }
 
+    /** One request must not have to pass all hidden entries, because enough of them would outlast any deadline. */
+    @Test
+    @Tag("slow")
+    void limitedReaderPassesManyHiddenEntriesInSeveralRequests() throws TException {
+        InferenceAgreementTest.define(operator, "crowded", List.of());
+        RegistryClient crowded = operator.inNamespace("crowded");
+        for (int list = 1; list <= 3; list++) {
+            String prefix = "urn:hidden:" + list + ":";
+            crowded.register(
+                    "prices",
+                    "10.0.0.1:" + list,
+                    IntStream.range(0, 7_000).mapToObj(i -> prefix + i).toArray(String[]::new));
+        }
+        crowded.register("shown", "10.0.0.1:4", "urn:z:1");
+        NewToken token =
+                reader("crowded", new TokenLimits(List.of(), List.of(), List.of("urn:a:", "urn:z:"), List.of()));
+        CatalogQuery query =
+                new CatalogQuery().setAllowPartial(true).setContext(new CallContext().setToken(token.token()));
+        try (TSocket socket = new TSocket("127.0.0.1", node.address().getPort())) {
+            socket.open();
+            Discovery.Client stock = new Discovery.Client(new TBinaryProtocol(socket));
+            for (int request = 0; request < 2; request++) {
+                CatalogPage page = stock.catalog(query);
+                assertThat(page.getAdded()).isEmpty();
+                assertThat(page.isMore()).isTrue();
+                assertThat(new String(Base64.getUrlDecoder().decode(page.getToken()), StandardCharsets.ISO_8859_1))
+                        .doesNotContain("hidden");
+                query.setToken(page.getToken());
+            }
+            crowded.register("late", "10.0.0.1:5", "urn:a:1");
+            CatalogPage last = stock.catalog(query);
+            assertThat(last.getAdded()).containsExactly("urn:z:1");
+            assertThat(stock.catalog(query.setToken(last.getToken())).getAdded())
+                    .containsExactly("urn:a:1");
+        }
+        try (RegistryClient client =
+                RegistryClient.connect(TestClients.patient(node).withToken(token.token()))) {
+            SemanticCopy copy = SemanticCopy.of(client, TestShop.rules("").withTags());
+            await().untilAsserted(() -> assertThat(copy.size()).isEqualTo(2));
+        }
+    }
+
     @Test
     void pagesOfAFilteredCatalogRevealNoHiddenEntry() throws TException {
         InferenceAgreementTest.define(operator, "paged", List.of());

@@ -32,6 +32,7 @@ import java.util.function.LongSupplier;
 public record CatalogPages(
         Cluster cluster,
         WatchHub hub,
+        HiddenRanges hidden,
         Function<CompletableFuture<Boolean>, CompletionStage<Boolean>> guarded,
         ServiceLimits limits,
         LongSupplier ticker,
@@ -44,6 +45,9 @@ public record CatalogPages(
 
     /** The fewest entries that are read at once for a limited token, however small its page. */
     private static final int FILTERED_BATCH_MIN = 1_000;
+
+    /** A page ends after this many hidden entries, so that any number of them can be passed without a timeout. */
+    private static final int HIDDEN_PER_PAGE = 10_000;
 
     /** @param token the token of the previous page; an unknown token restarts the snapshot */
     public CompletionStage<CatalogPage> next(Optional<String> token, int limit, Duration wait) {
@@ -82,36 +86,47 @@ public record CatalogPages(
                         : begin(limit));
     }
 
-    /** Reads past hidden entries, because a token contains the last entry of its page and must not reveal a hidden one. */
     private CompletionStage<Optional<CatalogReader.Page>> read(
             CatalogReader.Position position, Optional<String> after, int limit) {
         if (!view.isFiltered()) {
             return readAll(position, after, limit);
         }
-        return readAll(position, after, Math.max(limit, FILTERED_BATCH_MIN))
-                .thenComposeAsync(
-                        found -> {
-                            if (found.isEmpty()) {
-                                return CompletableFuture.completedFuture(found);
-                            }
-                            CatalogReader.Page page = found.get();
-                            List<String> visible = page.entries().stream()
-                                    .filter(view.isVisible())
-                                    .limit(limit)
-                                    .toList();
-                            if (visible.isEmpty() && page.last().isPresent()) {
-                                if (ticker.getAsLong() - deadlineNanos > 0) {
-                                    throw ReadGap.NO_RESPONSE.error();
-                                }
-                                return read(position, page.last(), limit);
-                            }
-                            Optional<String> last = page.last().isPresent() || visible.size() == limit
-                                    ? Optional.of(visible.get(visible.size() - 1))
-                                    : Optional.empty();
-                            return CompletableFuture.completedFuture(
-                                    Optional.of(new CatalogReader.Page(visible, last, page.coverage())));
-                        },
-                        ForkJoinPool.commonPool());
+        Namespace namespace = scope.orElseThrow();
+        Optional<String> lastShown = Optional.of(after.orElse(""));
+        String token = view.encode(new CatalogToken(position, lastShown));
+        return readVisible(position, hidden.end(namespace, token).or(() -> after), limit, HIDDEN_PER_PAGE)
+                .thenApply(found -> found.map(page -> {
+                    if (!page.entries().isEmpty() || page.last().isEmpty()) {
+                        return page;
+                    }
+                    // A token contains the last entry of its page, and must not reveal a hidden one.
+                    hidden.extend(namespace, token, page.last().get());
+                    return new CatalogReader.Page(List.of(), lastShown, page.coverage());
+                }));
+    }
+
+    /** Returns the next visible entries, or an empty page that ends at a hidden entry if there are too many to pass. */
+    private CompletionStage<Optional<CatalogReader.Page>> readVisible(
+            CatalogReader.Position position, Optional<String> after, int limit, int hiddenMax) {
+        int batch = Math.min(Math.max(limit, FILTERED_BATCH_MIN), hiddenMax);
+        return readAll(position, after, batch)
+                .thenApplyAsync(found -> found.map(page -> visiblePart(page, limit)), ForkJoinPool.commonPool())
+                .thenCompose(found -> {
+                    Optional<String> lastHidden =
+                            found.filter(page -> page.entries().isEmpty()).flatMap(CatalogReader.Page::last);
+                    return lastHidden.isPresent() && batch < hiddenMax && ticker.getAsLong() - deadlineNanos < 0
+                            ? readVisible(position, lastHidden, limit, hiddenMax - batch)
+                            : CompletableFuture.completedFuture(found);
+                });
+    }
+
+    private CatalogReader.Page visiblePart(CatalogReader.Page page, int limit) {
+        List<String> visible =
+                page.entries().stream().filter(view.isVisible()).limit(limit).toList();
+        boolean hasMore = page.last().isPresent() || visible.size() == limit;
+        Optional<String> last =
+                hasMore && !visible.isEmpty() ? Optional.of(visible.get(visible.size() - 1)) : page.last();
+        return new CatalogReader.Page(visible, last, page.coverage());
     }
 
     private CompletionStage<Optional<CatalogReader.Page>> readAll(

@@ -13,6 +13,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.listing.CatalogPages;
 import io.tagbahn.server.listing.CatalogView;
+import io.tagbahn.server.listing.HiddenRanges;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.RegisterCommand;
 import java.time.Duration;
@@ -89,6 +90,7 @@ class CatalogPollSimulationTest {
         return new CatalogPages(
                         node.cluster,
                         node.services.orElseThrow().hub(),
+                        new HiddenRanges(),
                         waiting -> waiting,
                         NodeConfig.defaults().limits().service(),
                         cluster::nowNanos,

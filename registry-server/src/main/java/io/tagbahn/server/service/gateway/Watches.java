@@ -212,6 +212,7 @@ public final class Watches {
         CatalogPages pages = new CatalogPages(
                 data.cluster(),
                 data.watches(),
+                guard.hiddenRanges(),
                 waiting -> guard.polls().whileAllowed(caller, waiting),
                 limits,
                 guard::nanoTime,
