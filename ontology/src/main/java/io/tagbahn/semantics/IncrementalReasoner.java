@@ -37,7 +37,7 @@ public final class IncrementalReasoner {
      *
      * @param changes canonical spellings of tags that {@linkplain TagReasoner#isFact state facts}, and whether each exists now
      * @param memory creates the budget of a run, given the bytes that earlier runs have left in memory
-     * @throws InvalidArgument if a limit is exceeded or a rule fails
+     * @throws io.tagbahn.model.InvalidArgument if a limit is exceeded or a rule fails
      */
     public Conclusions conclude(
             TagReasoner reasoner, boolean withGraph, Map<String, Boolean> changes, LongFunction<MemoryBudget> memory) {
