@@ -78,7 +78,8 @@ final class WhyOption {
                 List.of("'" + name + (selected.isEmpty() ? "' is not in the result" : "' is in the result")));
         if (hosts.isEmpty()) {
             lines.add("either it has no instance in this namespace, or the token may not read it;"
-                    + " to ask about a fallback, use --namespace");
+                    + " to ask about a fallback, use --namespace."
+                    + " To read a description, a limited token needs a tag-prefix that covers its provider");
         }
         try {
             index.explain(query, selected, hosts).stream()
