@@ -85,8 +85,9 @@ final class ImpactReportTest {
         return TestingShop.run(shop.node(), token, command + " --timeout 2m", file);
     }
 
+    /** A service at the address of this test would lend its name to the callers. */
     private static void register(String namespace, String service) {
-        shop.succeed("register --once --ttl 1h --timeout 2m --address 127.0.0.1:1 --namespace " + namespace + " --name "
+        shop.succeed("register --once --ttl 1h --timeout 2m --address 10.0.0.1:1 --namespace " + namespace + " --name "
                 + service);
     }
 
@@ -283,7 +284,7 @@ final class ImpactReportTest {
     void longReportKeepsBreakingChangesAndCountsTheRest() throws IOException {
         List<String> services =
                 IntStream.range(0, 105).mapToObj(i -> "bulk" + i).toList();
-        services.forEach(service -> admin.register(service, "127.0.0.1:1"));
+        services.forEach(service -> admin.register(service, "10.0.0.1:1"));
         shop.put("bulk", "zone: {services: " + services + "}");
         admin.semanticDiscover("zone");
 
