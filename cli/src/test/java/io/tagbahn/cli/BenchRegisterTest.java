@@ -10,13 +10,16 @@ import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.TestClients;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.NoPeersAvailable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -91,6 +94,36 @@ final class BenchRegisterTest {
         assertThat(document.get("replicas").getAsInt()).isEqualTo(1);
         assertThat(out.resolve("register.html")).isNotEmptyFile();
         assertNoServiceIn("measured");
+    }
+
+    /** The ID decides an instance's home, and a registration is faster through its home than through another node. */
+    @Tag("slow")
+    @Test
+    void roundsRegisterTheirBatchesUnderDifferentIds() {
+        shop.succeed("namespace create spread");
+        TestingRun run = new TestingRun();
+        CompletableFuture<Outcome> outcome =
+                CompletableFuture.supplyAsync(() -> bench(run, shop.root(), "--tags 60 --duration 120s -n spread"));
+        Set<String> services = new HashSet<>();
+        Set<InstanceId> ids = new HashSet<>();
+        try (RegistryClient gateway = connect("spread")) {
+            await().atMost(PATIENCE)
+                    .pollInterval(Duration.ofMillis(1))
+                    .ignoreException(NoPeersAvailable.class)
+                    .untilAsserted(() -> {
+                        gateway.allNames().names().stream()
+                                .filter(name -> name.endsWith("-batch30"))
+                                .forEach(services::add);
+                        for (String service : services) {
+                            gateway.discover(service).instances().forEach(instance -> ids.add(instance.id()));
+                        }
+                        assertThat(ids).hasSizeGreaterThan(2);
+                    });
+        } finally {
+            run.stop().raise();
+            outcome.join();
+        }
+        assertNoServiceIn("spread");
     }
 
     @Test

@@ -49,6 +49,8 @@ public final class RegisterBench {
     /** RFC 5737 reserves this address for documentation. */
     private static final HostPort ADDRESS = HostPort.parse("192.0.2.1:9");
 
+    private static final int PORT_MAX = 65_535;
+
     private static final Duration LEASE = Duration.ofMinutes(10);
     private static final Duration DISCOVERY_WAIT = Duration.ofSeconds(30);
 
@@ -147,22 +149,30 @@ public final class RegisterBench {
     private List<RegisterRequest> requests(Experiment way) {
         if (way == Experiment.REGISTER_SINGLE) {
             return names.stream()
-                    .map(name -> request(name, List.of(), RegisterMode.REPLACE))
+                    .map(name -> request(Instance.of(name, ADDRESS), List.of(), RegisterMode.REPLACE))
                     .toList();
         }
-        ServiceName service = new ServiceName(plan.prefix() + way.mode());
+        Instance instance = multiTagInstance(way);
         int size = way == Experiment.REGISTER_BATCHES ? Workload.BATCH : names.size();
         List<RegisterRequest> requests = new ArrayList<>();
         for (int from = 0; from < names.size(); from += size) {
             List<Tag> tags = List.copyOf(names.subList(from, Math.min(from + size, names.size())));
-            requests.add(request(service, tags, from == 0 ? RegisterMode.REPLACE : RegisterMode.ADD));
+            requests.add(request(instance, tags, from == 0 ? RegisterMode.REPLACE : RegisterMode.ADD));
         }
         return requests;
     }
 
-    private RegisterRequest request(ServiceName service, List<Tag> tags, RegisterMode mode) {
-        Instance instance = Instance.of(service, ADDRESS).withWeight(0);
-        return new RegisterRequest(instance, tags, Optional.of(LEASE), mode, OptionalLong.of(generation));
+    /**
+     * A registration is faster if the node that receives it is a home of the instance. A new port in each round changes the
+     * instance's ID, so that the rounds sample the whole ring, as the single names do.
+     */
+    private Instance multiTagInstance(Experiment way) {
+        HostPort address = new HostPort(ADDRESS.host(), 1 + Math.floorMod(generation, PORT_MAX));
+        return Instance.of(new ServiceName(plan.prefix() + way.mode()), address);
+    }
+
+    private RegisterRequest request(Instance instance, List<Tag> tags, RegisterMode mode) {
+        return new RegisterRequest(instance.withWeight(0), tags, Optional.of(LEASE), mode, OptionalLong.of(generation));
     }
 
     private CompletionStage<?> register(RegisterRequest request) {
