@@ -19,6 +19,7 @@ import io.tagbahn.server.node.config.NodeSettings;
 import io.tagbahn.text.Causes;
 import io.tagbahn.text.Durations;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -88,7 +89,7 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
                     Optional.of("start a node with 'tagbahn serve', or select one with --registry HOST:PORT"));
         }
         if (error instanceof OutcomeUnknown) {
-            return new Failure(ExitCode.UNAVAILABLE, message, Optional.of(noResponseHint(message)));
+            return new Failure(ExitCode.UNAVAILABLE, message, Optional.of(noResponseHint(error, message)));
         }
         if (error instanceof NotReady notReady) {
             return new Failure(ExitCode.UNAVAILABLE, message, Optional.of(retryHint(notReady.retryAfter())));
@@ -136,9 +137,12 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
                 Optional.of("this is a bug; rerun with -v for a stack trace"));
     }
 
-    private static String noResponseHint(String message) {
+    private static String noResponseHint(Throwable error, String message) {
         if (message.contains(RpcClient.HTTP_PORT)) {
             return "pass the node's Thrift port (node.listen, 21300 by default) to --registry";
+        }
+        if (error.getCause() instanceof Unreachable last && last.getCause() instanceof ConnectException) {
+            return "it is safe to retry. Check that the node is running, or select another with --registry HOST:PORT";
         }
         return message.contains("timed out") || message.contains("no response within")
                 ? "it is safe to retry. If the node is busy, raise --timeout; otherwise check that it is running and that"
