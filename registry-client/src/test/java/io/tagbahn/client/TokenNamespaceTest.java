@@ -165,6 +165,31 @@ class TokenNamespaceTest {
         }
     }
 
+    @Test
+    void limitedReaderMissesNoEntryThatAnOntologyHidDuringItsPoll() throws TException {
+        InferenceAgreementTest.define(operator, "restored", List.of());
+        OntologyFile original = TestShop.ontology(":wallet rdfs:subClassOf :payment .");
+        operator.ontologies().put(original);
+        List<Iri> concepts = List.of(new Iri(TestShop.NS + "payment"));
+        NewToken token = reader("restored", new TokenLimits(List.of(), List.of(), List.of(), concepts));
+        CatalogQuery query =
+                new CatalogQuery().setAllowPartial(true).setContext(new CallContext().setToken(token.token()));
+        try (TSocket socket = new TSocket("127.0.0.1", node.address().getPort())) {
+            socket.open();
+            Discovery.Client stock = new Discovery.Client(new TBinaryProtocol(socket));
+            stock.send_catalog(query.setToken(stock.catalog(query).getToken()).setWaitMillis(2_000));
+
+            operator.ontologies().put(TestShop.ontology(":wallet rdfs:subClassOf :shipping ."));
+            operator.inNamespace("restored").register("wallet", "10.0.0.1:1", TestShop.NS + "wallet");
+            CatalogPage whileHidden = stock.recv_catalog();
+            assertThat(whileHidden.getAdded()).isEmpty();
+
+            operator.ontologies().put(original);
+            assertThat(stock.catalog(query.setToken(whileHidden.getToken())).getAdded())
+                    .containsExactly(TestShop.NS + "wallet");
+        }
+    }
+
     /** One request must not have to pass all hidden entries, because enough of them would outlast any deadline. */
     @Test
     @Tag("slow")

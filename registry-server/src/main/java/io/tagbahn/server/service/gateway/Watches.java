@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The part of a {@link Gateway} that serves long polls. A poll ends as soon as its token or namespace does. */
@@ -178,12 +179,9 @@ public final class Watches {
                         RecordedQuery.Everything.WITH_CONCEPTS,
                         MeaningSince.EVER,
                         poll.token().isEmpty(),
-                        () -> catalog(
-                                Optional.of(caller.namespace()),
-                                allowsPartial ? partialView() : CatalogView.COMPLETE,
-                                limit,
-                                limits,
-                                poll),
+                        () -> allowsPartial
+                                ? visibleCatalog(limit, limits, poll)
+                                : catalog(Optional.of(caller.namespace()), CatalogView.COMPLETE, limit, limits, poll),
                         page -> Stream.empty());
     }
 
@@ -195,14 +193,23 @@ public final class Watches {
         return catalog(Optional.empty(), CatalogView.COMPLETE, limit, limits, poll);
     }
 
-    private CatalogView partialView() {
-        TokenVisibility visibility = guard.visibility(caller);
-        return visibility.isLimited()
-                ? CatalogView.filtered(
-                        visibility::lists,
-                        caller.id(),
-                        guard.ontologies().toRead(caller).get().version())
-                : CatalogView.UNFILTERED;
+    /**
+     * One closure filters the whole page, because the page's token names its version. If the ontologies change meanwhile, the page
+     * may hold entries that are now hidden, so it is read again.
+     */
+    private CompletionStage<CatalogPage> visibleCatalog(int limit, ServiceLimits limits, Poll poll) {
+        Optional<Namespace> scope = Optional.of(caller.namespace());
+        if (!guard.visibility(caller).isLimited()) {
+            return catalog(scope, CatalogView.UNFILTERED, limit, limits, poll);
+        }
+        Supplier<Closure> current = guard.ontologies().toRead(caller);
+        Closure closure = current.get();
+        TokenVisibility visibility = new TokenVisibility(caller, () -> closure);
+        CatalogView view = CatalogView.filtered(visibility::lists, caller.id(), closure.version());
+        return catalog(scope, view, limit, limits, poll)
+                .thenCompose(page -> current.get().version().equals(closure.version())
+                        ? CompletableFuture.completedFuture(page)
+                        : visibleCatalog(limit, limits, poll));
     }
 
     private CompletionStage<CatalogPage> catalog(
