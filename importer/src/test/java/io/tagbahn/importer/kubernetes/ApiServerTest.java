@@ -55,8 +55,8 @@ final class ApiServerTest {
     @Test
     void brokenFilesAreReportedOnceAndTheirLastGoodVersionsStayInUse() throws Exception {
         Path token = Files.writeString(folder.resolve("token"), "first");
-        try (TestingApiServer server = new TestingApiServer(
-                        Optional.of(KubernetesSourceTest.certificate(folder, "", "dns:kubernetes")));
+        try (TestingApiServer server =
+                        new TestingApiServer(Optional.of(KubernetesFixture.certificate(folder, "", "dns:kubernetes")));
                 ApiServer client = new ApiServer(
                         config(secure(server.port(), "kubernetes"), CERTIFIED + ", tokenFile: token"),
                         Duration.ofSeconds(30))) {
@@ -110,7 +110,7 @@ final class ApiServerTest {
     @Test
     void serverNameWithoutADotIsSent() throws Exception {
         try (TestingApiServer server =
-                new TestingApiServer(Optional.of(KubernetesSourceTest.certificate(folder, "", "dns:kubernetes")))) {
+                new TestingApiServer(Optional.of(KubernetesFixture.certificate(folder, "", "dns:kubernetes")))) {
             assertThat(get(secure(server.port(), "kubernetes"), CERTIFIED)).isEqualTo(200);
             assertThat(server.serverNames).containsExactly("kubernetes");
         }
@@ -120,7 +120,7 @@ final class ApiServerTest {
     @Tag("slow")
     @Test
     void serverNameWithAnUnderscoreIsVerified() throws Exception {
-        KubernetesSourceTest.certificate(folder, "", "dns:kubernetes,dns:*.shop.example");
+        KubernetesFixture.certificate(folder, "", "dns:kubernetes,dns:*.shop.example");
         Process server = new ProcessBuilder(
                         "openssl s_server -accept 127.0.0.1:0 -cert cert.pem -key key.pem -www".split(" "))
                 .directory(folder.toFile())

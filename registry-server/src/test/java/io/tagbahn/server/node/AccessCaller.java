@@ -130,7 +130,7 @@ final class AccessCaller implements AutoCloseable {
                         Discovery.toTags_result::getSuccess));
         all.put("findWithdrawn", caller -> caller.findWithdrawn("svc-1"));
         all.put("serviceNames", AccessCaller::names);
-        all.put("semanticDiscover", caller -> caller.semantic(AccessTest.NS + "Book"));
+        all.put("semanticDiscover", caller -> caller.semantic(AccessFixture.NS + "Book"));
         all.put("query", caller -> caller.query("svc"));
         all.put("explain", caller -> caller.explain("svc"));
         all.put("catalog", AccessCaller::catalog);
@@ -347,7 +347,7 @@ final class AccessCaller implements AutoCloseable {
     void putOntology() {
         PutOntologyQuery query = new PutOntologyQuery(
                         "http://example.org/works",
-                        ByteBuffer.wrap(AccessTest.ONTOLOGY.getBytes(StandardCharsets.UTF_8)),
+                        ByteBuffer.wrap(AccessFixture.ONTOLOGY.getBytes(StandardCharsets.UTF_8)),
                         "text/turtle")
                 .setContext(context());
         calls.call(

@@ -4,137 +4,19 @@ package io.tagbahn.server.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.tagbahn.testsupport.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The listing of callers and its metrics, on real nodes. */
-final class CallersTest {
-
-    private static final String TAXONOMY = """
-            ontology: https://shop.example/ns
-            concepts:
-              payment: {services: [cards, wallet]}
-            """;
-
-    @TempDir
-    Path folder;
-
-    private GossipingNodes nodes;
-    private final Map<Node, TestingWeb> webs = new HashMap<>();
-
-    @BeforeEach
-    void createNodes() {
-        nodes = new GossipingNodes(folder);
-    }
-
-    @AfterEach
-    void stop() {
-        nodes.close();
-    }
-
-    private TestingWeb start(String id, String... seeds) {
-        String addresses = Stream.of(seeds).map(nodes::address).collect(Collectors.joining(","));
-        nodes.start(
-                id,
-                Map.of(
-                        "cluster.seeds",
-                        addresses,
-                        "lease.default",
-                        "1h",
-                        "compat.consul",
-                        "true",
-                        "callers.monitors",
-                        "dashboard",
-                        "compat.eureka",
-                        "true"));
-        nodes.awaitAgreement();
-        return web(id);
-    }
-
-    private TestingWeb web(String id) {
-        return webs.computeIfAbsent(
-                nodes.node(id), node -> new TestingWeb(node.httpAddress().orElseThrow()));
-    }
-
-    private TestingWeb shop() {
-        TestingWeb web = start("a");
-        ok(web.send(web.request("/v1/ontologies/" + TestingWeb.encoded("https://shop.example/ns"))
-                .header("content-type", "application/yaml")
-                .PUT(TestingWeb.body(TAXONOMY))));
-        register(web, "cards");
-        register(web, "wallet");
-        return web;
-    }
-
-    private static void register(TestingWeb web, String service) {
-        ok(web.put("/v1/instances/" + service + "-1", "{'service':'" + service + "','host':'127.0.0.9','port':80}"));
-    }
-
-    private static TestingWeb.Answer ok(TestingWeb.Answer answer) {
-        assertThat(answer.status()).as(answer.response().body()).isBetween(200, 204);
-        return answer;
-    }
-
-    private static TestingWeb.Answer ask(TestingWeb web, String caller, String path) {
-        return web.send(web.request("/v1/" + path).header("tagbahn-caller", caller));
-    }
-
-    private static JsonNode callers(TestingWeb web, String parameters) {
-        return ok(web.get("/v1/callers?" + parameters)).json();
-    }
-
-    private static List<String> rows(TestingWeb web, String parameters) {
-        List<String> rows = new ArrayList<>();
-        callers(web, parameters)
-                .get("callers")
-                .forEach(row -> rows.add(
-                        row.get("caller").asText() + ": " + row.get("query").asText()));
-        return rows;
-    }
-
-    private static String incomplete(TestingWeb web, String parameters) {
-        return callers(web, parameters).get("incomplete").toString();
-    }
-
-    private static List<String> unmetSeries(TestingWeb web) {
-        return ok(web.get("/metrics/services"))
-                .response()
-                .body()
-                .lines()
-                .filter(line -> line.matches("tagbahn_\\w*unmet_callers.*"))
-                .toList();
-    }
-
-    /** Repeats a lookup until its caller is unmet, because a node examines a question's results only once a second. */
-    private static void askInVain(TestingWeb web, String caller, String path) {
-        String namespace = path.contains("ns=staging") ? "staging" : "default";
-        await().until(() -> {
-            ask(web, caller, path);
-            return callers(web, "unmet=true&ns=" + namespace)
-                    .findValuesAsText("caller")
-                    .contains(caller);
-        });
-    }
+final class CallersTest extends CallerListingFixture {
 
     @Test
     void aServiceIsCalledByThoseWhoNameItAndByThoseWhoFindIt() {
@@ -569,74 +451,5 @@ final class CallersTest {
                 .filter(row -> row.get("watching").asBoolean())
                 .map(row -> row.get("caller").asText())
                 .toList();
-    }
-
-    @Tag("slow")
-    @Test
-    void everyNodeListsAllCallersAfterARollingRestartAndAReplacement() {
-        shop();
-        start("b", "a");
-        start("c", "a");
-        List.of("a", "b", "c").forEach(id -> ok(ask(web(id), "at-" + id, "services/cards/instances")));
-        long knownSinceMillis = callers(web("c"), "").get("knownSinceMillis").asLong();
-
-        nodes.leave("a");
-        assertListsAll("b", knownSinceMillis);
-        start("a", "b");
-        nodes.leave("b");
-        start("b", "a");
-        nodes.leave("c");
-        start("d", "a");
-
-        List.of("a", "b", "d").forEach(id -> assertListsAll(id, knownSinceMillis));
-    }
-
-    private void assertListsAll(String id, long knownSinceMillis) {
-        await().untilAsserted(() -> assertThat(incomplete(web(id), "")).isEqualTo("[]"));
-        assertThat(rows(web(id), "service=cards")).containsExactly("at-a: cards", "at-b: cards", "at-c: cards");
-        assertThat(callers(web(id), "").get("knownSinceMillis").asLong()).isEqualTo(knownSinceMillis);
-    }
-
-    @Tag("slow")
-    @Test
-    void aPartThatIsLostWithItsDiskIsReportedForTheTimeBeforeTheLoss() throws IOException {
-        TestingWeb web = shop();
-        start("b", "a");
-        ok(ask(start("c", "a"), "only-at-c", "services/cards/instances"));
-        assertThat(rows(web, "")).containsExactly("only-at-c: cards");
-
-        nodes.kill("c");
-        await().untilAsserted(() -> assertThat(incomplete(web, "")).contains("node c"));
-        Files.move(folder.resolve("c"), folder.resolve("broken-disk"));
-        start("c", "a");
-
-        for (String id : List.of("a", "b", "c")) {
-            assertThat(rows(web(id), "")).isEmpty();
-            assertThat(incomplete(web(id), "")).contains("The lookups that node c served before");
-            await().until(() -> incomplete(web(id), "sinceMillis=" + System.currentTimeMillis())
-                    .equals("[]"));
-        }
-    }
-
-    @Tag("slow")
-    @Test
-    void aCrashOrADamagedFileIsReportedAndWhatWasSavedStays() throws IOException {
-        ask(shop(), "checkout", "services/cards/instances");
-        Path file = folder.resolve("a").resolve("callers");
-        await().until(() -> Files.exists(file)
-                && Files.readString(file, StandardCharsets.ISO_8859_1).contains("checkout"));
-        nodes.kill("a");
-        assertThat(incomplete(start("a"), "")).contains("Node a crashed");
-        assertThat(rows(web("a"), "")).containsExactly("checkout: cards");
-
-        nodes.leave("a");
-        byte[] whole = Files.readAllBytes(file);
-        Files.write(file, Arrays.copyOf(whole, whole.length - 1));
-        assertThat(incomplete(start("a"), "")).contains("has lost its record");
-        assertThat(rows(web("a"), "")).containsExactly("checkout: cards");
-
-        nodes.leave("a");
-        Files.delete(file);
-        assertThat(incomplete(start("a"), "")).contains("ran an earlier release");
     }
 }

@@ -43,7 +43,7 @@ class DigTest {
 
     @Test
     void digResolvesServicesConceptsAndUnknownNames() throws IOException, InterruptedException {
-        at.caller().putOntology("urn:works", AccessTest.ONTOLOGY);
+        at.caller().putOntology("urn:works", AccessFixture.ONTOLOGY);
         at.caller().register(instance("i1", "books", "10.0.0.1", 8_080), NS + "Novel");
 
         assertThat(dig("+short", "books.service.tagbahn.", "A")).isEqualTo("10.0.0.1");

@@ -7,10 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion;
-import com.networknt.schema.ValidationMessage;
 import io.tagbahn.server.node.TestingWeb.Answer;
 import io.tagbahn.thrift.LeaseRef;
 import java.io.IOException;
@@ -18,63 +14,20 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The HTTP API of a real node. */
 @Tag("new-jdk")
-final class HttpApiTest {
-
-    private static final String NS = "http://example.org/obras#";
-    private static final String ONTOLOGY = "http://example.org/obras";
-    private static final String TURTLE =
-            "<" + NS + "Livro> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <" + NS + "Obra> .";
-
-    @TempDir
-    private Path folder;
-
-    private Node node;
-    private TestingWeb web;
-    private TestingCaller caller;
-
-    @BeforeEach
-    void start() {
-        node = TestNodes.start(folder);
-        web = new TestingWeb(node.httpAddress().orElseThrow());
-        caller = new TestingCaller(node.address());
-    }
-
-    @AfterEach
-    void stop() {
-        caller.close();
-        node.close();
-    }
-
-    private Answer register(String id, String service, String more) {
-        return web.put(
-                "/v1/instances/" + encoded(id),
-                "{'service':'" + service + "','host':'10.0.0.1','port':80" + more + "}");
-    }
-
-    private static List<String> ids(JsonNode instances) {
-        List<String> ids = new ArrayList<>();
-        instances.forEach(each -> ids.add(each.get("id").asText()));
-        return ids;
-    }
+final class HttpApiTest extends HttpApiFixture {
 
     @Test
     void httpRegistrationAndRemovalAreVisibleOverHttpAndThrift() {
@@ -314,12 +267,6 @@ final class HttpApiTest {
                 .isEqualTo(400);
     }
 
-    private Answer put(String path) {
-        return web.send(web.request(path)
-                .header("content-type", "text/turtle")
-                .PUT(HttpRequest.BodyPublishers.ofString(TURTLE)));
-    }
-
     @Test
     void prometheusFindsTargetsWithTheirMetadataAsLabels() {
         register(
@@ -471,172 +418,5 @@ final class HttpApiTest {
             socket.getOutputStream().write(body.getBytes(ISO_8859_1));
             return new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
         }
-    }
-
-    // ------------------------------------------------------------ OpenAPI document
-
-    @Test
-    void responsesMatchTheOpenApiDocument() throws Exception {
-        Set<String> seen = new HashSet<>();
-        JsonNode document = web.get("/v1/openapi.json").json();
-        JsonSchemaFactory factory = JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012);
-        put("/v1/ontologies/" + encoded(ONTOLOGY));
-        Answer granted = register(
-                "a",
-                "s",
-                ",'namedPorts':{'m':1},'locality':{'node':'n','zone':'z','region':'r'},'metadata':{'k':'v'},'tags':['HTTP://x.org/','"
-                        + NS + "Livro']");
-        check(factory, document, seen, "put", "/v1/instances/{id}", granted);
-        long generation = granted.json().get("generation").asLong();
-        String weight = "/v1/instances/{id}/weight";
-        check(factory, document, seen, "delete", weight, web.delete("/v1/instances/a/weight"));
-        check(factory, document, seen, "put", weight, web.put("/v1/instances/a/weight", "{'weight':5}"));
-        check(
-                factory,
-                document,
-                seen,
-                "put",
-                "/v1/instances/{id}/status",
-                web.put("/v1/instances/a/status", "{'status':'up'}"));
-        check(
-                factory,
-                document,
-                seen,
-                "put",
-                "/v1/instances/{id}/lease",
-                web.put("/v1/instances/a/lease?generation=" + generation, ""));
-        for (String path : List.of(
-                "/health/live",
-                "/health/ready",
-                "/v1/status",
-                "/v1/members",
-                "/v1/entries?limit=1",
-                "/v1/services?limit=1",
-                "/v1/summary?limit=1",
-                "/v1/overrides",
-                "/v1/instances?limit=1",
-                "/v1/concepts",
-                "/v1/ontologies",
-                "/v1/catalog",
-                "/v1/openapi.json",
-                "/v1/watch?tag=s",
-                "/v1/sd",
-                "/v1/query?explain&all=Obra",
-                "/v1/owners?tag=s",
-                "/v1/lookups?tag=s",
-                "/v1/tokens",
-                "/v1/namespaces?counts=true",
-                "/v1/vocabulary",
-                "/metrics",
-                "/metrics/services",
-                "/v1/summary?concepts=true",
-                "/v1/callers",
-                "/v1/sparql?query=" + encoded("SELECT * { ?s ?p ?o } LIMIT 1"),
-                "/v1/matches?explain=true&concept=" + encoded(NS + "Obra"))) {
-            check(factory, document, seen, "get", path.replaceAll("\\?.*", ""), web.get(path));
-        }
-        check(factory, document, seen, "get", "/v1/watch", web.get("/v1/watch?concept=" + encoded(NS + "Obra")));
-        check(factory, document, seen, "get", "/v1/instances/{id}", web.get("/v1/instances/a"));
-        String topology = "{'entry':'a','services':{'a':{'image':'a','port':1}},'nodes':[{'hostname':'n'}]}";
-        check(factory, document, seen, "post", "/v1/tags", web.post("/v1/tags", "<> a <urn:payment> ."));
-        check(factory, document, seen, "post", "/v1/plan", web.post("/v1/plan", topology));
-        check(factory, document, seen, "get", "/v1/services/{name}/instances", web.get("/v1/services/s/instances"));
-        Answer asked = web.send(web.request("/v1/sparql")
-                .header("content-type", "application/sparql-query")
-                .POST(TestingWeb.body("ASK {}")));
-        check(factory, document, seen, "post", "/v1/sparql", asked);
-        check(factory, document, seen, "post", "/v1/query", web.post("/v1/query", "{'all':['s']}"));
-        check(factory, document, seen, "post", "/v1/watch", web.post("/v1/watch", "{'all':['s']}"));
-        check(factory, document, seen, "post", "/v1/lookups", web.post("/v1/lookups", "{'tags':['s']}"));
-        check(
-                factory,
-                document,
-                seen,
-                "post",
-                "/v1/instances",
-                web.post("/v1/instances", "{'service':'s','host':'h','port':1}"));
-        check(
-                factory,
-                document,
-                seen,
-                "post",
-                "/v1/heartbeats",
-                web.post("/v1/heartbeats", "{'leases':[{'instanceId':'x','generation':1}]}"));
-        Answer made =
-                web.post("/v1/tokens", "{'scopes':['read'],'limits':{'names':['s']},'note':'n','ttlMillis':60000}");
-        check(factory, document, seen, "post", "/v1/tokens", made);
-        String namespace = "/v1/namespaces/{name}";
-        check(factory, document, seen, "put", namespace, web.put("/v1/namespaces/pr-1", "{'fallback':['default']}"));
-        check(factory, document, seen, "delete", namespace, web.delete("/v1/namespaces/pr-1"));
-        check(
-                factory,
-                document,
-                seen,
-                "delete",
-                "/v1/tokens/{id}",
-                web.delete("/v1/tokens/" + made.json().at("/info/id").asText()));
-        check(factory, document, seen, "put", "/v1/ontologies/{iri}", put("/v1/ontologies/" + encoded(ONTOLOGY)));
-        check(factory, document, seen, "get", "/v1/ontologies/{iri}", web.get("/v1/ontologies/" + encoded(ONTOLOGY)));
-        check(
-                factory,
-                document,
-                seen,
-                "delete",
-                "/v1/ontologies/{iri}",
-                web.delete("/v1/ontologies/" + encoded(ONTOLOGY)));
-        check(factory, document, seen, "delete", "/v1/instances/{id}", web.delete("/v1/instances/a"));
-        Answer problem = web.get("/v1/instances/a");
-        check(factory, document, seen, "get", "/v1/instances/{id}", problem);
-        assertThat(problem.header("content-type")).isEqualTo("application/problem+json");
-
-        Set<String> all = new HashSet<>();
-        document.get("paths")
-                .properties()
-                .forEach(path ->
-                        path.getValue().fieldNames().forEachRemaining(method -> all.add(method + " " + path.getKey())));
-        assertThat(seen).as("every operation has been tried").isEqualTo(all);
-    }
-
-    /** The document itself leaves responses open, so that generated clients accept fields added later. */
-    private static void forbidUndocumentedFields(JsonNode node) {
-        node.forEach(HttpApiTest::forbidUndocumentedFields);
-        if (node.path("type").asText().equals("object") && node.has("properties")) {
-            ((ObjectNode) node).put("additionalProperties", false);
-        }
-    }
-
-    private static void check(
-            JsonSchemaFactory factory, JsonNode document, Set<String> seen, String method, String path, Answer answer) {
-        seen.add(method + " " + path);
-        String status = String.valueOf(answer.status());
-        JsonNode response =
-                document.get("paths").get(path).get(method).get("responses").path(status);
-        assertThat(response.isMissingNode())
-                .as(
-                        "%s %s answered %s: %s",
-                        method, path, status, answer.response().body())
-                .isFalse();
-        if (response.has("$ref")) {
-            response = document.at(response.get("$ref").asText().substring(1));
-        }
-        String type = answer.header("content-type").replaceAll(";.*", "");
-        if (!response.has("content")) {
-            assertThat(answer.response().body()).isEmpty();
-            return;
-        }
-        JsonNode content = response.get("content").path(type);
-        assertThat(content.isMissingNode())
-                .as("%s %s answered %s", method, path, type)
-                .isFalse();
-        if (!type.endsWith("json") || (path.endsWith("{iri}") && method.equals("get"))) {
-            return;
-        }
-        ObjectNode schema = ((ObjectNode) content.get("schema")).deepCopy();
-        schema.set("components", document.get("components").deepCopy());
-        forbidUndocumentedFields(schema);
-        Set<ValidationMessage> wrong = factory.getSchema(schema).validate(answer.json());
-        assertThat(wrong)
-                .as("%s %s: %s", method, path, answer.response().body())
-                .isEmpty();
     }
 }
