@@ -31,6 +31,8 @@ def selection(shop: Shop) -> None:
     successor = shop.deploy_exchange("bank", "0.45")
     machine.holds_within(REPORT_SECONDS, lambda: not _objectors_to_removing(shop, second))
     _drain(shop, second, successor)
+    # An override outlives its instance, and later events expect none.
+    shop.registry.operate("set-status", "--service", "exchange", "up")
 
 
 def _kill(shop: Shop, victim: Instance, backup: Instance) -> None:
