@@ -121,7 +121,7 @@ final class GossipTest {
 
             Node empty = nodes.start("empty", seed, anyMemberPort);
             nodes.awaitAgreement();
-            assertThat(empty.status().clusterId()).contains(id);
+            assertThat(awaitClusterId(empty)).isEqualTo(id);
             assertThat(Files.readString(folder.resolve("empty").resolve("cluster-id")))
                     .isEqualTo(id + "\n");
         }
@@ -132,7 +132,12 @@ final class GossipTest {
         try (TestingCaller caller = nodes.caller(node)) {
             caller.register(instance("i", "books", "10.0.0.1", 80), "urn:x");
         }
-        return await().until(() -> nodes.node(node).status().clusterId(), Optional::isPresent)
+        return awaitClusterId(nodes.node(node));
+    }
+
+    /** A node reports its cluster id once the id is on disk, and its readiness does not wait for that write. */
+    private static String awaitClusterId(Node node) {
+        return await().until(() -> node.status().clusterId(), Optional::isPresent)
                 .orElseThrow();
     }
 
