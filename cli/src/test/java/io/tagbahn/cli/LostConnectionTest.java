@@ -7,10 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tagbahn.cli.TestingRun.Outcome;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class LostConnectionTest {
 
@@ -30,5 +34,47 @@ class LostConnectionTest {
 
         assertThat(command.join().exitCode()).isEqualTo(3);
         assertThat(command.join().err()).contains("safe to retry", "is running").doesNotContain("--tls");
+    }
+
+    @Test
+    void deadNodesDoNotHideThatAnotherAddressIsAnHttpPort(@TempDir Path data) throws IOException {
+        try (TestingNode node = TestingNode.start(data, Map.of("http.listen", "127.0.0.1:0"))) {
+            assertHintBesideDeadNodes("127.0.0.1:" + node.httpPort(), "pass the node's Thrift port");
+        }
+    }
+
+    /** A node with TLS closes each connection that sends plaintext. */
+    @Test
+    void deadNodesDoNotHideThatAnotherNodeMayUseTls() throws IOException {
+        try (ServerSocket port = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+            new Thread(() -> closeConnections(port), "closing-node").start();
+            assertHintBesideDeadNodes("127.0.0.1:" + port.getLocalPort(), "pass --tls");
+        }
+    }
+
+    private static void closeConnections(ServerSocket port) {
+        while (!port.isClosed()) {
+            try (Socket connection = port.accept()) {
+                connection.getInputStream().read();
+            } catch (IOException closed) {
+                // The test or the client has closed the socket.
+            }
+        }
+    }
+
+    /** The client picks nodes at random, so the command runs often enough for a dead node to be the last one. */
+    private static void assertHintBesideDeadNodes(String address, String hint) throws IOException {
+        try (Socket first = new Socket();
+                Socket second = new Socket()) {
+            // A bound port that does not listen refuses connections.
+            first.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            second.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            String nodes = address + ",127.0.0.1:" + first.getLocalPort() + ",127.0.0.1:" + second.getLocalPort();
+            for (int run = 0; run < 10; run++) {
+                assertThat(TestingRun.of("discover", "cards", "--registry", nodes)
+                                .err())
+                        .contains(address, hint);
+            }
+        }
     }
 }

@@ -141,14 +141,16 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
         if (message.contains(RpcClient.HTTP_PORT)) {
             return "pass the node's Thrift port (node.listen, 21300 by default) to --registry";
         }
-        if (error.getCause() instanceof Unreachable last && last.getCause() instanceof ConnectException) {
-            return "it is safe to retry. Check that the node is running, or select another with --registry HOST:PORT";
+        if (message.contains("timed out") || message.contains("no response within")) {
+            return "it is safe to retry. If the node is busy, raise --timeout; otherwise check that it is running and that"
+                    + " --registry is its Thrift port (21300 by default)";
         }
-        return message.contains("timed out") || message.contains("no response within")
-                ? "it is safe to retry. If the node is busy, raise --timeout; otherwise check that it is running and that"
-                        + " --registry is its Thrift port (21300 by default)"
-                : "it is safe to retry. If the node uses TLS, pass --tls or --tls-ca FILE; otherwise check that"
-                        + " --registry is its Thrift port (21300 by default)";
+        boolean refused = error.getCause() instanceof Unreachable last && last.getCause() instanceof ConnectException;
+        // The message omits a lost connection if the same node has refused a later one.
+        return refused && !message.contains(" lost during ")
+                ? "it is safe to retry. Check that the node is running, or select another with --registry HOST:PORT"
+                : "it is safe to retry. If the node uses TLS, pass --tls or --tls-ca FILE; otherwise check that it is"
+                        + " running and that --registry is its Thrift port (21300 by default)";
     }
 
     /** Describes an operating system error, such as a busy port or an unreadable file. */

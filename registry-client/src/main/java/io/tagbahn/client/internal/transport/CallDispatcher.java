@@ -160,6 +160,9 @@ final class CallDispatcher {
         waiting.forEach(Attempts::resume);
     }
 
+    /** The latest attempt on a node, if that attempt got no response. */
+    private record Unanswered(KnownNode node, RegistryException error) {}
+
     /** The sequential attempts of one call. */
     final class Attempts<T> {
         final CompletableFuture<T> result = new CompletableFuture<>();
@@ -183,6 +186,7 @@ final class CallDispatcher {
         private boolean outcomeUnknown;
         private Optional<RegistryException> lastError = Optional.empty();
         private Optional<NotReady> refusal = Optional.empty();
+        private Optional<Unanswered> unanswered = Optional.empty();
         /** Completes the call with the response of a node without a majority, if no other node responds. */
         private Optional<Runnable> lastResort = Optional.empty();
 
@@ -368,6 +372,9 @@ final class CallDispatcher {
 
         private void onFailure(NodePicker.Pick pick, RegistryException error) {
             lastError = Optional.of(error);
+            unanswered = error instanceof OutcomeUnknown
+                    ? Optional.of(new Unanswered(pick.known(), error))
+                    : unanswered.filter(earlier -> !earlier.node().equals(pick.known()));
             if (error instanceof Overloaded overloaded) {
                 onOverloaded(pick, overloaded);
             } else if (error instanceof OutcomeUnknown) {
@@ -518,7 +525,8 @@ final class CallDispatcher {
         private void fail(RegistryException last) {
             lastResort.ifPresentOrElse(this::accept, () -> {
                 counters.failed.increment();
-                result.completeExceptionally(Failures.ofAttempts(last, refusal, outcomeUnknown));
+                result.completeExceptionally(
+                        Failures.ofAttempts(last, refusal, unanswered.map(Unanswered::error), outcomeUnknown));
             });
         }
     }

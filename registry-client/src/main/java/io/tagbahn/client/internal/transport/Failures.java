@@ -47,9 +47,14 @@ public final class Failures {
      * Returns the failure of a call from that of its last attempt.
      *
      * @param refusal that of an earlier attempt. The reason that a running node gave is more useful than the failure to reach another node
+     * @param unanswered that of an earlier attempt on another node, which accepted the connection but did not respond
      * @param outcomeUnknown whether an attempt may have been executed. That still holds if the last node was unavailable
      */
-    static RegistryException ofAttempts(RegistryException last, Optional<NotReady> refusal, boolean outcomeUnknown) {
+    static RegistryException ofAttempts(
+            RegistryException last,
+            Optional<NotReady> refusal,
+            Optional<RegistryException> unanswered,
+            boolean outcomeUnknown) {
         RegistryException error =
                 refusal.isPresent() && last instanceof Unreachable && !(last.getCause() instanceof LocalLimit)
                         ? new Unreachable(
@@ -62,7 +67,10 @@ public final class Failures {
                 || (error instanceof Overloaded overloaded && overloaded.signal() == Signal.TRY_ELSEWHERE);
         return outcomeUnknown && elsewhere
                 ? new OutcomeUnknown(
-                        "an earlier attempt got no response and may have been executed; last error: "
+                        "an earlier attempt got no response and may have been executed"
+                                + unanswered
+                                        .map(earlier -> " (" + earlier.getMessage() + ")")
+                                        .orElse("") + "; last error: "
                                 + error.getMessage(),
                         error)
                 : error;
