@@ -110,8 +110,6 @@ def _drain(
     registry: Registry, service: str, ignored: Collection[str] = (), allow_incomplete: bool = False
 ) -> tuple[int, Any]:
     command = [str(registry.release), "set-status", "--service", service, "draining", "--if-safe", "--json"]
-    # While the other stage uploads its taxonomy, a new JVM can spend the default timeout on its TLS handshake.
-    command += ["--timeout", "60s"]
     command += [f"--ignore-caller={name}" for name in ignored] + (["--allow-incomplete"] if allow_incomplete else [])
     variables = {**os.environ, **registry.variables("operator.token")}
     done = subprocess.run(command, env=variables, capture_output=True, text=True, timeout=machine.PATIENCE_SECONDS)

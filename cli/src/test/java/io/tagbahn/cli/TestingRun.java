@@ -13,6 +13,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -25,6 +26,7 @@ final class TestingRun {
     private final StopSignal stop = new StopSignal();
     private byte[] in = {};
     private boolean isInteractive;
+    private Duration timeoutMin = PATIENCE;
 
     /** Runs the command against a node. */
     static Outcome at(TestingNode node, String... args) {
@@ -57,6 +59,12 @@ final class TestingRun {
         return input(answer);
     }
 
+    /** Runs the command with the timeouts that users have. */
+    TestingRun withDefaultTimeouts() {
+        timeoutMin = Duration.ZERO;
+        return this;
+    }
+
     StopSignal stop() {
         return stop;
     }
@@ -84,7 +92,7 @@ final class TestingRun {
                 System::nanoTime,
                 stop,
                 () -> {},
-                PATIENCE);
+                timeoutMin);
         int exitCode = new Tagbahn(environment).run(args);
         return new Outcome(exitCode, out(), err());
     }

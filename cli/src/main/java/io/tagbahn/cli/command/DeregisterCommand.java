@@ -67,8 +67,8 @@ public final class DeregisterCommand implements Callable<Integer> {
         InstanceId instance = new InstanceId(
                 Subject.of(idArgument, "--id", id).orElseThrow(() -> new UsageError("missing ID or --id")));
         int exitCode;
-        try (RegistryClient client =
-                registry.asTarget(environment).connect(environment, namespace.target(environment))) {
+        try (RegistryClient client = registry.asTarget(environment)
+                .connect(safety.raiseTimeouts(environment), namespace.target(environment))) {
             exitCode = deregister(client, instance);
         }
         JsonObject result = new JsonObject();

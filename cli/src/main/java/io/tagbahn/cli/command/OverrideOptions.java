@@ -207,7 +207,7 @@ final class OverrideOptions {
     }
 
     private RegistryClient connect() {
-        return registry.asTarget(environment).connect(environment, namespace.target(environment));
+        return registry.asTarget(environment).connect(safety.raiseTimeouts(environment), namespace.target(environment));
     }
 
     private boolean isConditional(Change change) {

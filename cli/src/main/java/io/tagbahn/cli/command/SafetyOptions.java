@@ -33,7 +33,7 @@ final class SafetyOptions {
     @Option(
             names = "--if-safe",
             description =
-                    "Refuse, and exit with 2, if a caller would be left with no instance, or if that is in doubt. Takes up to 60s, or --timeout.")
+                    "Refuse, and exit with 2, if a caller would be left with no instance, or if that is in doubt. Raises the default of --timeout to 60s.")
     private boolean ifSafe;
 
     @Mixin
@@ -43,6 +43,11 @@ final class SafetyOptions {
 
     boolean isConditional() {
         return ifSafe;
+    }
+
+    /** Gives all requests of a conditional change as much time as the change itself. */
+    Environment raiseTimeouts(Environment environment) {
+        return ifSafe ? environment.withTimeoutMin(CHANGE_TIMEOUT) : environment;
     }
 
     /** Has the registry apply a change if it is safe. Returns the changed instances, or empty after a refusal. */

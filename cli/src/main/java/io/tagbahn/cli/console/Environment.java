@@ -26,7 +26,7 @@ import java.util.function.LongSupplier;
  * @param nanos a monotonic clock
  * @param stop raised when the command should stop
  * @param stopBlocking makes both outputs drop lines instead of waiting for their readers
- * @param timeoutMin raises the default timeouts of requests, for tests that share a busy machine
+ * @param timeoutMin raises the default timeouts of requests
  */
 public record Environment(
         InputStream in,
@@ -53,6 +53,11 @@ public record Environment(
     /** Returns a default timeout, raised to {@link #timeoutMin}. */
     public Duration timeout(Duration usual) {
         return usual.compareTo(timeoutMin) < 0 ? timeoutMin : usual;
+    }
+
+    /** Returns an environment in which no default timeout is shorter than this. */
+    public Environment withTimeoutMin(Duration min) {
+        return new Environment(in, out, err, errIsTerminal, variables, nanos, stop, stopBlocking, timeout(min));
     }
 
     /**
