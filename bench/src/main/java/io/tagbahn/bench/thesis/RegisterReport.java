@@ -87,7 +87,7 @@ public final class RegisterReport implements Report {
                 + " times as fast as registering one name per call.");
         if (repeated() > 0) {
             lines.add("This run is too noisy to trust: its times include " + Plural.of(repeated(), "repeated call")
-                    + ". Try a lower --in-flight.");
+                    + ". Check that every node is running. If the nodes are overloaded, lower --in-flight.");
         } else if (ratiosDisagree()) {
             lines.add(
                     "This run is too noisy to trust: its rounds disagree. Run it again on a quiet machine, or with a longer --duration, up to 120s.");

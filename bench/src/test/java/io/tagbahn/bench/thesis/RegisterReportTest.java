@@ -68,6 +68,7 @@ final class RegisterReportTest {
     void repeatedCallsMakeTheRunNoisy() {
         RegisterReport report = report(2, 80, 80, 80, 80, 80);
         assertThat(report.json().get("repeated").getAsInt()).isEqualTo(10);
-        assertThat(report.conclusion().get(1)).contains("too noisy", "10 repeated calls");
+        assertThat(report.conclusion().get(1))
+                .contains("too noisy", "10 repeated calls", "every node is running", "--in-flight");
     }
 }
