@@ -6,47 +6,102 @@ import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.cli.command.RegistryOptions;
-import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** Commands with their default timeouts, against a node with TLS that accepts connections but responds late. */
 @Tag("slow")
 final class SlowNodeTest {
 
+    private final CompletableFuture<Void> requested = new CompletableFuture<>();
+    private final CompletableFuture<Void> resumed = new CompletableFuture<>();
+    private TestingCertificates certificates;
+    private TestingNode node;
+    private TestingRelay relay;
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws Exception {
+        certificates = new TestingCertificates(folder.resolve("tls"));
+        certificates.issue("node", "ip:127.0.0.1");
+        node = TestingNode.start(
+                folder.resolve("node"),
+                Map.of(
+                        "tls.cert",
+                        certificates.certificate().toString(),
+                        "tls.key",
+                        certificates.key().toString()));
+        relay = new TestingRelay();
+        relay.start(node.port(), request -> {
+            requested.complete(null);
+            resumed.join();
+        });
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        resumed.complete(null);
+        relay.close();
+        node.close();
+    }
+
     @Test
-    void conditionalChangeOfAServiceOutlastsTheReadTimeout(@TempDir Path folder) throws IOException {
-        CompletableFuture<Void> requested = new CompletableFuture<>();
-        CompletableFuture<Void> resumed = new CompletableFuture<>();
-        try (TestingShop shop = new TestingShop(folder, Map.of());
-                TestingRelay relay = new TestingRelay()) {
-            shop.succeed("register --persistent --name cards --id blue --address 10.0.0.1:80");
-            String token = shop.token("read,operate");
-            relay.start(shop.node().port(), request -> {
-                requested.complete(null);
-                resumed.join();
-            });
+    void conditionalChangeOfAServiceOutlastsTheDefaultTimeouts() {
+        Outcome registered = run(
+                new TestingRun(),
+                node.address(),
+                "register --persistent --wait 2m --name cards --id blue --address 10.0.0.1:80");
+        assertThat(registered.exitCode()).as(registered.err()).isZero();
 
-            CompletableFuture<Outcome> drain = CompletableFuture.supplyAsync(
-                    () -> run(relay, token, "set-status --service cards draining --if-safe --allow-incomplete"));
-            await().until(requested::isDone);
-            Outcome laterRead = run(relay, token, "discover cards");
-            resumed.complete(null);
+        Outcome drained = runWhileLaterReadsTimeOut("set-status --service cards draining --if-safe --allow-incomplete");
 
-            assertThat(laterRead.err()).contains("raise --timeout");
-            assertThat(drain.join().err()).contains("blue is draining");
-            assertThat(drain.join().exitCode()).isZero();
+        assertThat(drained.err()).contains("blue is draining");
+        assertThat(drained.exitCode()).isZero();
+    }
+
+    @Test
+    void registrationKeepsWaitingAfterAHandshakeHasTimedOut() {
+        long startNanos = System.nanoTime();
+
+        runThroughRelay("register --once --wait 9s --timeout 100ms --name cards --address 10.0.0.1:80");
+
+        assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThanOrEqualTo(Duration.ofSeconds(9));
+    }
+
+    @Test
+    void handshakeTimeoutIsNotBlamedOnTheCertificate() {
+        for (String command : List.of("discover cards", "register --once --name cards --address 10.0.0.1:80")) {
+            assertThat(runThroughRelay(command).err())
+                    .contains("raise --timeout")
+                    .doesNotContain("--tls-ca");
         }
     }
 
-    private static Outcome run(TestingRelay relay, String token, String command) {
-        return new TestingRun()
-                .withDefaultTimeouts()
-                .with(RegistryOptions.VARIABLE, relay.address())
-                .with("TAGBAHN_TOKEN", token)
+    /** Three reads outlast all three attempts of a request whose handshakes have the default timeout. */
+    private Outcome runWhileLaterReadsTimeOut(String command) {
+        CompletableFuture<Outcome> outcome = CompletableFuture.supplyAsync(() -> runThroughRelay(command));
+        await().until(requested::isDone);
+        for (int read = 0; read < 3; read++) {
+            assertThat(runThroughRelay("discover cards").exitCode()).isEqualTo(3);
+        }
+        resumed.complete(null);
+        return outcome.join();
+    }
+
+    private Outcome runThroughRelay(String command) {
+        return run(new TestingRun().withDefaultTimeouts(), relay.address(), command);
+    }
+
+    private Outcome run(TestingRun run, String registry, String command) {
+        return run.with(RegistryOptions.VARIABLE, registry)
+                .with("TAGBAHN_TLS_CA", certificates.authority().toString())
                 .run(command.split(" "));
     }
 }

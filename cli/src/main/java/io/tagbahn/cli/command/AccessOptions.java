@@ -29,7 +29,9 @@ public final class AccessOptions {
     static final String TLS_CA = "TAGBAHN_TLS_CA";
 
     /** The first handshake also loads the TLS classes, possibly on a busy machine. */
-    private static final Duration HANDSHAKE_MAX = Duration.ofSeconds(5);
+    private static final Duration HANDSHAKE_TIMEOUT_MIN = Duration.ofSeconds(5);
+
+    private static final Duration HANDSHAKE_TIMEOUT_MAX = Duration.ofMinutes(1);
 
     @Option(
             names = "--token",
@@ -76,8 +78,17 @@ public final class AccessOptions {
         Optional<TlsConfig> encrypted = tls(environment);
         return encrypted.isPresent()
                 ? applied.withTls(encrypted.get())
-                        .withConnection(applied.connection().withConnectTimeout(HANDSHAKE_MAX))
+                        .withConnection(applied.connection().withConnectTimeout(handshakeTimeout(applied)))
                 : applied;
+    }
+
+    /** A handshake needs the node's attention, so it may take as long as a read. */
+    private static Duration handshakeTimeout(RegistryClientConfig config) {
+        Duration timeout = config.call().readTimeout();
+        if (timeout.compareTo(HANDSHAKE_TIMEOUT_MIN) < 0) {
+            return HANDSHAKE_TIMEOUT_MIN;
+        }
+        return timeout.compareTo(HANDSHAKE_TIMEOUT_MAX) > 0 ? HANDSHAKE_TIMEOUT_MAX : timeout;
     }
 
     private Optional<TokenSource> token(Environment environment) {

@@ -112,14 +112,15 @@ public final class RegistryOptions {
 
     /** Returns the client configuration for these options. */
     RegistryClientConfig apply(Environment environment) {
-        RegistryClientConfig config = access.apply(configOf(nodes(environment)), environment);
+        RegistryClientConfig config = configOf(nodes(environment));
         Optional<Duration> bound = timeout();
         UnaryOperator<Duration> chosen = usual -> bound.orElse(environment.timeout(usual));
         CallConfig call = config.call();
-        return config.withCall(call.withReadTimeout(chosen.apply(call.readTimeout()))
+        RegistryClientConfig timed = config.withCall(call.withReadTimeout(chosen.apply(call.readTimeout()))
                         .withWriteTimeout(chosen.apply(call.writeTimeout())))
                 .withInference(config.inference()
                         .withTimeout(chosen.apply(config.inference().timeout())));
+        return access.apply(timed, environment);
     }
 
     /** Returns the default client configuration of commands. */

@@ -2,6 +2,7 @@
 package io.tagbahn.cli.command;
 
 import io.tagbahn.cli.console.Environment;
+import io.tagbahn.cli.console.Failure;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.NotReady;
@@ -11,7 +12,6 @@ import io.tagbahn.model.Unreachable;
 import io.tagbahn.rpc.RpcClient;
 import java.time.Duration;
 import java.util.Optional;
-import javax.net.ssl.SSLException;
 
 /** Waits for a registry that is not up yet. */
 final class RegistryWait {
@@ -48,7 +48,7 @@ final class RegistryWait {
             return client.status().ready() ? Optional.empty() : Optional.of("the node is starting");
         } catch (RegistryException e) {
             String message = String.valueOf(e.getMessage());
-            boolean misconfigured = e.getCause() instanceof SSLException || message.contains(RpcClient.HTTP_PORT);
+            boolean misconfigured = Failure.isTlsMismatch(e) || message.contains(RpcClient.HTTP_PORT);
             boolean down = e instanceof Unreachable || e instanceof OutcomeUnknown || e instanceof NotReady;
             return down && !misconfigured ? Optional.of(message) : Optional.empty();
         }

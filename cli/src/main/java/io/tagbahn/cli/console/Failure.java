@@ -70,8 +70,17 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
         return unavailable(error, message);
     }
 
+    /** Returns true if a TLS handshake has failed for another reason than a slow node. */
+    public static boolean isTlsMismatch(Throwable error) {
+        return error.getCause() instanceof SSLException failure && !isTimeout(String.valueOf(failure.getMessage()));
+    }
+
+    private static boolean isTimeout(String message) {
+        return message.contains("timed out") || message.contains("no response within");
+    }
+
     private static Failure unavailable(Throwable error, String message) {
-        if (error.getCause() instanceof SSLException) {
+        if (isTlsMismatch(error)) {
             return new Failure(
                     ExitCode.UNAVAILABLE,
                     message,
@@ -82,13 +91,13 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
         if (error instanceof Unreachable && error.getCause() instanceof NotReady refusal) {
             return of(refusal);
         }
-        if (error instanceof Unreachable) {
+        if (error instanceof Unreachable && !isTimeout(message)) {
             return new Failure(
                     ExitCode.UNAVAILABLE,
                     message,
                     Optional.of("start a node with 'tagbahn serve', or select one with --registry HOST:PORT"));
         }
-        if (error instanceof OutcomeUnknown) {
+        if (error instanceof OutcomeUnknown || error instanceof Unreachable) {
             return new Failure(ExitCode.UNAVAILABLE, message, Optional.of(noResponseHint(error, message)));
         }
         if (error instanceof NotReady notReady) {
@@ -141,7 +150,7 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
         if (message.contains(RpcClient.HTTP_PORT)) {
             return "pass the node's Thrift port (node.listen, 21300 by default) to --registry";
         }
-        if (message.contains("timed out") || message.contains("no response within")) {
+        if (isTimeout(message)) {
             return "it is safe to retry. If the node is busy, raise --timeout; otherwise check that it is running and that"
                     + " --registry is its Thrift port (21300 by default)";
         }
