@@ -39,31 +39,28 @@ class LostConnectionTest {
     @Test
     void deadNodesDoNotHideThatAnotherAddressIsAnHttpPort(@TempDir Path data) throws IOException {
         try (TestingNode node = TestingNode.start(data, Map.of("http.listen", "127.0.0.1:0"))) {
-            assertHintBesideDeadNodes("127.0.0.1:" + node.httpPort(), "pass the node's Thrift port");
+            assertHintBesideDeadNodes("discover cards", "127.0.0.1:" + node.httpPort(), "pass the node's Thrift port");
         }
     }
 
-    /** A node with TLS closes each connection that sends plaintext. */
     @Test
-    void deadNodesDoNotHideThatAnotherNodeMayUseTls() throws IOException {
-        try (ServerSocket port = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
-            new Thread(() -> closeConnections(port), "closing-node").start();
-            assertHintBesideDeadNodes("127.0.0.1:" + port.getLocalPort(), "pass --tls");
-        }
-    }
-
-    private static void closeConnections(ServerSocket port) {
-        while (!port.isClosed()) {
-            try (Socket connection = port.accept()) {
-                connection.getInputStream().read();
-            } catch (IOException closed) {
-                // The test or the client has closed the socket.
-            }
+    void deadNodesDoNotHideThatAnotherNodeNeedsTlsOptions(@TempDir Path folder) throws Exception {
+        TestingCertificates certificates = new TestingCertificates(folder.resolve("tls"));
+        certificates.issue("node", "ip:127.0.0.1");
+        try (TestingNode node = TestingNode.start(
+                folder.resolve("node"),
+                Map.of(
+                        "tls.cert",
+                        certificates.certificate().toString(),
+                        "tls.key",
+                        certificates.key().toString()))) {
+            assertHintBesideDeadNodes("discover cards", node.address(), "pass --tls");
+            assertHintBesideDeadNodes("discover cards --tls", node.address(), "pass the CA");
         }
     }
 
     /** The client picks nodes at random, so the command runs often enough for a dead node to be the last one. */
-    private static void assertHintBesideDeadNodes(String address, String hint) throws IOException {
+    private static void assertHintBesideDeadNodes(String command, String address, String hint) throws IOException {
         try (Socket first = new Socket();
                 Socket second = new Socket()) {
             // A bound port that does not listen refuses connections.
@@ -71,7 +68,7 @@ class LostConnectionTest {
             second.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             String nodes = address + ",127.0.0.1:" + first.getLocalPort() + ",127.0.0.1:" + second.getLocalPort();
             for (int run = 0; run < 10; run++) {
-                assertThat(TestingRun.of("discover", "cards", "--registry", nodes)
+                assertThat(TestingRun.of((command + " --registry " + nodes).split(" "))
                                 .err())
                         .contains(address, hint);
             }

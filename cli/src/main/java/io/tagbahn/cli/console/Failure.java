@@ -8,6 +8,7 @@ import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.Overloaded;
+import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Unauthorized;
@@ -88,7 +89,9 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
                             "pass the CA of the node's certificate with --tls-ca FILE and check that the certificate "
                                     + "matches the --registry host; omit --tls if the port is unencrypted"));
         }
-        if (error instanceof Unreachable && error.getCause() instanceof NotReady refusal) {
+        if (error instanceof Unreachable
+                && error.getCause() instanceof RegistryException refusal
+                && (refusal instanceof NotReady || refusal.getCause() instanceof SSLException)) {
             return of(refusal);
         }
         if (error instanceof Unreachable && !isTimeout(message)) {

@@ -185,7 +185,7 @@ final class CallDispatcher {
         private boolean isHeld;
         private boolean outcomeUnknown;
         private Optional<RegistryException> lastError = Optional.empty();
-        private Optional<NotReady> refusal = Optional.empty();
+        private Optional<RegistryException> refusal = Optional.empty();
         private Optional<Unanswered> unanswered = Optional.empty();
         /** Completes the call with the response of a node without a majority, if no other node responds. */
         private Optional<Runnable> lastResort = Optional.empty();
@@ -386,6 +386,9 @@ final class CallDispatcher {
                 }
                 retry(error, Optional.empty());
             } else if (error instanceof Unreachable) {
+                if (refusal.isEmpty() && Failures.isFailedHandshake(error)) {
+                    refusal = Optional.of(error);
+                }
                 pick.unavailable();
                 retry(error, Optional.empty());
             } else if (error instanceof NotReady notReady) {

@@ -19,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLException;
 
 /** Unwraps the failures of futures into {@link RegistryException}s. */
 public final class Failures {
@@ -46,22 +47,24 @@ public final class Failures {
     /**
      * Returns the failure of a call from that of its last attempt.
      *
-     * @param refusal that of an earlier attempt. The reason that a running node gave is more useful than the failure to reach another node
+     * @param refusal that of an earlier attempt, on a node that was not ready or whose TLS handshake failed. That is more useful than
+     *     the failure to reach another node
      * @param unanswered that of an earlier attempt on another node, which accepted the connection but did not respond
      * @param outcomeUnknown whether an attempt may have been executed. That still holds if the last node was unavailable
      */
     static RegistryException ofAttempts(
             RegistryException last,
-            Optional<NotReady> refusal,
+            Optional<RegistryException> refusal,
             Optional<RegistryException> unanswered,
             boolean outcomeUnknown) {
-        RegistryException error =
-                refusal.isPresent() && last instanceof Unreachable && !(last.getCause() instanceof LocalLimit)
-                        ? new Unreachable(
-                                last.getMessage() + "; another attempt was refused: "
-                                        + refusal.get().getMessage(),
-                                refusal.get())
-                        : last;
+        boolean addsReason = refusal.filter(earlier -> !isFailedHandshake(earlier) || !isFailedHandshake(last))
+                .isPresent();
+        RegistryException error = addsReason && last instanceof Unreachable && !(last.getCause() instanceof LocalLimit)
+                ? new Unreachable(
+                        last.getMessage() + "; another attempt failed: "
+                                + refusal.get().getMessage(),
+                        refusal.get())
+                : last;
         boolean elsewhere = error instanceof Unreachable
                 || error instanceof NotReady
                 || (error instanceof Overloaded overloaded && overloaded.signal() == Signal.TRY_ELSEWHERE);
@@ -74,6 +77,10 @@ public final class Failures {
                                 + error.getMessage(),
                         error)
                 : error;
+    }
+
+    static boolean isFailedHandshake(RegistryException error) {
+        return error.getCause() instanceof SSLException;
     }
 
     /** Returns whether the registry rejected the request itself. A malformed token may be replaced by the next call. */
