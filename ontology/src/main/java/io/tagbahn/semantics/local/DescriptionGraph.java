@@ -137,6 +137,10 @@ public final class DescriptionGraph extends GraphBase {
     }
 
     private static boolean matches(Node wanted, Node term) {
-        return !wanted.isConcrete() || wanted.sameValueAs(term);
+        // Node.sameValueAs does the same, but its signature differs between Jena 5 and 6.
+        if (wanted.isLiteral() && term.isLiteral()) {
+            return wanted.getLiteral().sameValueAs(term.getLiteral());
+        }
+        return !wanted.isConcrete() || wanted.equals(term);
     }
 }
