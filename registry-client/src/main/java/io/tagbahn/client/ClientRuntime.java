@@ -22,6 +22,7 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Unreachable;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +76,9 @@ final class ClientRuntime implements ClientContext, AutoCloseable {
 
     /** Used only in the {@link #root}. It has an entry for each namespace in which a caller has missed an instance. */
     private final Map<Namespace, SharedReads<Set<InstanceId>>> withdrawals = new ConcurrentHashMap<>();
+
+    /** Used only in the {@link #root}, and guarded by itself. */
+    private final Map<SharedCopy.Scope, SharedCopy> sharedCopies = new HashMap<>();
 
     private volatile State state = State.OPEN;
     private final AtomicReference<@Nullable Thread> hook = new AtomicReference<>();
@@ -322,6 +326,10 @@ final class ClientRuntime implements ClientContext, AutoCloseable {
     /** Reports the active registrations of this client and its views, with the namespaces that they name. */
     void forEachRegistration(BiConsumer<Optional<Namespace>, Registration> action) {
         keepers.forEach(each -> each.leases().forEach(lease -> action.accept(each.namespace(), lease.handle)));
+    }
+
+    Map<SharedCopy.Scope, SharedCopy> sharedCopies() {
+        return root().sharedCopies;
     }
 
     /** Returns the client that owns the shared resources. */

@@ -3,11 +3,13 @@ package io.tagbahn.client.calls;
 
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticCopy;
+import io.tagbahn.client.SharedCopy;
 import io.tagbahn.concurrent.ElasticExecutor;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
@@ -20,6 +22,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -46,12 +49,17 @@ public final class Caller implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Caller.class);
     private static final Duration SWEEP = Duration.ofSeconds(1);
+    /** How often {@link #awaitReady} checks whether the caller was closed or refused. */
+    private static final Duration READY_CHECK = Duration.ofMillis(100);
+
     static final RandomGenerator RANDOM = () -> ThreadLocalRandom.current().nextLong();
 
     private final CallerContext context;
     private final HostFeed feed;
     private final ValueRosters values;
-    private final Runnable end;
+    /** Completes when the caller has closed, which releases what it owns. */
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
     private volatile boolean closed;
     private volatile Scheduler.Scheduled nextSweep = () -> {};
 
@@ -59,7 +67,11 @@ public final class Caller implements AutoCloseable {
         this.context = made.with(() -> closed);
         this.feed = feed;
         this.values = new ValueRosters(context, feed);
-        this.end = end;
+        afterClose(end);
+    }
+
+    private void afterClose(Runnable action) {
+        var unused = ended.thenRun(action);
     }
 
     /** Builds the context once the caller can supply its closed flag. */
@@ -98,8 +110,37 @@ public final class Caller implements AutoCloseable {
     }
 
     /**
+     * Creates a caller with {@link CallerConfig#defaults} for the hosts that a SPARQL query selects. It reasons with RDFS over the tags,
+     * and otherwise behaves like {@link #of(SemanticCopy, HostQuery)}. Such callers of one client and namespace share a {@link
+     * SemanticCopy}, which closes with the last of them. It loads in the background, so call {@link #awaitReady} first.
+     *
+     * @since 0.6.0
+     */
+    public static Caller of(RegistryClient registry, SparqlSelector selector) {
+        return of(registry, selector, CallerConfig.defaults());
+    }
+
+    /**
+     * Like {@link #of(RegistryClient, SparqlSelector)}, with the given configuration.
+     *
+     * @since 0.6.0
+     */
+    public static Caller of(RegistryClient registry, SparqlSelector selector, CallerConfig config) {
+        Objects.requireNonNull(selector, "selector");
+        SharedCopy shared = SharedCopy.acquire(Objects.requireNonNull(registry, "registry"));
+        try {
+            Caller caller = of(shared.copy(), selector, config);
+            caller.afterClose(shared::release);
+            return caller;
+        } catch (RuntimeException e) {
+            shared.release();
+            throw e;
+        }
+    }
+
+    /**
      * Creates a caller with {@link CallerConfig#defaults} for the hosts that inference in the client selects. Calls wait, within their deadline,
-     * for the first host list, so call {@link SemanticCopy#awaitReady} first. Close the caller before the copy.
+     * for the first host list, so call {@link #awaitReady} first. Close the caller before the copy.
      *
      * <p>{@link SpreadConfig#keepWhenEmpty} applies only to hosts that vanish, not to one that is registered and no longer matches.
      */
@@ -265,6 +306,31 @@ public final class Caller implements AutoCloseable {
         });
     }
 
+    /**
+     * Waits until a call would need no response from the registry. A caller is also ready if it knows that the target has no hosts.
+     *
+     * @return false if the wait timed out. The caller keeps trying
+     * @throws RegistryException if the registry refuses the caller, for example because of its token, or if the query or the reasoner fails
+     * @throws CallRejected if the caller is closed
+     * @since 0.6.0
+     */
+    public boolean awaitReady(Duration timeout) throws InterruptedException {
+        long deadlineNanos = context.nanos().getAsLong() + Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
+        boolean needsValues = context.target() instanceof CallTarget.Selected selected
+                && !selected.selector().isComplete();
+        while (!closed) {
+            long leftNanos = Math.max(0, deadlineNanos - context.nanos().getAsLong());
+            Duration step = Duration.ofNanos(Math.min(leftNanos, READY_CHECK.toNanos()));
+            if (feed.awaitReady(step) && (needsValues || context.roster().awaitFirst(step))) {
+                return true;
+            }
+            if (leftNanos <= READY_CHECK.toNanos()) {
+                return false;
+            }
+        }
+        throw withStack(new CallRejected(CallRejected.Reason.CLOSED, "the caller is closed"));
+    }
+
     // ------------------------------------------------------------ calls
 
     /**
@@ -414,7 +480,7 @@ public final class Caller implements AutoCloseable {
         context.roster().close();
         values.close();
         context.bulkhead().ifPresent(Bulkhead::admitAll);
-        end.run();
+        ended.complete(null);
     }
 
     @Override

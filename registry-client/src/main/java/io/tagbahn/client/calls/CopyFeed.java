@@ -41,6 +41,11 @@ final class CopyFeed implements HostFeed {
     }
 
     @Override
+    public boolean awaitReady(Duration timeout) throws InterruptedException {
+        return copy.awaitReady(timeout);
+    }
+
+    @Override
     public void start(Sink sink) {
         own.ifPresent(feed -> feed.start(sink));
     }

@@ -8,6 +8,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.SparqlSelector;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -52,12 +53,22 @@ interface HostFeed extends AutoCloseable {
     /** @throws InvalidArgument if {@link #forSelector} cannot follow the selector */
     default void requireRunnable(SparqlSelector selector) {
         throw new InvalidArgument(
-                "selector", "this caller cannot run a selector; create it with Caller.of(copy, selector)");
+                "selector",
+                "this caller cannot run a selector; create it with Caller.of(registry, selector) or Caller.of(copy, selector)");
     }
 
     /** Returns a new feed for the selector of a call, which {@link #requireRunnable} has accepted. */
     default HostFeed forSelector(SparqlSelector selector, BooleanSupplier isInUse) {
         throw new IllegalStateException("cannot follow " + selector);
+    }
+
+    /**
+     * Waits for what calls need apart from the feed's own first list.
+     *
+     * @return false if the wait timed out
+     */
+    default boolean awaitReady(Duration timeout) throws InterruptedException {
+        return true;
     }
 
     /** Starts the feed. Call it only once. */

@@ -5,9 +5,12 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.Ranking;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
+import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.Unauthorized;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,6 +22,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -99,6 +105,20 @@ final class HostRoster {
     /** Returns a future for the first host list. */
     CompletableFuture<HostSet> first() {
         return first;
+    }
+
+    /** Returns whether the first list arrives in time. If not, it throws the feed's last error, unless that is temporary. */
+    boolean awaitFirst(Duration timeout) throws InterruptedException {
+        try {
+            first.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (TimeoutException | ExecutionException e) {
+            RegistryException error = lastFailure.orElse(null);
+            if (error instanceof Unauthorized || error instanceof NotFound || error instanceof InvalidArgument) {
+                throw error.withCurrentStack();
+            }
+            return false;
+        }
     }
 
     void recordFailure(RegistryException why) {

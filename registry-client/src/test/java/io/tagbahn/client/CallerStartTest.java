@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client;
+
+import static io.tagbahn.testsupport.Timeouts.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tagbahn.client.calls.CallRejected;
+import io.tagbahn.client.calls.CallTarget;
+import io.tagbahn.client.calls.Caller;
+import io.tagbahn.client.calls.Idempotency;
+import io.tagbahn.model.NotFound;
+import io.tagbahn.model.Unreachable;
+import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.server.node.RegistryCluster;
+import io.tagbahn.testsupport.FreePorts;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Creating a caller from a client, and waiting until it is ready. */
+@SuppressWarnings("NullAway.Init") // start() sets the fields
+final class CallerStartTest {
+
+    private static final SparqlSelector CHEAPEST = SparqlSelector.parse(TestProviders.CHEAPEST);
+    private static final SparqlSelector AT_LEAST = SparqlSelector.parse(
+            "SELECT ?provider { ?provider <urn:shop:fee> ?fee FILTER (?fee >= ?min) } ORDER BY ?fee LIMIT 1");
+
+    private static RegistryCluster cluster;
+    private static RegistryClient registry;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) {
+        cluster = RegistryCluster.start(folder, 1);
+        registry = TestClients.connect(cluster.addresses());
+        TestProviders.register(registry, "acme", "1", 9001);
+        TestProviders.register(registry, "giro", "2", 9002);
+    }
+
+    @AfterAll
+    static void stop() {
+        registry.close();
+        cluster.close();
+    }
+
+    @Test
+    void callersShareACopyThatClosesWithTheLastOfThem() throws InterruptedException {
+        RegistryClient view = registry.withCallbackExecutor(Runnable::run);
+        Caller first = Caller.of(view, CHEAPEST);
+        Caller second = Caller.of(registry, AT_LEAST);
+        SharedCopy shared = SharedCopy.acquire(registry);
+        shared.release();
+        assertThat(first.awaitReady(PATIENCE)).isTrue();
+        assertThat(first.hosts()).hasSize(1);
+
+        first.close();
+        first.close();
+        view.close();
+        assertThat(second.awaitReady(PATIENCE)).isTrue();
+        int port = second.call(
+                AT_LEAST.with("min", 2),
+                PATIENCE,
+                Idempotency.IDEMPOTENT,
+                host -> host.instance().port());
+        assertThat(port).isEqualTo(9002);
+
+        second.close();
+        assertThatThrownBy(() -> shared.copy().awaitReady(PATIENCE)).isInstanceOf(Unreachable.class);
+        assertThatThrownBy(() -> second.awaitReady(PATIENCE)).isInstanceOf(CallRejected.class);
+    }
+
+    @Test
+    void callerIsReadyOnceItKnowsTheHostsOrThatThereAreNone() throws InterruptedException {
+        try (Caller known = Caller.of(registry, CallTarget.named("acme"));
+                Caller unknown = Caller.of(registry, CallTarget.named("nobody"))) {
+            assertThat(known.awaitReady(Duration.ofSeconds(Long.MAX_VALUE))).isTrue();
+            assertThat(known.hosts()).hasSize(1);
+            assertThat(unknown.awaitReady(PATIENCE)).isTrue();
+        }
+    }
+
+    @Test
+    void waitThrowsTheRegistrysRefusal() {
+        try (Caller named = Caller.of(registry.inNamespace("absent"), CallTarget.named("acme"));
+                Caller selecting = Caller.of(registry.inNamespace("absent"), AT_LEAST)) {
+            assertThatThrownBy(() -> named.awaitReady(PATIENCE)).isInstanceOf(NotFound.class);
+            assertThatThrownBy(() -> selecting.awaitReady(PATIENCE)).isInstanceOf(NotFound.class);
+        }
+    }
+
+    @Test
+    void waitTimesOutWhileTheRegistryIsDown() throws InterruptedException {
+        try (RegistryClient down = TestClients.connect("127.0.0.1:" + FreePorts.next());
+                Caller named = Caller.of(down, CallTarget.named("acme"));
+                Caller selecting = Caller.of(down, AT_LEAST)) {
+            assertThat(named.awaitReady(Duration.ofMillis(150))).isFalse();
+            assertThat(selecting.awaitReady(Duration.ofMillis(150))).isFalse();
+        }
+    }
+}
