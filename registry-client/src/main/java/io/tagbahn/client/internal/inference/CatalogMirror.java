@@ -49,7 +49,10 @@ public final class CatalogMirror {
         /** Returns a stage that completes when the listener is ready for the next change. */
         CompletionStage<Void> changed(List<String> added, List<String> removed);
 
-        /** Called after {@link CatalogMirror#failure} or {@link CatalogMirror#degradedReason} has changed. Must not block. */
+        /**
+         * Called after {@link CatalogMirror#failure}, {@link CatalogMirror#degradedReason} or {@link CatalogMirror#behindSinceNanos}
+         * has changed. Must not block.
+         */
         default void statusChanged() {}
     }
 
@@ -97,6 +100,7 @@ public final class CatalogMirror {
     private final Set<String> entries = ConcurrentHashMap.newKeySet();
     private volatile Optional<RegistryException> failure = Optional.empty();
     private volatile boolean incomplete;
+    private volatile OptionalLong behindSinceNanos = OptionalLong.empty();
 
     /** Empty if the next read starts over. */
     private volatile Optional<Position> position = Optional.empty();
@@ -107,6 +111,9 @@ public final class CatalogMirror {
 
     private OptionalLong deniedNanos = OptionalLong.empty();
     private boolean isTooLarge;
+
+    /** Whether the listener has received a first snapshot. */
+    private boolean isLoaded;
 
     /**
      * Whether this read may start a new snapshot if a node refuses to send changes. It may do so only once, so that it
@@ -199,6 +206,24 @@ public final class CatalogMirror {
         return DegradedReason.assumed(incomplete);
     }
 
+    /** Returns since when a copy has not been following the changes, for example because it has lost its position. */
+    OptionalLong behindSinceNanos() {
+        return behindSinceNanos;
+    }
+
+    private void fallBehind() {
+        if (isLoaded && behindSinceNanos.isEmpty()) {
+            setBehind(true);
+        }
+    }
+
+    private void setBehind(boolean isBehind) {
+        if (state() == State.FOLLOWING && (isBehind || behindSinceNanos.isPresent())) {
+            behindSinceNanos = isBehind ? OptionalLong.of(polling.nanos().getAsLong()) : OptionalLong.empty();
+            listener.statusChanged();
+        }
+    }
+
     // ------------------------------------------------------------ scheduling
 
     private void read(long turn) {
@@ -225,6 +250,9 @@ public final class CatalogMirror {
 
     private void finish(long beganNanos, CompletableFuture<Void> result, @Nullable Throwable error) {
         Optional<RegistryException> outcome = Optional.ofNullable(error).map(Failures::of);
+        if (error == null) {
+            setBehind(!isIncremental()); // no changes follow a listing
+        }
         setFailure(outcome);
         Consumer<Runnable> schedule = outcome.map(this::scheduleAfter).orElseGet(this::scheduleAfterSuccess);
         boolean isRequested;
@@ -305,6 +333,7 @@ public final class CatalogMirror {
                 .catalog(token, context.attempt() > 0 ? Duration.ZERO : wait, context)
                 .thenApply(page -> Optional.of(new Response(page, new Position(page.token(), context.token()))))
                 .exceptionallyCompose(error -> {
+                    fallBehind();
                     RegistryException cause = Failures.of(error);
                     if (!(cause instanceof NotReady) && !Failures.isNotAllowed(cause)) {
                         return CompletableFuture.failedFuture(error);
@@ -323,6 +352,9 @@ public final class CatalogMirror {
     private CompletionStage<Void> applyPage(Response response) {
         CatalogPage page = response.page();
         position = Optional.of(response.next());
+        if (page.reset() || page.more()) {
+            fallBehind();
+        }
         if (page.reset()) {
             loading = Optional.of(new HashSet<>());
         }
@@ -386,6 +418,7 @@ public final class CatalogMirror {
                 entries.stream().filter(entry -> !snapshot.contains(entry)).toList();
         removed.forEach(entries::remove);
         List<String> added = snapshot.stream().filter(entries::add).toList();
+        isLoaded = true;
         return notifyListener(added, removed).thenRun(() -> setIncomplete(isIncomplete));
     }
 

@@ -96,6 +96,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
         }
         tags.applyOntologies();
         tags.runs().failure().ifPresent(lag::reasoningFailed);
+        tags.entries().behindSinceNanos().ifPresent(lag::lacksChange);
         tags.runs().backlog().map(Backlog::sinceNanos).ifPresent(lag::lacksChange);
         Optional<SemanticAnswer> answer = tags.index()
                 .flatMap(index -> selection.answer(index, tags.entries().degradedReason(), lag));
