@@ -116,10 +116,25 @@ public final class Inference {
     private static void runSelectors(RegistryClient registry, Path shop) {
         Description acme = Description.read(shop.resolve("acme.ttl"));
         registry.register(Instance.of(new ServiceName("acme"), HostPort.parse("10.0.0.8:8080")), acme.tags());
+        // RDFS reasons over each description alone and OWL over all of them, so their queries read different graphs.
+        for (Reasoning reasoning : List.of(Reasoning.rdfs(), Reasoning.owl())) {
+            try (SemanticCopy copy = SemanticCopy.of(registry, reasoning.withTags())) {
+                select(copy, shop);
+            }
+        }
+
+        Model inferred = Reasoning.rules(shop.resolve("fast.rules")).infer(List.of(), List.of(acme));
+        if (!inferred.containsResource(inferred.createResource(FAST_PAYMENT))) {
+            throw new AssertionError("the rule concluded nothing");
+        }
+    }
+
+    private static void select(SemanticCopy copy, Path shop) {
         SparqlSelector cheapest = SparqlSelector.read(shop.resolve("cheapest.rq")).withTurtle("currency", ":EUR");
-        SemanticCopy copy = SemanticCopy.of(registry, Reasoning.owl().withTags());
         expect(copy.select(cheapest.with("days", 2)), "acme");
         expect(copy.select(cheapest.with("days", 0)));
+        // The description has 0.25, and literals match by value.
+        expect(copy.select(cheapest.with("days", 2).withTurtle("fee", "0.250")), "acme");
 
         // This query has the functions and operations that the client replaces with bounded ones.
         SparqlSelector guarded = SparqlSelector.parse("""
@@ -134,11 +149,6 @@ public final class Inference {
                 ORDER BY DESC(<http://www.w3.org/2001/XMLSchema#double>(MIN(?fee)))
                 """);
         expect(copy.select(guarded.with("one", 1).withTurtle("yes", "true")), "acme");
-
-        Model inferred = Reasoning.rules(shop.resolve("fast.rules")).infer(List.of(), List.of(acme));
-        if (!inferred.containsResource(inferred.createResource(FAST_PAYMENT))) {
-            throw new AssertionError("the rule concluded nothing");
-        }
     }
 
     private static void expect(SemanticAnswer answer, String... services) {
