@@ -120,6 +120,13 @@ public final class SparqlSelector implements HostQuery {
      * Returns a selector in which a variable has this value, instead of any earlier one. The value is bound as an RDF term, so
      * it cannot change the query.
      *
+     * <p>Use this method for an end user's text. To bind that text as an IRI, append it to a namespace. {@link Iri} keeps every
+     * character, and throws {@link InvalidArgument} for those that an IRI cannot have, such as a space:
+     *
+     * <pre>{@code
+     * cheapest.with("currency", new Iri("https://shop.example/ns#" + text));
+     * }</pre>
+     *
      * @param variable its name, with or without the question mark
      * @param value an {@link Iri}, a {@link Literal}, a Jena {@code RDFNode} or {@code Node}, a {@code URI}, a number, a {@code Boolean}, an
      *     {@code Instant}, a {@code LocalDate}, or a {@code String}, which is always a literal
@@ -132,13 +139,21 @@ public final class SparqlSelector implements HostQuery {
         return bind(variable, () -> isAlwaysValid ? BoundValues.toTerm(value) : checked(BoundValues.toTerm(value)));
     }
 
-    /** Like {@link #with}, for a term in Turtle's syntax with the query's prefixes, such as {@code :EUR} or {@code 0.25}. */
+    /**
+     * Like {@link #with}, for a term in Turtle's syntax with the query's prefixes, such as {@code :EUR} or {@code 0.25}.
+     *
+     * <p>Do not build the term from an end user's text, because Turtle gives characters such as {@code #} and the backslash a
+     * meaning. Pass an {@link Iri} or a {@code String} to {@link #with} instead.
+     *
+     * @throws InvalidArgument also if the text is not exactly one term, for example if it has a comment or surrounding white space
+     */
     public SparqlSelector withTurtle(String variable, String term) {
         return bind(variable, () -> checked(query.parseTerm(checkLength(term))));
     }
 
     /**
-     * Binds the values of a command line or a configuration, which must be {@linkplain #requireComplete complete}.
+     * Binds the values of a command line or a configuration, which must be {@linkplain #requireComplete complete}. White space
+     * around a value belongs to the layout of its file, as with a block scalar in YAML.
      *
      * @hidden
      */
@@ -146,7 +161,7 @@ public final class SparqlSelector implements HostQuery {
     public SparqlSelector withTurtle(Map<String, String> terms) {
         SparqlSelector bound = this;
         for (Map.Entry<String, String> term : terms.entrySet()) {
-            bound = bound.withTurtle(term.getKey(), term.getValue());
+            bound = bound.withTurtle(term.getKey(), term.getValue().strip());
         }
         return bound.requireComplete();
     }

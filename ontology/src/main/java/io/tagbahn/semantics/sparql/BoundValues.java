@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.jena.graph.Node;
 import org.apache.jena.rdf.model.RDFNode;
@@ -56,6 +57,15 @@ public final class BoundValues {
     private static final Map<Class<?>, Iri> DATATYPES = XSD_TYPES.entrySet().stream()
             .collect(Collectors.toMap(Map.Entry::getKey, type -> new Iri(Facts.XSD + type.getValue())));
 
+    /** An IRI in angle brackets, or a prefixed name, number, boolean or language tag. */
+    private static final String UNQUOTED = "(?:<[^>]*+>|(?:[^\\s#<'\"\\\\]|\\\\.)++)";
+
+    private static final String QUOTED = "(?<quote>'''|\"\"\"|'|\")(?:\\\\.|(?!\\k<quote>).)*+\\k<quote>";
+
+    /** Excludes comments and surrounding white space, which the tokenizer would skip. The tokenizer checks the rest. */
+    private static final Pattern ONE_TERM =
+            Pattern.compile(UNQUOTED + "|" + QUOTED + "(?:\\s*+(?:@|\\^\\^\\s*+)" + UNQUOTED + ")?", Pattern.DOTALL);
+
     private BoundValues() {}
 
     /** @throws InvalidArgument if no IRI or literal stands for the value */
@@ -95,11 +105,13 @@ public final class BoundValues {
         } catch (RuntimeException e) {
             node = null; // the advice below helps more than the tokenizer's message
         }
-        if (node == null || !(node.isURI() || node.isLiteral())) {
+        if (node == null
+                || !(node.isURI() || node.isLiteral())
+                || !ONE_TERM.matcher(turtle).matches()) {
             throw new InvalidArgument(
                     "value",
                     "'" + turtle + "' is not one Turtle term; write a number, true, false, \"text\" in quotes,"
-                            + " an <IRI>, or a name with a prefix that the query declares");
+                            + " an <IRI>, or a name with a prefix that the query declares, without a # comment or space around it");
         }
         return toTerm(node);
     }
