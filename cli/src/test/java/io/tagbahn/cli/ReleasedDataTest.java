@@ -65,7 +65,8 @@ final class ReleasedDataTest {
             "d340ca40", "4536eef7dce13bc2322693392a4e690e",
             "f9fd6a50", "4536eef7dce13bc2322693392a4e690e",
             "74aad88b", "4536eef7dce13bc2322693392a4e690e",
-            "01d94ea4", "4536eef7dce13bc2322693392a4e690e");
+            "01d94ea4", "4536eef7dce13bc2322693392a4e690e",
+            "eee2616d", "4536eef7dce13bc2322693392a4e690e");
 
     private final Path fixture;
 

@@ -16,6 +16,7 @@ import io.tagbahn.client.calls.Idempotency;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.testsupport.Suites;
 import io.tagbahn.testsupport.Timeouts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -30,13 +31,28 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The descriptions, cached selections and routes of a release still select the same hosts. */
+@ParameterizedClass
+@MethodSource("releases")
+@Tag(Suites.SPLIT)
 final class ReleasedSelectionsTest {
 
-    private final Path fixture = Released.file("01d94ea4/selections");
+    private final Path fixture;
+
+    ReleasedSelectionsTest(String release) {
+        fixture = Released.file(release + "/selections");
+    }
+
+    static Stream<String> releases() {
+        return Released.since("01d94ea4");
+    }
 
     @Test
     void clientCacheSelectsHostsWhileTheRegistryIsDown(@TempDir Path folder) throws Exception {

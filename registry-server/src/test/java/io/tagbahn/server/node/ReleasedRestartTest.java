@@ -15,7 +15,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,7 +28,7 @@ final class ReleasedRestartTest {
     private static final Path FIXTURES = Path.of("../cli/src/test/resources/io/tagbahn/cli/released");
 
     @ParameterizedTest
-    @ValueSource(strings = {"d340ca40", "f9fd6a50", "74aad88b", "01d94ea4"})
+    @ValueSource(strings = {"d340ca40", "f9fd6a50", "74aad88b", "01d94ea4", "eee2616d"})
     void singleNodeKeepsItsLeasesAndCallers(String release, @TempDir Path folder) throws IOException {
         Path fixture = FIXTURES.resolve(release);
         JsonNode recorded =
@@ -50,9 +49,10 @@ final class ReleasedRestartTest {
         }
     }
 
-    @Test
-    void reportedSelectionsStillProtectTheirProvider(@TempDir Path folder) throws IOException {
-        Path fixture = FIXTURES.resolve("01d94ea4");
+    @ParameterizedTest
+    @ValueSource(strings = {"01d94ea4", "eee2616d"})
+    void reportedSelectionsStillProtectTheirProvider(String release, @TempDir Path folder) throws IOException {
+        Path fixture = FIXTURES.resolve(release);
         try (Node node = restart(fixture, folder.resolve("data"))) {
             TestingWeb web = new TestingWeb(node.httpAddress().orElseThrow());
             await().until(() -> web.get("/health/ready").status() == 200);
