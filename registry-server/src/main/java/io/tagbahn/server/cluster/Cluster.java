@@ -473,7 +473,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Returns a reader of the additions and removals of entries in the whole cluster. */
     public CatalogReader catalog() {
-        return new CatalogReader(ownership, peers, listings, changeLogs.readCharsMax());
+        return new CatalogReader(context, listings, changeLogs.readCharsMax());
     }
 
     /** Returns a feed of one log from the whole cluster. It is idle until it is requested. */

@@ -4,15 +4,16 @@ package io.tagbahn.server.cluster.read;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.server.changes.ChangeLogs;
+import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.server.cluster.replica.Replica;
-import io.tagbahn.server.cluster.replica.Replicas;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.protocol.EntryList;
 import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChange;
 import io.tagbahn.server.protocol.LoggedChanges;
 import io.tagbahn.server.protocol.ReplicaStatus;
+import io.tagbahn.server.store.ContentHash;
 import io.tagbahn.server.store.Utf8;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,51 +22,47 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
  * Reads the catalog of entries, and its additions and removals, from the change logs of a set of nodes that covers the
- * ring. No node keeps the whole catalog.
+ * ring. Like a listing, it uses an earlier ring while the state transfer for the current one runs.
  *
  * <p>For each entry only one node's log counts: that of its first owner in the set. Otherwise a change that one node
  * applies late could be reported out of order. A position is taken before the first page; replaying a change that a
  * page already contains is harmless.
  *
- * <p>A join or leave invalidates all positions and readers start over, which is the simplest correct behaviour.
+ * <p>A join or leave invalidates all positions.
  */
 public final class CatalogReader {
 
-    private final Ownership ownership;
-    private final Replicas peers;
+    /** Takes the place of a ring's hash in the layout of a position whose nodes cover no ring. */
+    private static final long NO_RING = 1;
+
+    private final ClusterContext context;
     private final Executor executor;
     private final int charsMax;
     private final ChangeLogs.Log log;
-    private final UnaryOperator<ReplicaStatus> statusOf;
+    private final Coverage worst;
 
     /** @param charsMax characters of entries after which the changes of further nodes are left to the next call */
-    public CatalogReader(Ownership ownership, Replicas peers, Executor executor, int charsMax) {
-        this(ownership, peers, executor, charsMax, ChangeLogs.Log.ENTRIES, UnaryOperator.identity());
+    public CatalogReader(ClusterContext context, Executor executor, int charsMax) {
+        this(context, executor, charsMax, ChangeLogs.Log.ENTRIES, Coverage.COMPLETE);
     }
 
-    private CatalogReader(
-            Ownership ownership,
-            Replicas peers,
-            Executor executor,
-            int charsMax,
-            ChangeLogs.Log log,
-            UnaryOperator<ReplicaStatus> statusOf) {
-        this.ownership = ownership;
-        this.peers = peers;
+    private CatalogReader(ClusterContext context, Executor executor, int charsMax, ChangeLogs.Log log, Coverage worst) {
+        this.context = context;
         this.executor = executor;
         this.charsMax = charsMax;
         this.log = log;
-        this.statusOf = statusOf;
+        this.worst = worst;
     }
 
     /**
@@ -73,27 +70,48 @@ public final class CatalogReader {
      * complete.
      */
     public CatalogReader bestKnown() {
-        return new CatalogReader(ownership, peers, executor, charsMax, log, ownership::asBestKnown);
+        return new CatalogReader(context, executor, charsMax, log, Coverage.BEST_KNOWN);
+    }
+
+    /** Like {@link #bestKnown}, but reads whatever the nodes have if they cover no ring, as a listing does. */
+    public CatalogReader bestEffort() {
+        return new CatalogReader(context, executor, charsMax, log, Coverage.UNCOVERED);
     }
 
     /** Returns a reader of the plain names of all namespaces. It takes no prefix, and gets tags too from an earlier release. */
     public CatalogReader names() {
-        return new CatalogReader(ownership, peers, executor, charsMax, ChangeLogs.Log.NAMES, statusOf);
+        return new CatalogReader(context, executor, charsMax, ChangeLogs.Log.NAMES, worst);
     }
 
     /**
      * A reader's position in the cluster's logs.
      *
-     * @param layout hash of the ownership for which the position is valid
+     * @param layout hash of the ownership for which the position is valid, and of the ring that is read
      * @param nodes the log position of each node that is read
      */
-    public record Position(long layout, Map<String, LogPosition> nodes) {}
+    public record Position(long layout, Map<String, LogPosition> nodes) {
+
+        /** Returns whether this position is in the same logs as another one, and nowhere before it. */
+        public boolean hasReached(Position other) {
+            return layout == other.layout
+                    && nodes.size() == other.nodes.size()
+                    && other.nodes.entrySet().stream().allMatch(node -> hasReached(node.getKey(), node.getValue()));
+        }
+
+        private boolean hasReached(String node, LogPosition other) {
+            LogPosition own = nodes.get(node);
+            return own != null && own.epoch() == other.epoch() && own.next() >= other.next();
+        }
+    }
 
     /** How much of their data the nodes of a position have, from best to worst. */
     public enum Coverage {
         COMPLETE,
-        /** Entries may be missing, but no other node has them either. Only a {@link #bestKnown} reader reports this. */
+        /** Entries may be missing, but no other node has them either. See {@link #bestKnown}. */
         BEST_KNOWN,
+        /** The position has all nodes that responded, because they cover no ring. See {@link #bestEffort}. */
+        UNCOVERED,
+        /** A node that was complete when the position was taken no longer is. */
         PARTIAL
     }
 
@@ -113,43 +131,121 @@ public final class CatalogReader {
     public record Page(List<String> entries, Optional<String> last, Coverage coverage) {}
 
     /**
-     * Returns the current end of the logs. Fails with {@link NotReady} if the reachable, complete nodes do not cover
-     * the ring.
+     * A valid position, as this node sees it.
+     *
+     * @param ring the ring that its nodes cover, if any
+     */
+    private record Source(ClusterView view, Optional<ClusterView.ListableRing> ring, Position position) {
+
+        /** Without a ring, any node may be the only one that has the entry. */
+        boolean mayAdd(String node, String entry) {
+            if (ring.isEmpty()) {
+                return true;
+            }
+            for (String owner : ring.get().owners(entry)) {
+                if (position.nodes().containsKey(owner)) {
+                    return owner.equals(node);
+                }
+            }
+            return false;
+        }
+
+        /** A node that does not own the entry may only have dropped a leftover copy. */
+        boolean mayRemove(String node, String entry) {
+            return ring.isPresent() ? mayAdd(node, entry) : view.owners(entry).contains(node);
+        }
+    }
+
+    /** Earlier releases read only the current ring, and take the layout of any other ring as outdated. */
+    private static long layout(ClusterView view, Optional<ClusterView.ListableRing> ring) {
+        return ring.equals(Optional.of(view.listableRings().get(0)))
+                ? view.layout()
+                : ContentHash.mixed(
+                        view.layout(), ring.map(ClusterView.ListableRing::hash).orElse(NO_RING));
+    }
+
+    /** Returns empty if the position is no longer valid. */
+    private Optional<Source> source(Position position) {
+        ClusterView view = context.view();
+        Optional<ClusterView.ListableRing> ring = view.listableRings().stream()
+                .filter(each -> layout(view, Optional.of(each)) == position.layout())
+                .findFirst();
+        boolean isKnown = ring.isPresent() || (worst == Coverage.UNCOVERED && layout(view, ring) == position.layout());
+        return isKnown && view.reachable().keySet().containsAll(position.nodes().keySet())
+                ? Optional.of(new Source(view, ring, position))
+                : Optional.empty();
+    }
+
+    /**
+     * Returns the current end of the logs. Fails with {@link NotReady} if the reachable, complete nodes cover no
+     * ring, unless this is a {@link #bestEffort} reader.
      */
     public CompletionStage<Position> position(long deadlineNanos) {
-        ClusterView view = ownership.view();
-        ClusterView.ListableRing ring = view.listableRings().get(0);
-        return new ScatterGather<>(
-                        view,
-                        peers,
-                        replica -> replica.changes(log, Optional.empty(), 0, Duration.ZERO, deadlineNanos),
-                        (LoggedChanges changes) -> statusOf.apply(changes.node()),
-                        error -> false)
+        ClusterView view = context.view();
+        Map<String, CompletionStage<LoggedChanges>> calls = new ConcurrentHashMap<>();
+        Function<Replica, CompletionStage<LoggedChanges>> endOfLog = replica ->
+                calls.computeIfAbsent(replica.id(), first -> changes(replica, Optional.empty(), 0, deadlineNanos));
+        return new ScatterGather<>(view, context.peers(), endOfLog, changes -> status(changes.node()), error -> false)
                 .send()
-                .thenApply(responses -> {
-                    Map<String, LogPosition> nodes = new TreeMap<>();
-                    responses.byNode().forEach((node, changes) -> {
-                        if (responses.complete().contains(node) && isComplete(changes.node(), ring)) {
-                            nodes.put(node, changes.next());
-                        }
-                    });
-                    if (!ring.isCoveredBy(nodes.keySet())) {
+                .thenCompose(responses -> {
+                    Optional<Position> covering = covering(view, responses.counted());
+                    if (covering.isPresent()) {
+                        return CompletableFuture.completedFuture(covering.get());
+                    } else if (worst != Coverage.UNCOVERED) {
                         throw (responses.anyFailed() ? ReadGap.NO_RESPONSE : ReadGap.PARTIAL_DATA).error();
                     }
-                    return new Position(view.layout(), nodes);
+                    return Futures.all(context.replicas(view).stream()
+                                    .map(endOfLog)
+                                    .toList())
+                            .thenApply(done -> positionOf(layout(view, Optional.empty()), successes(calls)));
                 });
     }
 
-    private boolean isComplete(ReplicaStatus node, ClusterView.ListableRing ring) {
-        return statusOf.apply(node).completeRings().contains(ring.hash());
+    private Optional<Position> covering(ClusterView view, Map<String, LoggedChanges> responses) {
+        return view.listableRings().stream()
+                .filter(ring -> responses.values().stream().allMatch(changes -> isComplete(changes.node(), ring))
+                        && ring.isCoveredBy(responses.keySet()))
+                .findFirst()
+                .map(ring -> positionOf(layout(view, Optional.of(ring)), responses));
     }
 
-    private Coverage coverage(ClusterView view, Stream<ReplicaStatus> nodes) {
-        ClusterView.ListableRing ring = view.listableRings().get(0);
+    private static Position positionOf(long layout, Map<String, LoggedChanges> responses) {
+        Map<String, LogPosition> nodes = new TreeMap<>();
+        responses.forEach((node, changes) -> nodes.put(node, changes.next()));
+        return new Position(layout, nodes);
+    }
+
+    /** A node that hangs must not use up the time of a long poll, whose reader would fall behind without knowing it. */
+    private CompletionStage<LoggedChanges> changes(
+            Replica replica, Optional<LogPosition> since, int limit, long deadlineNanos) {
+        return replica.isStalled()
+                ? CompletableFuture.failedFuture(ReadGap.NO_RESPONSE.error())
+                : replica.changes(log, since, limit, Duration.ZERO, context.callDeadline(deadlineNanos));
+    }
+
+    private ReplicaStatus status(ReplicaStatus reported) {
+        return worst == Coverage.COMPLETE ? reported : context.ownership().asBestKnown(reported);
+    }
+
+    private boolean isComplete(ReplicaStatus node, ClusterView.ListableRing ring) {
+        return status(node).completeRings().contains(ring.hash());
+    }
+
+    private Coverage coverage(Source source, Stream<ReplicaStatus> nodes) {
+        if (source.ring().isEmpty()) {
+            return Coverage.UNCOVERED;
+        }
+        ClusterView.ListableRing ring = source.ring().get();
         return nodes.filter(node -> !node.completeRings().contains(ring.hash()))
                 .map(node -> isComplete(node, ring) ? Coverage.BEST_KNOWN : Coverage.PARTIAL)
                 .max(Comparator.naturalOrder())
                 .orElse(Coverage.COMPLETE);
+    }
+
+    /** A node that is no longer complete for another ring than the current one will not catch up. It drops those entries. */
+    private static boolean isRetired(Source source, Coverage coverage) {
+        return coverage == Coverage.PARTIAL
+                && source.position().layout() != source.view().layout();
     }
 
     /**
@@ -161,19 +257,23 @@ public final class CatalogReader {
      */
     public CompletionStage<Optional<Page>> page(
             Position position, String prefix, Optional<String> after, int limit, long deadlineNanos) {
-        ClusterView view = ownership.view();
+        Optional<Source> source = source(position);
+        if (source.isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
         return sendToAll(
-                        view,
-                        position,
-                        (node, replica) -> log == ChangeLogs.Log.NAMES
+                        source.get(),
+                        replica -> log == ChangeLogs.Log.NAMES
                                 ? replica.names(after, limit, deadlineNanos)
                                 : replica.entries(prefix, after, limit, deadlineNanos))
-                .thenApplyAsync(lists -> lists.map(each -> page(view, position, each, limit)), executor);
+                .thenApplyAsync(lists -> page(source.get(), lists, limit), executor);
     }
 
-    private Page page(ClusterView view, Position position, Map<String, EntryList> lists, int limit) {
-        Coverage coverage = coverage(view, lists.values().stream().map(EntryList::node));
-        if (coverage == Coverage.PARTIAL) {
+    private Optional<Page> page(Source source, Map<String, EntryList> lists, int limit) {
+        Coverage coverage = coverage(source, lists.values().stream().map(EntryList::node));
+        if (isRetired(source, coverage)) {
+            return Optional.empty();
+        } else if (coverage == Coverage.PARTIAL) {
             throw ReadGap.PARTIAL_DATA.error();
         }
         Optional<String> last = Optional.empty();
@@ -190,42 +290,49 @@ public final class CatalogReader {
         for (Map.Entry<String, EntryList> node : lists.entrySet()) {
             for (String entry : node.getValue().entries()) {
                 boolean isBeyond = last.isPresent() && Utf8.ORDER.compare(entry, last.get()) > 0;
-                if (!isBeyond && isAuthoritative(view, node.getKey(), entry, position)) {
+                if (!isBeyond && source.mayAdd(node.getKey(), entry)) {
                     entries.add(entry);
                 }
             }
         }
         entries.sort(Utf8.ORDER);
-        return entries.size() <= limit
-                ? new Page(entries, last, coverage)
-                : new Page(List.copyOf(entries.subList(0, limit)), Optional.of(entries.get(limit - 1)), coverage);
+        if (source.ring().isEmpty()) {
+            entries = entries.stream().distinct().toList();
+        }
+        return Optional.of(
+                entries.size() <= limit
+                        ? new Page(entries, last, coverage)
+                        : new Page(
+                                List.copyOf(entries.subList(0, limit)), Optional.of(entries.get(limit - 1)), coverage));
     }
 
-    /** Sends a request to each node of a position. Returns empty if the position is no longer valid. */
-    private <A> CompletionStage<Optional<Map<String, A>>> sendToAll(
-            ClusterView view, Position position, BiFunction<String, Replica, CompletionStage<A>> request) {
-        if (position.layout() != view.layout()) {
-            return CompletableFuture.completedFuture(Optional.empty());
-        }
+    /** Sends a request to each node of a position. Fails unless all of them respond. */
+    private <A> CompletionStage<Map<String, A>> sendToAll(
+            Source source, Function<Replica, CompletionStage<A>> request) {
+        Set<String> nodes = source.position().nodes().keySet();
         Map<String, CompletionStage<A>> calls = new LinkedHashMap<>();
-        for (String node : position.nodes().keySet()) {
-            Optional<Replica> replica = peers.get(node, view);
-            if (replica.isEmpty()) {
-                return CompletableFuture.completedFuture(Optional.empty());
-            }
-            calls.put(node, request.apply(node, replica.get()));
+        for (String node : nodes) {
+            context.peers().get(node, source.view()).ifPresent(replica -> calls.put(node, request.apply(replica)));
         }
         return Futures.all(new ArrayList<>(calls.values())).thenApply(done -> {
-            Map<String, A> responses = new LinkedHashMap<>();
-            for (Map.Entry<String, CompletionStage<A>> node : calls.entrySet()) {
-                CompletableFuture<A> response = node.getValue().toCompletableFuture();
-                if (response.isCompletedExceptionally()) {
-                    throw ReadGap.NO_RESPONSE.error();
-                }
-                responses.put(node.getKey(), response.join());
+            Map<String, A> responses = successes(calls);
+            if (responses.size() < nodes.size()) {
+                throw ReadGap.NO_RESPONSE.error();
             }
-            return Optional.of(responses);
+            return responses;
         });
+    }
+
+    /** Returns the responses to calls that have all ended. */
+    private static <A> Map<String, A> successes(Map<String, CompletionStage<A>> calls) {
+        Map<String, A> responses = new LinkedHashMap<>();
+        calls.forEach((node, call) -> {
+            CompletableFuture<A> response = call.toCompletableFuture();
+            if (!response.isCompletedExceptionally()) {
+                responses.put(node, response.join());
+            }
+        });
+        return responses;
     }
 
     /**
@@ -234,20 +341,36 @@ public final class CatalogReader {
      * @return empty if the position is no longer valid; fails with {@link NotReady} if a node cannot be read
      */
     public CompletionStage<Optional<Part>> since(Position position, int limit, long deadlineNanos) {
-        ClusterView view = ownership.view();
-        return sendToAll(
-                        view,
-                        position,
-                        (node, replica) -> replica.changes(
-                                log,
-                                Optional.ofNullable(position.nodes().get(node)),
-                                limit,
-                                Duration.ZERO,
-                                deadlineNanos))
-                .thenApply(responses -> responses.flatMap(each -> merge(view, position, each, limit)));
+        Optional<Source> source = source(position);
+        if (source.isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        } else if (source.get().ring().isPresent()) {
+            return readLogs(source.get(), limit, deadlineNanos);
+        }
+        // A position without a ring is valid only until there is a better one.
+        return position(deadlineNanos)
+                .thenCompose(best -> best.layout() == position.layout()
+                                && position.nodes()
+                                        .keySet()
+                                        .containsAll(best.nodes().keySet())
+                        ? readLogs(source.get(), limit, deadlineNanos)
+                        : CompletableFuture.completedFuture(Optional.empty()));
     }
 
-    private Optional<Part> merge(ClusterView view, Position position, Map<String, LoggedChanges> responses, int limit) {
+    private CompletionStage<Optional<Part>> readLogs(Source source, int limit, long deadlineNanos) {
+        Map<String, LogPosition> nodes = source.position().nodes();
+        return sendToAll(
+                        source,
+                        replica -> changes(replica, Optional.ofNullable(nodes.get(replica.id())), limit, deadlineNanos))
+                .thenApply(responses -> merge(source, responses, limit));
+    }
+
+    private Optional<Part> merge(Source source, Map<String, LoggedChanges> responses, int limit) {
+        Coverage coverage = coverage(source, responses.values().stream().map(LoggedChanges::node));
+        if (isRetired(source, coverage)) {
+            return Optional.empty();
+        }
+        Position position = source.position();
         Map<String, Boolean> present = new LinkedHashMap<>();
         Map<String, LogPosition> next = new TreeMap<>();
         long chars = 0;
@@ -266,8 +389,11 @@ public final class CatalogReader {
             long charsOfNode = 0;
             for (LoggedChange change : changes.changes()) {
                 charsOfNode += change.entry().length();
-                if (isAuthoritative(view, node.getKey(), change.entry(), position)) {
-                    present.put(change.entry(), change.kind() == LoggedChange.Kind.ADDED);
+                boolean isAdded = change.kind() == LoggedChange.Kind.ADDED;
+                if (isAdded
+                        ? source.mayAdd(node.getKey(), change.entry())
+                        : source.mayRemove(node.getKey(), change.entry())) {
+                    present.put(change.entry(), isAdded);
                     chars += change.entry().length();
                 }
             }
@@ -276,17 +402,6 @@ public final class CatalogReader {
                     && (changes.changes().size() * 2 >= limit || charsOfNode * 2 >= charsMax);
             next.put(node.getKey(), changes.next());
         }
-        Coverage coverage = coverage(view, responses.values().stream().map(LoggedChanges::node));
         return Optional.of(new Part(present, new Position(position.layout(), next), more, coverage));
-    }
-
-    private static boolean isAuthoritative(ClusterView view, String node, String entry, Position position) {
-        List<String> owners = view.owners(entry);
-        for (String owner : owners) {
-            if (position.nodes().containsKey(owner)) {
-                return owner.equals(node);
-            }
-        }
-        return false;
     }
 }

@@ -103,6 +103,11 @@ public final class ClusterView {
             return made;
         }
 
+        /** Returns the owners of an entry on this ring, in ring order. */
+        public List<String> owners(String entry) {
+            return placement.owners(entry);
+        }
+
         /** Returns true if these nodes together own all entries. */
         public boolean isCoveredBy(Set<String> nodes) {
             return placement.coversAll(nodes);
