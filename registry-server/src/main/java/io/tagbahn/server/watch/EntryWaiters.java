@@ -33,6 +33,7 @@ final class EntryWaiters {
     private final Set<String> readNodes = new HashSet<>();
 
     private final AtomicLong version = new AtomicLong();
+    private Set<String> failing = Set.of();
 
     /** A waiting request, compared by identity. */
     private static final class Waiter {
@@ -61,10 +62,15 @@ final class EntryWaiters {
         });
     }
 
-    /** Keeps the feed running while a request waits. */
+    /** Keeps the feed running while a request waits, and wakes the requests when a node fails, so that they turn to others. */
     void tick() {
         if (!waiting.isEmpty()) {
             feed.request(readNodes);
+            Set<String> failedBefore = failing;
+            failing = feed.failing();
+            if (!failedBefore.containsAll(failing)) {
+                wake();
+            }
         }
     }
 

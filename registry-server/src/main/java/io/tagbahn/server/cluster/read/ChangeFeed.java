@@ -101,6 +101,11 @@ public final class ChangeFeed implements AutoCloseable {
         return follower.followed();
     }
 
+    /** Returns the followed nodes whose changes do not arrive at the moment. */
+    public Set<String> failing() {
+        return follower.failing();
+    }
+
     private synchronized Set<String> nodesToFollow() {
         Set<String> cover =
                 context.view().listableRings().get(0).cover(Set.of()).nodes();

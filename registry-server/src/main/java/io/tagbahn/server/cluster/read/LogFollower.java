@@ -5,6 +5,7 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
+import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChange;
 import io.tagbahn.server.protocol.LoggedChanges;
@@ -21,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Long-polls one change log on each of a set of nodes. Only one thread at a time may call {@link #follow}. */
@@ -80,6 +82,14 @@ public final class LogFollower {
         return sources.values().stream().filter(source -> !source.responsive).count();
     }
 
+    /** Returns the followed nodes that have stalled, or whose last poll failed. */
+    Set<String> failing() {
+        return sources.values().stream()
+                .filter(Source::isFailing)
+                .map(source -> source.node)
+                .collect(Collectors.toSet());
+    }
+
     /** Returns true if the latest response of any followed node meets a condition. */
     boolean anyReports(BiPredicate<ReplicaStatus, OntologyVersion> condition) {
         return sources.values().stream()
@@ -124,6 +134,7 @@ public final class LogFollower {
         private volatile ChangeLogs.Log polledLog = log;
         private volatile Optional<LogPosition> position = Optional.empty();
         private volatile boolean responsive;
+        private volatile boolean lastPollFailed;
         private volatile @Nullable Report report;
 
         Source(String node) {
@@ -141,6 +152,14 @@ public final class LogFollower {
                     .orElseGet(() -> CompletableFuture.failedFuture(ReadGap.NO_RESPONSE.error()));
         }
 
+        boolean isFailing() {
+            return lastPollFailed
+                    || context.peers()
+                            .get(node, context.view())
+                            .filter(Replica::isStalled)
+                            .isPresent();
+        }
+
         void poll() {
             if (sources.get(node) == this) {
                 Duration wait = log == ChangeLogs.Log.TOUCHES ? STATUS_WAIT : WAIT;
@@ -150,6 +169,7 @@ public final class LogFollower {
         }
 
         private void polled(@Nullable LoggedChanges page) {
+            lastPollFailed = page == null;
             if (page == null) {
                 responsive = false;
             } else if ((polledLog == ChangeLogs.Log.ENTRIES || polledLog == ChangeLogs.Log.NAMES)
