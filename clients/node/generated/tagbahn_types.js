@@ -7771,6 +7771,8 @@ const CatalogQuery = module.exports.CatalogQuery = class {
     this.limit = null;
     this.waitMillis = null;
     this.allowPartial = null;
+    this.resumable = null;
+    this.digests = null;
     this.context = null;
     if (args) {
       if (args.token !== undefined && args.token !== null) {
@@ -7784,6 +7786,12 @@ const CatalogQuery = module.exports.CatalogQuery = class {
       }
       if (args.allowPartial !== undefined && args.allowPartial !== null) {
         this.allowPartial = args.allowPartial;
+      }
+      if (args.resumable !== undefined && args.resumable !== null) {
+        this.resumable = args.resumable;
+      }
+      if (args.digests !== undefined && args.digests !== null) {
+        this.digests = args.digests;
       }
       if (args.context !== undefined && args.context !== null) {
         this.context = new ttypes.CallContext(args.context);
@@ -7829,6 +7837,20 @@ const CatalogQuery = module.exports.CatalogQuery = class {
           input.skip(ftype);
         }
         break;
+        case 5:
+        if (ftype == Thrift.Type.BOOL) {
+          this.resumable = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 6:
+        if (ftype == Thrift.Type.STRING) {
+          this.digests = input.readBinary();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         case 10:
         if (ftype == Thrift.Type.STRUCT) {
           this.context = new ttypes.CallContext();
@@ -7868,6 +7890,16 @@ const CatalogQuery = module.exports.CatalogQuery = class {
       output.writeBool(this.allowPartial);
       output.writeFieldEnd();
     }
+    if (this.resumable !== null && this.resumable !== undefined) {
+      output.writeFieldBegin('resumable', Thrift.Type.BOOL, 5);
+      output.writeBool(this.resumable);
+      output.writeFieldEnd();
+    }
+    if (this.digests !== null && this.digests !== undefined) {
+      output.writeFieldBegin('digests', Thrift.Type.STRING, 6);
+      output.writeBinary(this.digests);
+      output.writeFieldEnd();
+    }
     if (this.context !== null && this.context !== undefined) {
       output.writeFieldBegin('context', Thrift.Type.STRUCT, 10);
       this.context[Symbol.for("write")](output);
@@ -7887,6 +7919,8 @@ const CatalogPage = module.exports.CatalogPage = class {
     this.more = null;
     this.reset = null;
     this.incomplete = null;
+    this.expired = null;
+    this.buckets = null;
     if (args) {
       if (args.added !== undefined && args.added !== null) {
         this.added = Thrift.copyList(args.added, [null]);
@@ -7915,6 +7949,12 @@ const CatalogPage = module.exports.CatalogPage = class {
       }
       if (args.incomplete !== undefined && args.incomplete !== null) {
         this.incomplete = args.incomplete;
+      }
+      if (args.expired !== undefined && args.expired !== null) {
+        this.expired = args.expired;
+      }
+      if (args.buckets !== undefined && args.buckets !== null) {
+        this.buckets = Thrift.copyList(args.buckets, [null]);
       }
     }
   }
@@ -7987,6 +8027,28 @@ const CatalogPage = module.exports.CatalogPage = class {
           input.skip(ftype);
         }
         break;
+        case 7:
+        if (ftype == Thrift.Type.BOOL) {
+          this.expired = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 8:
+        if (ftype == Thrift.Type.LIST) {
+          this.buckets = [];
+          const _rtmp3257 = input.readListBegin();
+          const _size256 = _rtmp3257.size || 0;
+          for (let _i258 = 0; _i258 < _size256; ++_i258) {
+            let elem259 = null;
+            elem259 = input.readI32();
+            this.buckets.push(elem259);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         default:
           input.skip(ftype);
       }
@@ -8001,10 +8063,10 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.added !== null && this.added !== undefined) {
       output.writeFieldBegin('added', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.added.length);
-      for (let iter256 in this.added) {
-        if (this.added.hasOwnProperty(iter256)) {
-          iter256 = this.added[iter256];
-          output.writeString(iter256);
+      for (let iter260 in this.added) {
+        if (this.added.hasOwnProperty(iter260)) {
+          iter260 = this.added[iter260];
+          output.writeString(iter260);
         }
       }
       output.writeListEnd();
@@ -8013,10 +8075,10 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.removed !== null && this.removed !== undefined) {
       output.writeFieldBegin('removed', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.removed.length);
-      for (let iter257 in this.removed) {
-        if (this.removed.hasOwnProperty(iter257)) {
-          iter257 = this.removed[iter257];
-          output.writeString(iter257);
+      for (let iter261 in this.removed) {
+        if (this.removed.hasOwnProperty(iter261)) {
+          iter261 = this.removed[iter261];
+          output.writeString(iter261);
         }
       }
       output.writeListEnd();
@@ -8040,6 +8102,23 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.incomplete !== null && this.incomplete !== undefined) {
       output.writeFieldBegin('incomplete', Thrift.Type.BOOL, 6);
       output.writeBool(this.incomplete);
+      output.writeFieldEnd();
+    }
+    if (this.expired !== null && this.expired !== undefined) {
+      output.writeFieldBegin('expired', Thrift.Type.BOOL, 7);
+      output.writeBool(this.expired);
+      output.writeFieldEnd();
+    }
+    if (this.buckets !== null && this.buckets !== undefined) {
+      output.writeFieldBegin('buckets', Thrift.Type.LIST, 8);
+      output.writeListBegin(Thrift.Type.I32, this.buckets.length);
+      for (let iter262 in this.buckets) {
+        if (this.buckets.hasOwnProperty(iter262)) {
+          iter262 = this.buckets[iter262];
+          output.writeI32(iter262);
+        }
+      }
+      output.writeListEnd();
       output.writeFieldEnd();
     }
     output.writeFieldStop();
@@ -8079,12 +8158,12 @@ const WatchTarget = module.exports.WatchTarget = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.serviceTags = [];
-          const _rtmp3259 = input.readListBegin();
-          const _size258 = _rtmp3259.size || 0;
-          for (let _i260 = 0; _i260 < _size258; ++_i260) {
-            let elem261 = null;
-            elem261 = input.readString();
-            this.serviceTags.push(elem261);
+          const _rtmp3264 = input.readListBegin();
+          const _size263 = _rtmp3264.size || 0;
+          for (let _i265 = 0; _i265 < _size263; ++_i265) {
+            let elem266 = null;
+            elem266 = input.readString();
+            this.serviceTags.push(elem266);
           }
           input.readListEnd();
         } else {
@@ -8121,10 +8200,10 @@ const WatchTarget = module.exports.WatchTarget = class {
     if (this.serviceTags !== null && this.serviceTags !== undefined) {
       output.writeFieldBegin('serviceTags', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.serviceTags.length);
-      for (let iter262 in this.serviceTags) {
-        if (this.serviceTags.hasOwnProperty(iter262)) {
-          iter262 = this.serviceTags[iter262];
-          output.writeString(iter262);
+      for (let iter267 in this.serviceTags) {
+        if (this.serviceTags.hasOwnProperty(iter267)) {
+          iter267 = this.serviceTags[iter267];
+          output.writeString(iter267);
         }
       }
       output.writeListEnd();
@@ -8389,13 +8468,13 @@ const WatchDelta = module.exports.WatchDelta = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.ranges = [];
-          const _rtmp3264 = input.readListBegin();
-          const _size263 = _rtmp3264.size || 0;
-          for (let _i265 = 0; _i265 < _size263; ++_i265) {
-            let elem266 = null;
-            elem266 = new ttypes.RowRange();
-            elem266[Symbol.for("read")](input);
-            this.ranges.push(elem266);
+          const _rtmp3269 = input.readListBegin();
+          const _size268 = _rtmp3269.size || 0;
+          for (let _i270 = 0; _i270 < _size268; ++_i270) {
+            let elem271 = null;
+            elem271 = new ttypes.RowRange();
+            elem271[Symbol.for("read")](input);
+            this.ranges.push(elem271);
           }
           input.readListEnd();
         } else {
@@ -8405,12 +8484,12 @@ const WatchDelta = module.exports.WatchDelta = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.removed = [];
-          const _rtmp3268 = input.readListBegin();
-          const _size267 = _rtmp3268.size || 0;
-          for (let _i269 = 0; _i269 < _size267; ++_i269) {
-            let elem270 = null;
-            elem270 = input.readString();
-            this.removed.push(elem270);
+          const _rtmp3273 = input.readListBegin();
+          const _size272 = _rtmp3273.size || 0;
+          for (let _i274 = 0; _i274 < _size272; ++_i274) {
+            let elem275 = null;
+            elem275 = input.readString();
+            this.removed.push(elem275);
           }
           input.readListEnd();
         } else {
@@ -8441,10 +8520,10 @@ const WatchDelta = module.exports.WatchDelta = class {
     if (this.ranges !== null && this.ranges !== undefined) {
       output.writeFieldBegin('ranges', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRUCT, this.ranges.length);
-      for (let iter271 in this.ranges) {
-        if (this.ranges.hasOwnProperty(iter271)) {
-          iter271 = this.ranges[iter271];
-          iter271[Symbol.for("write")](output);
+      for (let iter276 in this.ranges) {
+        if (this.ranges.hasOwnProperty(iter276)) {
+          iter276 = this.ranges[iter276];
+          iter276[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -8453,10 +8532,10 @@ const WatchDelta = module.exports.WatchDelta = class {
     if (this.removed !== null && this.removed !== undefined) {
       output.writeFieldBegin('removed', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.removed.length);
-      for (let iter272 in this.removed) {
-        if (this.removed.hasOwnProperty(iter272)) {
-          iter272 = this.removed[iter272];
-          output.writeString(iter272);
+      for (let iter277 in this.removed) {
+        if (this.removed.hasOwnProperty(iter277)) {
+          iter277 = this.removed[iter277];
+          output.writeString(iter277);
         }
       }
       output.writeListEnd();
@@ -8965,12 +9044,12 @@ const OntologyEffect = module.exports.OntologyEffect = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.examples = [];
-          const _rtmp3274 = input.readListBegin();
-          const _size273 = _rtmp3274.size || 0;
-          for (let _i275 = 0; _i275 < _size273; ++_i275) {
-            let elem276 = null;
-            elem276 = input.readString();
-            this.examples.push(elem276);
+          const _rtmp3279 = input.readListBegin();
+          const _size278 = _rtmp3279.size || 0;
+          for (let _i280 = 0; _i280 < _size278; ++_i280) {
+            let elem281 = null;
+            elem281 = input.readString();
+            this.examples.push(elem281);
           }
           input.readListEnd();
         } else {
@@ -9001,10 +9080,10 @@ const OntologyEffect = module.exports.OntologyEffect = class {
     if (this.examples !== null && this.examples !== undefined) {
       output.writeFieldBegin('examples', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.examples.length);
-      for (let iter277 in this.examples) {
-        if (this.examples.hasOwnProperty(iter277)) {
-          iter277 = this.examples[iter277];
-          output.writeString(iter277);
+      for (let iter282 in this.examples) {
+        if (this.examples.hasOwnProperty(iter282)) {
+          iter282 = this.examples[iter282];
+          output.writeString(iter282);
         }
       }
       output.writeListEnd();
@@ -9138,12 +9217,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 6:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3279 = input.readListBegin();
-          const _size278 = _rtmp3279.size || 0;
-          for (let _i280 = 0; _i280 < _size278; ++_i280) {
-            let elem281 = null;
-            elem281 = input.readString();
-            this.services.push(elem281);
+          const _rtmp3284 = input.readListBegin();
+          const _size283 = _rtmp3284.size || 0;
+          for (let _i285 = 0; _i285 < _size283; ++_i285) {
+            let elem286 = null;
+            elem286 = input.readString();
+            this.services.push(elem286);
           }
           input.readListEnd();
         } else {
@@ -9153,12 +9232,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 7:
         if (ftype == Thrift.Type.LIST) {
           this.tokens = [];
-          const _rtmp3283 = input.readListBegin();
-          const _size282 = _rtmp3283.size || 0;
-          for (let _i284 = 0; _i284 < _size282; ++_i284) {
-            let elem285 = null;
-            elem285 = input.readString();
-            this.tokens.push(elem285);
+          const _rtmp3288 = input.readListBegin();
+          const _size287 = _rtmp3288.size || 0;
+          for (let _i289 = 0; _i289 < _size287; ++_i289) {
+            let elem290 = null;
+            elem290 = input.readString();
+            this.tokens.push(elem290);
           }
           input.readListEnd();
         } else {
@@ -9168,12 +9247,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 8:
         if (ftype == Thrift.Type.LIST) {
           this.watches = [];
-          const _rtmp3287 = input.readListBegin();
-          const _size286 = _rtmp3287.size || 0;
-          for (let _i288 = 0; _i288 < _size286; ++_i288) {
-            let elem289 = null;
-            elem289 = input.readString();
-            this.watches.push(elem289);
+          const _rtmp3292 = input.readListBegin();
+          const _size291 = _rtmp3292.size || 0;
+          for (let _i293 = 0; _i293 < _size291; ++_i293) {
+            let elem294 = null;
+            elem294 = input.readString();
+            this.watches.push(elem294);
           }
           input.readListEnd();
         } else {
@@ -9183,12 +9262,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.callers = [];
-          const _rtmp3291 = input.readListBegin();
-          const _size290 = _rtmp3291.size || 0;
-          for (let _i292 = 0; _i292 < _size290; ++_i292) {
-            let elem293 = null;
-            elem293 = input.readString();
-            this.callers.push(elem293);
+          const _rtmp3296 = input.readListBegin();
+          const _size295 = _rtmp3296.size || 0;
+          for (let _i297 = 0; _i297 < _size295; ++_i297) {
+            let elem298 = null;
+            elem298 = input.readString();
+            this.callers.push(elem298);
           }
           input.readListEnd();
         } else {
@@ -9262,10 +9341,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 6);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter294 in this.services) {
-        if (this.services.hasOwnProperty(iter294)) {
-          iter294 = this.services[iter294];
-          output.writeString(iter294);
+      for (let iter299 in this.services) {
+        if (this.services.hasOwnProperty(iter299)) {
+          iter299 = this.services[iter299];
+          output.writeString(iter299);
         }
       }
       output.writeListEnd();
@@ -9274,10 +9353,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.tokens !== null && this.tokens !== undefined) {
       output.writeFieldBegin('tokens', Thrift.Type.LIST, 7);
       output.writeListBegin(Thrift.Type.STRING, this.tokens.length);
-      for (let iter295 in this.tokens) {
-        if (this.tokens.hasOwnProperty(iter295)) {
-          iter295 = this.tokens[iter295];
-          output.writeString(iter295);
+      for (let iter300 in this.tokens) {
+        if (this.tokens.hasOwnProperty(iter300)) {
+          iter300 = this.tokens[iter300];
+          output.writeString(iter300);
         }
       }
       output.writeListEnd();
@@ -9286,10 +9365,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.watches !== null && this.watches !== undefined) {
       output.writeFieldBegin('watches', Thrift.Type.LIST, 8);
       output.writeListBegin(Thrift.Type.STRING, this.watches.length);
-      for (let iter296 in this.watches) {
-        if (this.watches.hasOwnProperty(iter296)) {
-          iter296 = this.watches[iter296];
-          output.writeString(iter296);
+      for (let iter301 in this.watches) {
+        if (this.watches.hasOwnProperty(iter301)) {
+          iter301 = this.watches[iter301];
+          output.writeString(iter301);
         }
       }
       output.writeListEnd();
@@ -9298,10 +9377,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.callers !== null && this.callers !== undefined) {
       output.writeFieldBegin('callers', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRING, this.callers.length);
-      for (let iter297 in this.callers) {
-        if (this.callers.hasOwnProperty(iter297)) {
-          iter297 = this.callers[iter297];
-          output.writeString(iter297);
+      for (let iter302 in this.callers) {
+        if (this.callers.hasOwnProperty(iter302)) {
+          iter302 = this.callers[iter302];
+          output.writeString(iter302);
         }
       }
       output.writeListEnd();
@@ -9389,13 +9468,13 @@ const OntologyImpact = module.exports.OntologyImpact = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.changes = [];
-          const _rtmp3299 = input.readListBegin();
-          const _size298 = _rtmp3299.size || 0;
-          for (let _i300 = 0; _i300 < _size298; ++_i300) {
-            let elem301 = null;
-            elem301 = new ttypes.ImpactChange();
-            elem301[Symbol.for("read")](input);
-            this.changes.push(elem301);
+          const _rtmp3304 = input.readListBegin();
+          const _size303 = _rtmp3304.size || 0;
+          for (let _i305 = 0; _i305 < _size303; ++_i305) {
+            let elem306 = null;
+            elem306 = new ttypes.ImpactChange();
+            elem306[Symbol.for("read")](input);
+            this.changes.push(elem306);
           }
           input.readListEnd();
         } else {
@@ -9419,12 +9498,12 @@ const OntologyImpact = module.exports.OntologyImpact = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.incomplete = [];
-          const _rtmp3303 = input.readListBegin();
-          const _size302 = _rtmp3303.size || 0;
-          for (let _i304 = 0; _i304 < _size302; ++_i304) {
-            let elem305 = null;
-            elem305 = input.readString();
-            this.incomplete.push(elem305);
+          const _rtmp3308 = input.readListBegin();
+          const _size307 = _rtmp3308.size || 0;
+          for (let _i309 = 0; _i309 < _size307; ++_i309) {
+            let elem310 = null;
+            elem310 = input.readString();
+            this.incomplete.push(elem310);
           }
           input.readListEnd();
         } else {
@@ -9450,10 +9529,10 @@ const OntologyImpact = module.exports.OntologyImpact = class {
     if (this.changes !== null && this.changes !== undefined) {
       output.writeFieldBegin('changes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.changes.length);
-      for (let iter306 in this.changes) {
-        if (this.changes.hasOwnProperty(iter306)) {
-          iter306 = this.changes[iter306];
-          iter306[Symbol.for("write")](output);
+      for (let iter311 in this.changes) {
+        if (this.changes.hasOwnProperty(iter311)) {
+          iter311 = this.changes[iter311];
+          iter311[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -9472,10 +9551,10 @@ const OntologyImpact = module.exports.OntologyImpact = class {
     if (this.incomplete !== null && this.incomplete !== undefined) {
       output.writeFieldBegin('incomplete', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.incomplete.length);
-      for (let iter307 in this.incomplete) {
-        if (this.incomplete.hasOwnProperty(iter307)) {
-          iter307 = this.incomplete[iter307];
-          output.writeString(iter307);
+      for (let iter312 in this.incomplete) {
+        if (this.incomplete.hasOwnProperty(iter312)) {
+          iter312 = this.incomplete[iter312];
+          output.writeString(iter312);
         }
       }
       output.writeListEnd();
@@ -9538,12 +9617,12 @@ const OntologyReceipt = module.exports.OntologyReceipt = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.warnings = [];
-          const _rtmp3309 = input.readListBegin();
-          const _size308 = _rtmp3309.size || 0;
-          for (let _i310 = 0; _i310 < _size308; ++_i310) {
-            let elem311 = null;
-            elem311 = input.readString();
-            this.warnings.push(elem311);
+          const _rtmp3314 = input.readListBegin();
+          const _size313 = _rtmp3314.size || 0;
+          for (let _i315 = 0; _i315 < _size313; ++_i315) {
+            let elem316 = null;
+            elem316 = input.readString();
+            this.warnings.push(elem316);
           }
           input.readListEnd();
         } else {
@@ -9592,10 +9671,10 @@ const OntologyReceipt = module.exports.OntologyReceipt = class {
     if (this.warnings !== null && this.warnings !== undefined) {
       output.writeFieldBegin('warnings', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.warnings.length);
-      for (let iter312 in this.warnings) {
-        if (this.warnings.hasOwnProperty(iter312)) {
-          iter312 = this.warnings[iter312];
-          output.writeString(iter312);
+      for (let iter317 in this.warnings) {
+        if (this.warnings.hasOwnProperty(iter317)) {
+          iter317 = this.warnings[iter317];
+          output.writeString(iter317);
         }
       }
       output.writeListEnd();
@@ -9751,12 +9830,12 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
         case 11:
         if (ftype == Thrift.Type.LIST) {
           this.ignoreCallers = [];
-          const _rtmp3314 = input.readListBegin();
-          const _size313 = _rtmp3314.size || 0;
-          for (let _i315 = 0; _i315 < _size313; ++_i315) {
-            let elem316 = null;
-            elem316 = input.readString();
-            this.ignoreCallers.push(elem316);
+          const _rtmp3319 = input.readListBegin();
+          const _size318 = _rtmp3319.size || 0;
+          for (let _i320 = 0; _i320 < _size318; ++_i320) {
+            let elem321 = null;
+            elem321 = input.readString();
+            this.ignoreCallers.push(elem321);
           }
           input.readListEnd();
         } else {
@@ -9829,10 +9908,10 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
     if (this.ignoreCallers !== null && this.ignoreCallers !== undefined) {
       output.writeFieldBegin('ignoreCallers', Thrift.Type.LIST, 11);
       output.writeListBegin(Thrift.Type.STRING, this.ignoreCallers.length);
-      for (let iter317 in this.ignoreCallers) {
-        if (this.ignoreCallers.hasOwnProperty(iter317)) {
-          iter317 = this.ignoreCallers[iter317];
-          output.writeString(iter317);
+      for (let iter322 in this.ignoreCallers) {
+        if (this.ignoreCallers.hasOwnProperty(iter322)) {
+          iter322 = this.ignoreCallers[iter322];
+          output.writeString(iter322);
         }
       }
       output.writeListEnd();
@@ -10133,12 +10212,12 @@ const FormerName = module.exports.FormerName = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3319 = input.readListBegin();
-          const _size318 = _rtmp3319.size || 0;
-          for (let _i320 = 0; _i320 < _size318; ++_i320) {
-            let elem321 = null;
-            elem321 = input.readString();
-            this.services.push(elem321);
+          const _rtmp3324 = input.readListBegin();
+          const _size323 = _rtmp3324.size || 0;
+          for (let _i325 = 0; _i325 < _size323; ++_i325) {
+            let elem326 = null;
+            elem326 = input.readString();
+            this.services.push(elem326);
           }
           input.readListEnd();
         } else {
@@ -10164,10 +10243,10 @@ const FormerName = module.exports.FormerName = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter322 in this.services) {
-        if (this.services.hasOwnProperty(iter322)) {
-          iter322 = this.services[iter322];
-          output.writeString(iter322);
+      for (let iter327 in this.services) {
+        if (this.services.hasOwnProperty(iter327)) {
+          iter327 = this.services[iter327];
+          output.writeString(iter327);
         }
       }
       output.writeListEnd();
@@ -10260,12 +10339,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.synonyms = [];
-          const _rtmp3324 = input.readListBegin();
-          const _size323 = _rtmp3324.size || 0;
-          for (let _i325 = 0; _i325 < _size323; ++_i325) {
-            let elem326 = null;
-            elem326 = input.readString();
-            this.synonyms.push(elem326);
+          const _rtmp3329 = input.readListBegin();
+          const _size328 = _rtmp3329.size || 0;
+          for (let _i330 = 0; _i330 < _size328; ++_i330) {
+            let elem331 = null;
+            elem331 = input.readString();
+            this.synonyms.push(elem331);
           }
           input.readListEnd();
         } else {
@@ -10275,12 +10354,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.parents = [];
-          const _rtmp3328 = input.readListBegin();
-          const _size327 = _rtmp3328.size || 0;
-          for (let _i329 = 0; _i329 < _size327; ++_i329) {
-            let elem330 = null;
-            elem330 = input.readString();
-            this.parents.push(elem330);
+          const _rtmp3333 = input.readListBegin();
+          const _size332 = _rtmp3333.size || 0;
+          for (let _i334 = 0; _i334 < _size332; ++_i334) {
+            let elem335 = null;
+            elem335 = input.readString();
+            this.parents.push(elem335);
           }
           input.readListEnd();
         } else {
@@ -10290,12 +10369,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.children = [];
-          const _rtmp3332 = input.readListBegin();
-          const _size331 = _rtmp3332.size || 0;
-          for (let _i333 = 0; _i333 < _size331; ++_i333) {
-            let elem334 = null;
-            elem334 = input.readString();
-            this.children.push(elem334);
+          const _rtmp3337 = input.readListBegin();
+          const _size336 = _rtmp3337.size || 0;
+          for (let _i338 = 0; _i338 < _size336; ++_i338) {
+            let elem339 = null;
+            elem339 = input.readString();
+            this.children.push(elem339);
           }
           input.readListEnd();
         } else {
@@ -10326,13 +10405,13 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.was = [];
-          const _rtmp3336 = input.readListBegin();
-          const _size335 = _rtmp3336.size || 0;
-          for (let _i337 = 0; _i337 < _size335; ++_i337) {
-            let elem338 = null;
-            elem338 = new ttypes.FormerName();
-            elem338[Symbol.for("read")](input);
-            this.was.push(elem338);
+          const _rtmp3341 = input.readListBegin();
+          const _size340 = _rtmp3341.size || 0;
+          for (let _i342 = 0; _i342 < _size340; ++_i342) {
+            let elem343 = null;
+            elem343 = new ttypes.FormerName();
+            elem343[Symbol.for("read")](input);
+            this.was.push(elem343);
           }
           input.readListEnd();
         } else {
@@ -10363,10 +10442,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.synonyms !== null && this.synonyms !== undefined) {
       output.writeFieldBegin('synonyms', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.synonyms.length);
-      for (let iter339 in this.synonyms) {
-        if (this.synonyms.hasOwnProperty(iter339)) {
-          iter339 = this.synonyms[iter339];
-          output.writeString(iter339);
+      for (let iter344 in this.synonyms) {
+        if (this.synonyms.hasOwnProperty(iter344)) {
+          iter344 = this.synonyms[iter344];
+          output.writeString(iter344);
         }
       }
       output.writeListEnd();
@@ -10375,10 +10454,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.parents !== null && this.parents !== undefined) {
       output.writeFieldBegin('parents', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.parents.length);
-      for (let iter340 in this.parents) {
-        if (this.parents.hasOwnProperty(iter340)) {
-          iter340 = this.parents[iter340];
-          output.writeString(iter340);
+      for (let iter345 in this.parents) {
+        if (this.parents.hasOwnProperty(iter345)) {
+          iter345 = this.parents[iter345];
+          output.writeString(iter345);
         }
       }
       output.writeListEnd();
@@ -10387,10 +10466,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.children !== null && this.children !== undefined) {
       output.writeFieldBegin('children', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.children.length);
-      for (let iter341 in this.children) {
-        if (this.children.hasOwnProperty(iter341)) {
-          iter341 = this.children[iter341];
-          output.writeString(iter341);
+      for (let iter346 in this.children) {
+        if (this.children.hasOwnProperty(iter346)) {
+          iter346 = this.children[iter346];
+          output.writeString(iter346);
         }
       }
       output.writeListEnd();
@@ -10414,10 +10493,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.was !== null && this.was !== undefined) {
       output.writeFieldBegin('was', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRUCT, this.was.length);
-      for (let iter342 in this.was) {
-        if (this.was.hasOwnProperty(iter342)) {
-          iter342 = this.was[iter342];
-          iter342[Symbol.for("write")](output);
+      for (let iter347 in this.was) {
+        if (this.was.hasOwnProperty(iter347)) {
+          iter347 = this.was[iter347];
+          iter347[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -10468,13 +10547,13 @@ const ConceptList = module.exports.ConceptList = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.concepts = [];
-          const _rtmp3344 = input.readListBegin();
-          const _size343 = _rtmp3344.size || 0;
-          for (let _i345 = 0; _i345 < _size343; ++_i345) {
-            let elem346 = null;
-            elem346 = new ttypes.ConceptSummary();
-            elem346[Symbol.for("read")](input);
-            this.concepts.push(elem346);
+          const _rtmp3349 = input.readListBegin();
+          const _size348 = _rtmp3349.size || 0;
+          for (let _i350 = 0; _i350 < _size348; ++_i350) {
+            let elem351 = null;
+            elem351 = new ttypes.ConceptSummary();
+            elem351[Symbol.for("read")](input);
+            this.concepts.push(elem351);
           }
           input.readListEnd();
         } else {
@@ -10516,10 +10595,10 @@ const ConceptList = module.exports.ConceptList = class {
     if (this.concepts !== null && this.concepts !== undefined) {
       output.writeFieldBegin('concepts', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.concepts.length);
-      for (let iter347 in this.concepts) {
-        if (this.concepts.hasOwnProperty(iter347)) {
-          iter347 = this.concepts[iter347];
-          iter347[Symbol.for("write")](output);
+      for (let iter352 in this.concepts) {
+        if (this.concepts.hasOwnProperty(iter352)) {
+          iter352 = this.concepts[iter352];
+          iter352[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -10685,12 +10764,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.names = [];
-          const _rtmp3349 = input.readListBegin();
-          const _size348 = _rtmp3349.size || 0;
-          for (let _i350 = 0; _i350 < _size348; ++_i350) {
-            let elem351 = null;
-            elem351 = input.readString();
-            this.names.push(elem351);
+          const _rtmp3354 = input.readListBegin();
+          const _size353 = _rtmp3354.size || 0;
+          for (let _i355 = 0; _i355 < _size353; ++_i355) {
+            let elem356 = null;
+            elem356 = input.readString();
+            this.names.push(elem356);
           }
           input.readListEnd();
         } else {
@@ -10700,12 +10779,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.namePrefixes = [];
-          const _rtmp3353 = input.readListBegin();
-          const _size352 = _rtmp3353.size || 0;
-          for (let _i354 = 0; _i354 < _size352; ++_i354) {
-            let elem355 = null;
-            elem355 = input.readString();
-            this.namePrefixes.push(elem355);
+          const _rtmp3358 = input.readListBegin();
+          const _size357 = _rtmp3358.size || 0;
+          for (let _i359 = 0; _i359 < _size357; ++_i359) {
+            let elem360 = null;
+            elem360 = input.readString();
+            this.namePrefixes.push(elem360);
           }
           input.readListEnd();
         } else {
@@ -10715,12 +10794,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.tagPrefixes = [];
-          const _rtmp3357 = input.readListBegin();
-          const _size356 = _rtmp3357.size || 0;
-          for (let _i358 = 0; _i358 < _size356; ++_i358) {
-            let elem359 = null;
-            elem359 = input.readString();
-            this.tagPrefixes.push(elem359);
+          const _rtmp3362 = input.readListBegin();
+          const _size361 = _rtmp3362.size || 0;
+          for (let _i363 = 0; _i363 < _size361; ++_i363) {
+            let elem364 = null;
+            elem364 = input.readString();
+            this.tagPrefixes.push(elem364);
           }
           input.readListEnd();
         } else {
@@ -10730,12 +10809,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.concepts = [];
-          const _rtmp3361 = input.readListBegin();
-          const _size360 = _rtmp3361.size || 0;
-          for (let _i362 = 0; _i362 < _size360; ++_i362) {
-            let elem363 = null;
-            elem363 = input.readString();
-            this.concepts.push(elem363);
+          const _rtmp3366 = input.readListBegin();
+          const _size365 = _rtmp3366.size || 0;
+          for (let _i367 = 0; _i367 < _size365; ++_i367) {
+            let elem368 = null;
+            elem368 = input.readString();
+            this.concepts.push(elem368);
           }
           input.readListEnd();
         } else {
@@ -10756,10 +10835,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.names !== null && this.names !== undefined) {
       output.writeFieldBegin('names', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.names.length);
-      for (let iter364 in this.names) {
-        if (this.names.hasOwnProperty(iter364)) {
-          iter364 = this.names[iter364];
-          output.writeString(iter364);
+      for (let iter369 in this.names) {
+        if (this.names.hasOwnProperty(iter369)) {
+          iter369 = this.names[iter369];
+          output.writeString(iter369);
         }
       }
       output.writeListEnd();
@@ -10768,10 +10847,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.namePrefixes !== null && this.namePrefixes !== undefined) {
       output.writeFieldBegin('namePrefixes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.namePrefixes.length);
-      for (let iter365 in this.namePrefixes) {
-        if (this.namePrefixes.hasOwnProperty(iter365)) {
-          iter365 = this.namePrefixes[iter365];
-          output.writeString(iter365);
+      for (let iter370 in this.namePrefixes) {
+        if (this.namePrefixes.hasOwnProperty(iter370)) {
+          iter370 = this.namePrefixes[iter370];
+          output.writeString(iter370);
         }
       }
       output.writeListEnd();
@@ -10780,10 +10859,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.tagPrefixes !== null && this.tagPrefixes !== undefined) {
       output.writeFieldBegin('tagPrefixes', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.tagPrefixes.length);
-      for (let iter366 in this.tagPrefixes) {
-        if (this.tagPrefixes.hasOwnProperty(iter366)) {
-          iter366 = this.tagPrefixes[iter366];
-          output.writeString(iter366);
+      for (let iter371 in this.tagPrefixes) {
+        if (this.tagPrefixes.hasOwnProperty(iter371)) {
+          iter371 = this.tagPrefixes[iter371];
+          output.writeString(iter371);
         }
       }
       output.writeListEnd();
@@ -10792,10 +10871,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.concepts !== null && this.concepts !== undefined) {
       output.writeFieldBegin('concepts', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.concepts.length);
-      for (let iter367 in this.concepts) {
-        if (this.concepts.hasOwnProperty(iter367)) {
-          iter367 = this.concepts[iter367];
-          output.writeString(iter367);
+      for (let iter372 in this.concepts) {
+        if (this.concepts.hasOwnProperty(iter372)) {
+          iter372 = this.concepts[iter372];
+          output.writeString(iter372);
         }
       }
       output.writeListEnd();
@@ -10844,12 +10923,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3369 = input.readListBegin();
-          const _size368 = _rtmp3369.size || 0;
-          for (let _i370 = 0; _i370 < _size368; ++_i370) {
-            let elem371 = null;
-            elem371 = input.readI32();
-            this.scopes.push(elem371);
+          const _rtmp3374 = input.readListBegin();
+          const _size373 = _rtmp3374.size || 0;
+          for (let _i375 = 0; _i375 < _size373; ++_i375) {
+            let elem376 = null;
+            elem376 = input.readI32();
+            this.scopes.push(elem376);
           }
           input.readListEnd();
         } else {
@@ -10867,12 +10946,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.namespaces = [];
-          const _rtmp3373 = input.readListBegin();
-          const _size372 = _rtmp3373.size || 0;
-          for (let _i374 = 0; _i374 < _size372; ++_i374) {
-            let elem375 = null;
-            elem375 = input.readString();
-            this.namespaces.push(elem375);
+          const _rtmp3378 = input.readListBegin();
+          const _size377 = _rtmp3378.size || 0;
+          for (let _i379 = 0; _i379 < _size377; ++_i379) {
+            let elem380 = null;
+            elem380 = input.readString();
+            this.namespaces.push(elem380);
           }
           input.readListEnd();
         } else {
@@ -10882,12 +10961,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.tags = [];
-          const _rtmp3377 = input.readListBegin();
-          const _size376 = _rtmp3377.size || 0;
-          for (let _i378 = 0; _i378 < _size376; ++_i378) {
-            let elem379 = null;
-            elem379 = input.readString();
-            this.tags.push(elem379);
+          const _rtmp3382 = input.readListBegin();
+          const _size381 = _rtmp3382.size || 0;
+          for (let _i383 = 0; _i383 < _size381; ++_i383) {
+            let elem384 = null;
+            elem384 = input.readString();
+            this.tags.push(elem384);
           }
           input.readListEnd();
         } else {
@@ -10908,10 +10987,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter380 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter380)) {
-          iter380 = this.scopes[iter380];
-          output.writeI32(iter380);
+      for (let iter385 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter385)) {
+          iter385 = this.scopes[iter385];
+          output.writeI32(iter385);
         }
       }
       output.writeListEnd();
@@ -10925,10 +11004,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.namespaces !== null && this.namespaces !== undefined) {
       output.writeFieldBegin('namespaces', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.namespaces.length);
-      for (let iter381 in this.namespaces) {
-        if (this.namespaces.hasOwnProperty(iter381)) {
-          iter381 = this.namespaces[iter381];
-          output.writeString(iter381);
+      for (let iter386 in this.namespaces) {
+        if (this.namespaces.hasOwnProperty(iter386)) {
+          iter386 = this.namespaces[iter386];
+          output.writeString(iter386);
         }
       }
       output.writeListEnd();
@@ -10937,10 +11016,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.tags !== null && this.tags !== undefined) {
       output.writeFieldBegin('tags', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.tags.length);
-      for (let iter382 in this.tags) {
-        if (this.tags.hasOwnProperty(iter382)) {
-          iter382 = this.tags[iter382];
-          output.writeString(iter382);
+      for (let iter387 in this.tags) {
+        if (this.tags.hasOwnProperty(iter387)) {
+          iter387 = this.tags[iter387];
+          output.writeString(iter387);
         }
       }
       output.writeListEnd();
@@ -10997,12 +11076,12 @@ const TokenQuery = module.exports.TokenQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3384 = input.readListBegin();
-          const _size383 = _rtmp3384.size || 0;
-          for (let _i385 = 0; _i385 < _size383; ++_i385) {
-            let elem386 = null;
-            elem386 = input.readI32();
-            this.scopes.push(elem386);
+          const _rtmp3389 = input.readListBegin();
+          const _size388 = _rtmp3389.size || 0;
+          for (let _i390 = 0; _i390 < _size388; ++_i390) {
+            let elem391 = null;
+            elem391 = input.readI32();
+            this.scopes.push(elem391);
           }
           input.readListEnd();
         } else {
@@ -11034,13 +11113,13 @@ const TokenQuery = module.exports.TokenQuery = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.rules = [];
-          const _rtmp3388 = input.readListBegin();
-          const _size387 = _rtmp3388.size || 0;
-          for (let _i389 = 0; _i389 < _size387; ++_i389) {
-            let elem390 = null;
-            elem390 = new ttypes.TokenRule();
-            elem390[Symbol.for("read")](input);
-            this.rules.push(elem390);
+          const _rtmp3393 = input.readListBegin();
+          const _size392 = _rtmp3393.size || 0;
+          for (let _i394 = 0; _i394 < _size392; ++_i394) {
+            let elem395 = null;
+            elem395 = new ttypes.TokenRule();
+            elem395[Symbol.for("read")](input);
+            this.rules.push(elem395);
           }
           input.readListEnd();
         } else {
@@ -11069,10 +11148,10 @@ const TokenQuery = module.exports.TokenQuery = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter391 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter391)) {
-          iter391 = this.scopes[iter391];
-          output.writeI32(iter391);
+      for (let iter396 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter396)) {
+          iter396 = this.scopes[iter396];
+          output.writeI32(iter396);
         }
       }
       output.writeListEnd();
@@ -11096,10 +11175,10 @@ const TokenQuery = module.exports.TokenQuery = class {
     if (this.rules !== null && this.rules !== undefined) {
       output.writeFieldBegin('rules', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRUCT, this.rules.length);
-      for (let iter392 in this.rules) {
-        if (this.rules.hasOwnProperty(iter392)) {
-          iter392 = this.rules[iter392];
-          iter392[Symbol.for("write")](output);
+      for (let iter397 in this.rules) {
+        if (this.rules.hasOwnProperty(iter397)) {
+          iter397 = this.rules[iter397];
+          iter397[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -11196,12 +11275,12 @@ const TokenInfo = module.exports.TokenInfo = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3394 = input.readListBegin();
-          const _size393 = _rtmp3394.size || 0;
-          for (let _i395 = 0; _i395 < _size393; ++_i395) {
-            let elem396 = null;
-            elem396 = input.readI32();
-            this.scopes.push(elem396);
+          const _rtmp3399 = input.readListBegin();
+          const _size398 = _rtmp3399.size || 0;
+          for (let _i400 = 0; _i400 < _size398; ++_i400) {
+            let elem401 = null;
+            elem401 = input.readI32();
+            this.scopes.push(elem401);
           }
           input.readListEnd();
         } else {
@@ -11254,13 +11333,13 @@ const TokenInfo = module.exports.TokenInfo = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.rules = [];
-          const _rtmp3398 = input.readListBegin();
-          const _size397 = _rtmp3398.size || 0;
-          for (let _i399 = 0; _i399 < _size397; ++_i399) {
-            let elem400 = null;
-            elem400 = new ttypes.TokenRule();
-            elem400[Symbol.for("read")](input);
-            this.rules.push(elem400);
+          const _rtmp3403 = input.readListBegin();
+          const _size402 = _rtmp3403.size || 0;
+          for (let _i404 = 0; _i404 < _size402; ++_i404) {
+            let elem405 = null;
+            elem405 = new ttypes.TokenRule();
+            elem405[Symbol.for("read")](input);
+            this.rules.push(elem405);
           }
           input.readListEnd();
         } else {
@@ -11300,10 +11379,10 @@ const TokenInfo = module.exports.TokenInfo = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter401 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter401)) {
-          iter401 = this.scopes[iter401];
-          output.writeI32(iter401);
+      for (let iter406 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter406)) {
+          iter406 = this.scopes[iter406];
+          output.writeI32(iter406);
         }
       }
       output.writeListEnd();
@@ -11342,10 +11421,10 @@ const TokenInfo = module.exports.TokenInfo = class {
     if (this.rules !== null && this.rules !== undefined) {
       output.writeFieldBegin('rules', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRUCT, this.rules.length);
-      for (let iter402 in this.rules) {
-        if (this.rules.hasOwnProperty(iter402)) {
-          iter402 = this.rules[iter402];
-          iter402[Symbol.for("write")](output);
+      for (let iter407 in this.rules) {
+        if (this.rules.hasOwnProperty(iter407)) {
+          iter407 = this.rules[iter407];
+          iter407[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -11419,12 +11498,12 @@ const NewToken = module.exports.NewToken = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.warnings = [];
-          const _rtmp3404 = input.readListBegin();
-          const _size403 = _rtmp3404.size || 0;
-          for (let _i405 = 0; _i405 < _size403; ++_i405) {
-            let elem406 = null;
-            elem406 = input.readString();
-            this.warnings.push(elem406);
+          const _rtmp3409 = input.readListBegin();
+          const _size408 = _rtmp3409.size || 0;
+          for (let _i410 = 0; _i410 < _size408; ++_i410) {
+            let elem411 = null;
+            elem411 = input.readString();
+            this.warnings.push(elem411);
           }
           input.readListEnd();
         } else {
@@ -11455,10 +11534,10 @@ const NewToken = module.exports.NewToken = class {
     if (this.warnings !== null && this.warnings !== undefined) {
       output.writeFieldBegin('warnings', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.warnings.length);
-      for (let iter407 in this.warnings) {
-        if (this.warnings.hasOwnProperty(iter407)) {
-          iter407 = this.warnings[iter407];
-          output.writeString(iter407);
+      for (let iter412 in this.warnings) {
+        if (this.warnings.hasOwnProperty(iter412)) {
+          iter412 = this.warnings[iter412];
+          output.writeString(iter412);
         }
       }
       output.writeListEnd();
@@ -11578,12 +11657,12 @@ const NamespaceDefinition = module.exports.NamespaceDefinition = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.fallback = [];
-          const _rtmp3409 = input.readListBegin();
-          const _size408 = _rtmp3409.size || 0;
-          for (let _i410 = 0; _i410 < _size408; ++_i410) {
-            let elem411 = null;
-            elem411 = input.readString();
-            this.fallback.push(elem411);
+          const _rtmp3414 = input.readListBegin();
+          const _size413 = _rtmp3414.size || 0;
+          for (let _i415 = 0; _i415 < _size413; ++_i415) {
+            let elem416 = null;
+            elem416 = input.readString();
+            this.fallback.push(elem416);
           }
           input.readListEnd();
         } else {
@@ -11616,10 +11695,10 @@ const NamespaceDefinition = module.exports.NamespaceDefinition = class {
     if (this.fallback !== null && this.fallback !== undefined) {
       output.writeFieldBegin('fallback', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.fallback.length);
-      for (let iter412 in this.fallback) {
-        if (this.fallback.hasOwnProperty(iter412)) {
-          iter412 = this.fallback[iter412];
-          output.writeString(iter412);
+      for (let iter417 in this.fallback) {
+        if (this.fallback.hasOwnProperty(iter417)) {
+          iter417 = this.fallback[iter417];
+          output.writeString(iter417);
         }
       }
       output.writeListEnd();
@@ -11981,13 +12060,13 @@ const PersistentListing = module.exports.PersistentListing = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.registrations = [];
-          const _rtmp3414 = input.readListBegin();
-          const _size413 = _rtmp3414.size || 0;
-          for (let _i415 = 0; _i415 < _size413; ++_i415) {
-            let elem416 = null;
-            elem416 = new ttypes.RegisterQuery();
-            elem416[Symbol.for("read")](input);
-            this.registrations.push(elem416);
+          const _rtmp3419 = input.readListBegin();
+          const _size418 = _rtmp3419.size || 0;
+          for (let _i420 = 0; _i420 < _size418; ++_i420) {
+            let elem421 = null;
+            elem421 = new ttypes.RegisterQuery();
+            elem421[Symbol.for("read")](input);
+            this.registrations.push(elem421);
           }
           input.readListEnd();
         } else {
@@ -12015,10 +12094,10 @@ const PersistentListing = module.exports.PersistentListing = class {
     if (this.registrations !== null && this.registrations !== undefined) {
       output.writeFieldBegin('registrations', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.registrations.length);
-      for (let iter417 in this.registrations) {
-        if (this.registrations.hasOwnProperty(iter417)) {
-          iter417 = this.registrations[iter417];
-          iter417[Symbol.for("write")](output);
+      for (let iter422 in this.registrations) {
+        if (this.registrations.hasOwnProperty(iter422)) {
+          iter422 = this.registrations[iter422];
+          iter422[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -12078,12 +12157,12 @@ const AdminState = module.exports.AdminState = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.tokens = [];
-          const _rtmp3419 = input.readListBegin();
-          const _size418 = _rtmp3419.size || 0;
-          for (let _i420 = 0; _i420 < _size418; ++_i420) {
-            let elem421 = null;
-            elem421 = input.readString();
-            this.tokens.push(elem421);
+          const _rtmp3424 = input.readListBegin();
+          const _size423 = _rtmp3424.size || 0;
+          for (let _i425 = 0; _i425 < _size423; ++_i425) {
+            let elem426 = null;
+            elem426 = input.readString();
+            this.tokens.push(elem426);
           }
           input.readListEnd();
         } else {
@@ -12093,13 +12172,13 @@ const AdminState = module.exports.AdminState = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.overrides = [];
-          const _rtmp3423 = input.readListBegin();
-          const _size422 = _rtmp3423.size || 0;
-          for (let _i424 = 0; _i424 < _size422; ++_i424) {
-            let elem425 = null;
-            elem425 = new ttypes.StatusQuery();
-            elem425[Symbol.for("read")](input);
-            this.overrides.push(elem425);
+          const _rtmp3428 = input.readListBegin();
+          const _size427 = _rtmp3428.size || 0;
+          for (let _i429 = 0; _i429 < _size427; ++_i429) {
+            let elem430 = null;
+            elem430 = new ttypes.StatusQuery();
+            elem430[Symbol.for("read")](input);
+            this.overrides.push(elem430);
           }
           input.readListEnd();
         } else {
@@ -12116,13 +12195,13 @@ const AdminState = module.exports.AdminState = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.weights = [];
-          const _rtmp3427 = input.readListBegin();
-          const _size426 = _rtmp3427.size || 0;
-          for (let _i428 = 0; _i428 < _size426; ++_i428) {
-            let elem429 = null;
-            elem429 = new ttypes.WeightQuery();
-            elem429[Symbol.for("read")](input);
-            this.weights.push(elem429);
+          const _rtmp3432 = input.readListBegin();
+          const _size431 = _rtmp3432.size || 0;
+          for (let _i433 = 0; _i433 < _size431; ++_i433) {
+            let elem434 = null;
+            elem434 = new ttypes.WeightQuery();
+            elem434[Symbol.for("read")](input);
+            this.weights.push(elem434);
           }
           input.readListEnd();
         } else {
@@ -12132,14 +12211,14 @@ const AdminState = module.exports.AdminState = class {
         case 5:
         if (ftype == Thrift.Type.MAP) {
           this.serviceNames = {};
-          const _rtmp3431 = input.readMapBegin();
-          const _size430 = _rtmp3431.size || 0;
-          for (let _i432 = 0; _i432 < _size430; ++_i432) {
-            let key433 = null;
-            let val434 = null;
-            key433 = input.readString();
-            val434 = input.readString();
-            Object.defineProperty(this.serviceNames, key433, { value: val434, configurable: true, enumerable: true, writable: true });
+          const _rtmp3436 = input.readMapBegin();
+          const _size435 = _rtmp3436.size || 0;
+          for (let _i437 = 0; _i437 < _size435; ++_i437) {
+            let key438 = null;
+            let val439 = null;
+            key438 = input.readString();
+            val439 = input.readString();
+            Object.defineProperty(this.serviceNames, key438, { value: val439, configurable: true, enumerable: true, writable: true });
           }
           input.readMapEnd();
         } else {
@@ -12160,10 +12239,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.tokens !== null && this.tokens !== undefined) {
       output.writeFieldBegin('tokens', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.tokens.length);
-      for (let iter435 in this.tokens) {
-        if (this.tokens.hasOwnProperty(iter435)) {
-          iter435 = this.tokens[iter435];
-          output.writeString(iter435);
+      for (let iter440 in this.tokens) {
+        if (this.tokens.hasOwnProperty(iter440)) {
+          iter440 = this.tokens[iter440];
+          output.writeString(iter440);
         }
       }
       output.writeListEnd();
@@ -12172,10 +12251,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.overrides !== null && this.overrides !== undefined) {
       output.writeFieldBegin('overrides', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.overrides.length);
-      for (let iter436 in this.overrides) {
-        if (this.overrides.hasOwnProperty(iter436)) {
-          iter436 = this.overrides[iter436];
-          iter436[Symbol.for("write")](output);
+      for (let iter441 in this.overrides) {
+        if (this.overrides.hasOwnProperty(iter441)) {
+          iter441 = this.overrides[iter441];
+          iter441[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -12189,10 +12268,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.weights !== null && this.weights !== undefined) {
       output.writeFieldBegin('weights', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRUCT, this.weights.length);
-      for (let iter437 in this.weights) {
-        if (this.weights.hasOwnProperty(iter437)) {
-          iter437 = this.weights[iter437];
-          iter437[Symbol.for("write")](output);
+      for (let iter442 in this.weights) {
+        if (this.weights.hasOwnProperty(iter442)) {
+          iter442 = this.weights[iter442];
+          iter442[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -12201,11 +12280,11 @@ const AdminState = module.exports.AdminState = class {
     if (this.serviceNames !== null && this.serviceNames !== undefined) {
       output.writeFieldBegin('serviceNames', Thrift.Type.MAP, 5);
       output.writeMapBegin(Thrift.Type.STRING, Thrift.Type.STRING, Thrift.objectLength(this.serviceNames));
-      for (let kiter438 in this.serviceNames) {
-        if (Object.hasOwn(this.serviceNames, kiter438)) {
-          let viter439 = this.serviceNames[kiter438];
-          output.writeString(kiter438);
-          output.writeString(viter439);
+      for (let kiter443 in this.serviceNames) {
+        if (Object.hasOwn(this.serviceNames, kiter443)) {
+          let viter444 = this.serviceNames[kiter443];
+          output.writeString(kiter443);
+          output.writeString(viter444);
         }
       }
       output.writeMapEnd();
@@ -12549,12 +12628,12 @@ const NodeStatus = module.exports.NodeStatus = class {
         case 10:
         if (ftype == Thrift.Type.LIST) {
           this.voters = [];
-          const _rtmp3441 = input.readListBegin();
-          const _size440 = _rtmp3441.size || 0;
-          for (let _i442 = 0; _i442 < _size440; ++_i442) {
-            let elem443 = null;
-            elem443 = input.readString();
-            this.voters.push(elem443);
+          const _rtmp3446 = input.readListBegin();
+          const _size445 = _rtmp3446.size || 0;
+          for (let _i447 = 0; _i447 < _size445; ++_i447) {
+            let elem448 = null;
+            elem448 = input.readString();
+            this.voters.push(elem448);
           }
           input.readListEnd();
         } else {
@@ -12634,10 +12713,10 @@ const NodeStatus = module.exports.NodeStatus = class {
     if (this.voters !== null && this.voters !== undefined) {
       output.writeFieldBegin('voters', Thrift.Type.LIST, 10);
       output.writeListBegin(Thrift.Type.STRING, this.voters.length);
-      for (let iter444 in this.voters) {
-        if (this.voters.hasOwnProperty(iter444)) {
-          iter444 = this.voters[iter444];
-          output.writeString(iter444);
+      for (let iter449 in this.voters) {
+        if (this.voters.hasOwnProperty(iter449)) {
+          iter449 = this.voters[iter449];
+          output.writeString(iter449);
         }
       }
       output.writeListEnd();

@@ -6304,10 +6304,10 @@ class findWithdrawn_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype622, _size619) = iprot.readListBegin()
-                    for _i623 in range(_size619):
-                        _elem624 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem624)
+                    (_etype629, _size626) = iprot.readListBegin()
+                    for _i630 in range(_size626):
+                        _elem631 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem631)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6345,8 +6345,8 @@ class findWithdrawn_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter625 in self.success:
-                oprot.writeString(iter625.encode('utf-8') if sys.version_info[0] == 2 else iter625)
+            for iter632 in self.success:
+                oprot.writeString(iter632.encode('utf-8') if sys.version_info[0] == 2 else iter632)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -7210,10 +7210,10 @@ class explain_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype629, _size626) = iprot.readListBegin()
-                    for _i630 in range(_size626):
-                        _elem631 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem631)
+                    (_etype636, _size633) = iprot.readListBegin()
+                    for _i637 in range(_size633):
+                        _elem638 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem638)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7251,8 +7251,8 @@ class explain_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter632 in self.success:
-                oprot.writeString(iter632.encode('utf-8') if sys.version_info[0] == 2 else iter632)
+            for iter639 in self.success:
+                oprot.writeString(iter639.encode('utf-8') if sys.version_info[0] == 2 else iter639)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -8113,11 +8113,11 @@ class listOntologies_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype636, _size633) = iprot.readListBegin()
-                    for _i637 in range(_size633):
-                        _elem638 = OntologyInfo()
-                        _elem638.read(iprot)
-                        self.success.append(_elem638)
+                    (_etype643, _size640) = iprot.readListBegin()
+                    for _i644 in range(_size640):
+                        _elem645 = OntologyInfo()
+                        _elem645.read(iprot)
+                        self.success.append(_elem645)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8150,8 +8150,8 @@ class listOntologies_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter639 in self.success:
-                iter639.write(oprot)
+            for iter646 in self.success:
+                iter646.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -8827,11 +8827,11 @@ class members_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype643, _size640) = iprot.readListBegin()
-                    for _i644 in range(_size640):
-                        _elem645 = MemberInfo()
-                        _elem645.read(iprot)
-                        self.success.append(_elem645)
+                    (_etype650, _size647) = iprot.readListBegin()
+                    for _i651 in range(_size647):
+                        _elem652 = MemberInfo()
+                        _elem652.read(iprot)
+                        self.success.append(_elem652)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8864,8 +8864,8 @@ class members_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter646 in self.success:
-                iter646.write(oprot)
+            for iter653 in self.success:
+                iter653.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -9018,10 +9018,10 @@ class owners_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype650, _size647) = iprot.readListBegin()
-                    for _i651 in range(_size647):
-                        _elem652 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem652)
+                    (_etype657, _size654) = iprot.readListBegin()
+                    for _i658 in range(_size654):
+                        _elem659 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem659)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9059,8 +9059,8 @@ class owners_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter653 in self.success:
-                oprot.writeString(iter653.encode('utf-8') if sys.version_info[0] == 2 else iter653)
+            for iter660 in self.success:
+                oprot.writeString(iter660.encode('utf-8') if sys.version_info[0] == 2 else iter660)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -10053,10 +10053,10 @@ class importConceptHistory_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype657, _size654) = iprot.readListBegin()
-                    for _i658 in range(_size654):
-                        _elem659 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem659)
+                    (_etype664, _size661) = iprot.readListBegin()
+                    for _i665 in range(_size661):
+                        _elem666 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem666)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10094,8 +10094,8 @@ class importConceptHistory_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter660 in self.success:
-                oprot.writeString(iter660.encode('utf-8') if sys.version_info[0] == 2 else iter660)
+            for iter667 in self.success:
+                oprot.writeString(iter667.encode('utf-8') if sys.version_info[0] == 2 else iter667)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -10240,11 +10240,11 @@ class listNamespaces_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype664, _size661) = iprot.readListBegin()
-                    for _i665 in range(_size661):
-                        _elem666 = NamespaceStatus()
-                        _elem666.read(iprot)
-                        self.success.append(_elem666)
+                    (_etype671, _size668) = iprot.readListBegin()
+                    for _i672 in range(_size668):
+                        _elem673 = NamespaceStatus()
+                        _elem673.read(iprot)
+                        self.success.append(_elem673)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10282,8 +10282,8 @@ class listNamespaces_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter667 in self.success:
-                iter667.write(oprot)
+            for iter674 in self.success:
+                iter674.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -10536,11 +10536,11 @@ class putNamespaces_args(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.definitions = []
-                    (_etype671, _size668) = iprot.readListBegin()
-                    for _i672 in range(_size668):
-                        _elem673 = NamespaceDefinition()
-                        _elem673.read(iprot)
-                        self.definitions.append(_elem673)
+                    (_etype678, _size675) = iprot.readListBegin()
+                    for _i679 in range(_size675):
+                        _elem680 = NamespaceDefinition()
+                        _elem680.read(iprot)
+                        self.definitions.append(_elem680)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10564,8 +10564,8 @@ class putNamespaces_args(object):
         if self.definitions is not None:
             oprot.writeFieldBegin('definitions', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.definitions))
-            for iter674 in self.definitions:
-                iter674.write(oprot)
+            for iter681 in self.definitions:
+                iter681.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -11153,11 +11153,11 @@ class listTokens_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype678, _size675) = iprot.readListBegin()
-                    for _i679 in range(_size675):
-                        _elem680 = TokenInfo()
-                        _elem680.read(iprot)
-                        self.success.append(_elem680)
+                    (_etype685, _size682) = iprot.readListBegin()
+                    for _i686 in range(_size682):
+                        _elem687 = TokenInfo()
+                        _elem687.read(iprot)
+                        self.success.append(_elem687)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -11190,8 +11190,8 @@ class listTokens_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter681 in self.success:
-                iter681.write(oprot)
+            for iter688 in self.success:
+                iter688.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -11334,10 +11334,10 @@ class revokeToken_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype685, _size682) = iprot.readListBegin()
-                    for _i686 in range(_size682):
-                        _elem687 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem687)
+                    (_etype692, _size689) = iprot.readListBegin()
+                    for _i693 in range(_size689):
+                        _elem694 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem694)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -11380,8 +11380,8 @@ class revokeToken_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter688 in self.success:
-                oprot.writeString(iter688.encode('utf-8') if sys.version_info[0] == 2 else iter688)
+            for iter695 in self.success:
+                oprot.writeString(iter695.encode('utf-8') if sys.version_info[0] == 2 else iter695)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notFound is not None:

@@ -826,16 +826,24 @@ struct WithdrawnQuery {
 
 /** Reads all entries in pages, then follows changes. A client uses it to keep a local copy for inference. */
 struct CatalogQuery {
-  /** The token of the previous page; absent to start over. An unknown token causes a reset. */
+  /** The token of the previous page; absent to start over. An unknown token causes a reset, unless `resumable` is set. */
   1: optional string token
   2: optional i32 limit
   /** How long to wait if there is no change. Default 0, at most 60000. */
   3: optional i64 waitMillis
   /**
    * Take a part of the catalog instead of a refusal: a limited token gets the entries that it may read, and pages are marked
-   * `incomplete` while the cluster recovers from a restart. Nodes before 0.3.0 ignore this field and refuse.
+   * `incomplete` while the cluster lacks data. Nodes before 0.3.0 ignore this field and refuse.
    */
   4: optional bool allowPartial
+  /** Take an `expired` page instead of a reset if the token is no longer valid. Nodes before 0.6.0 ignore this field and the next. */
+  5: optional bool resumable
+  /**
+   * Sent with `resumable` and without a token, to get only the buckets that differ. It has 8 bytes for each of 2^k buckets, with k
+   * from 0 to 12. An entry's hash is the first 8 bytes of the SHA-256 of its UTF-8 encoding, and the first k bits are the number
+   * of its bucket. A bucket's digest is the sum of its hashes modulo 2^64. All numbers are big-endian.
+   */
+  6: optional binary digests
   10: optional CallContext context
 }
 
@@ -845,10 +853,17 @@ struct CatalogPage {
   3: required string token
   /** More pages are available immediately. */
   4: required bool more
-  /** True on every first page: discard the local copy and start a new one from this page. */
+  /** True on the first page of a full download: discard the local copy and start a new one from this page. */
   5: required bool reset
   /** Entries may be missing, and arrive as later changes. Only with `allowPartial`. */
   6: optional bool incomplete
+  /** The page is empty and has no token. Keep the local copy, and ask again with its `digests`. Only with `resumable`. */
+  7: optional bool expired
+  /**
+   * The numbers of the buckets that differ from `digests`. The entries of this page and the next ones, until `more` is false,
+   * replace those of the local copy in these buckets.
+   */
+  8: optional list<i32> buckets
 }
 
 union WatchTarget {

@@ -42,6 +42,7 @@ import io.tagbahn.server.inference.PatternLookupResult;
 import io.tagbahn.server.inference.explain.Outcome;
 import io.tagbahn.server.listing.CatalogPages;
 import io.tagbahn.server.listing.RegistrationReader;
+import io.tagbahn.server.listing.SharedCatalog;
 import io.tagbahn.server.namespace.WriteGate;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.store.InstanceView;
@@ -86,6 +87,7 @@ final class GatewayRules {
                     CallerRecord.class,
                     RegistrationReader.class,
                     CatalogPages.class,
+                    SharedCatalog.class,
                     ConceptCensus.class))
             .and(not(RESULTS))
             .as("hold the data of all namespaces");

@@ -190,10 +190,9 @@ class TokenNamespaceTest {
         }
     }
 
-    /** One request must not have to pass all hidden entries, because enough of them would outlast any deadline. */
     @Test
     @Tag("slow")
-    void limitedReaderPassesManyHiddenEntriesInSeveralRequests() throws TException {
+    void limitedReaderCannotTellHowManyEntriesAreHidden() throws TException {
         InferenceAgreementTest.define(operator, "crowded", List.of());
         RegistryClient crowded = operator.inNamespace("crowded");
         for (int list = 1; list <= 3; list++) {
@@ -211,18 +210,11 @@ class TokenNamespaceTest {
         try (TSocket socket = new TSocket("127.0.0.1", node.address().getPort())) {
             socket.open();
             Discovery.Client stock = new Discovery.Client(new TBinaryProtocol(socket));
-            for (int request = 0; request < 2; request++) {
-                CatalogPage page = stock.catalog(query);
-                assertThat(page.getAdded()).isEmpty();
-                assertThat(page.isMore()).isTrue();
-                assertThat(new String(Base64.getUrlDecoder().decode(page.getToken()), StandardCharsets.ISO_8859_1))
-                        .doesNotContain("hidden");
-                query.setToken(page.getToken());
-            }
+            CatalogPage only = stock.catalog(query);
+            assertThat(only.getAdded()).containsExactly("urn:z:1");
+            assertThat(only.isMore()).isFalse();
             crowded.register("late", "10.0.0.1:5", "urn:a:1");
-            CatalogPage last = stock.catalog(query);
-            assertThat(last.getAdded()).containsExactly("urn:z:1");
-            assertThat(stock.catalog(query.setToken(last.getToken())).getAdded())
+            assertThat(stock.catalog(query.setToken(only.getToken())).getAdded())
                     .containsExactly("urn:a:1");
         }
         try (RegistryClient client =

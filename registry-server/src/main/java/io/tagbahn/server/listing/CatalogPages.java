@@ -1,8 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.listing;
 
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.CatalogDigests;
 import io.tagbahn.model.CatalogPage;
+import io.tagbahn.model.CatalogRequest;
+import io.tagbahn.model.CatalogResponse;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.Overloaded;
+import io.tagbahn.model.Signal;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.Tag;
 import io.tagbahn.server.changes.ChangeLogs;
@@ -19,12 +26,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Reads one page of the catalog: a part of the snapshot, or the changes since the last page.
+ *
+ * <p>A reader that resumes gets a snapshot too, but only of the buckets in which its digests differ. Snapshots come from the
+ * {@link SharedCatalog} where possible, and changes always come from the logs of the reader's position.
  *
  * @param guarded may fail a wait, to end the poll
  * @param scope the namespace whose entries are read; if empty, the pages hold the store keys of the names of all namespaces
@@ -32,7 +43,7 @@ import java.util.function.LongSupplier;
 public record CatalogPages(
         Cluster cluster,
         WatchHub hub,
-        HiddenRanges hidden,
+        SharedCatalog shared,
         Function<CompletableFuture<Boolean>, CompletionStage<Boolean>> guarded,
         ServiceLimits limits,
         LongSupplier ticker,
@@ -43,21 +54,76 @@ public record CatalogPages(
     private static final int TEXT_BYTES = 8;
     private static final int CHANGES_PER_PAGE = 10_000;
 
-    /** The fewest entries that are read at once for a limited token, however small its page. */
-    private static final int FILTERED_BATCH_MIN = 1_000;
+    /** A page from the cache with at most this many entries does not queue behind downloads. */
+    private static final int SMALL_PAGE_MAX = 2_000;
 
-    /** A page ends after this many hidden entries, so that any number of them can be passed without a timeout. */
-    private static final int HIDDEN_PER_PAGE = 10_000;
+    private static final Duration COVERAGE_CHECK = Duration.ofMillis(250);
 
-    /** @param token the token of the previous page; an unknown token restarts the snapshot */
-    public CompletionStage<CatalogPage> next(Optional<String> token, int limit, Duration wait) {
-        Optional<CatalogToken> known = token.flatMap(view::parse);
-        if (known.isEmpty()) {
-            return begin(limit);
+    /**
+     * One request.
+     *
+     * @param token empty if the reader begins a snapshot
+     * @param untilNanos the end of its wait
+     */
+    private record Read(CatalogRequest request, Optional<CatalogToken> token, int limit, long untilNanos) {
+        Optional<String> after() {
+            return token.flatMap(CatalogToken::after);
         }
-        return known.get().after().isPresent()
-                ? page(known.get().position(), known.get().after(), limit)
-                : changes(known.get().position(), limit, wait);
+
+        Optional<CatalogDigests.Buckets> buckets() {
+            return token.flatMap(CatalogToken::buckets);
+        }
+    }
+
+    /** @param wait how long to wait for a change, or with digests, for missing nodes to return */
+    public CompletionStage<CatalogResponse> next(CatalogRequest request, int limit, Duration wait) {
+        Optional<CatalogToken> token = request.token().flatMap(text -> CatalogToken.parse(text, view));
+        Read read = new Read(request, token, limit, ticker.getAsLong() + wait.toNanos());
+        CompletionStage<CatalogResponse> response =
+                request.token().isEmpty() ? begin(read) : continueOrBegin(read, wait);
+        return scope.isPresent() ? shared.track(response) : response;
+    }
+
+    private CompletionStage<CatalogResponse> continueOrBegin(Read read, Duration wait) {
+        CompletionStage<CatalogResponse> continued = read.token()
+                .map(token ->
+                        token.after().isPresent() ? snapshot(read) : changes(token.position(), read.limit(), wait))
+                .orElseGet(CatalogPages::expired);
+        if (read.request().resumable()) {
+            // Resuming from other nodes costs less than waiting for one that has failed.
+            return recover(continued, NotReady.class, gap -> expired());
+        }
+        return continued.thenCompose(response -> response.expired()
+                ? begin(new Read(read.request(), Optional.empty(), read.limit(), read.untilNanos()))
+                : CompletableFuture.completedFuture(response));
+    }
+
+    /**
+     * A reader that takes marked pages is refused only if nodes fail during the read. It does not get {@link NotReady} then, because
+     * clients respond to that by listing all entries.
+     */
+    private CompletionStage<CatalogResponse> begin(Read read) {
+        return recover(
+                snapshot(read),
+                NotReady.class,
+                gap -> CompletableFuture.failedFuture(
+                        view.allowsPartial()
+                                ? new Overloaded(
+                                        "cannot read the catalog: " + gap.getMessage(),
+                                        Signal.TRY_ELSEWHERE,
+                                        Optional.empty())
+                                : gap));
+    }
+
+    private static CompletionStage<CatalogResponse> expired() {
+        return CompletableFuture.completedFuture(CatalogResponse.EXPIRED);
+    }
+
+    private static <T, E extends Exception> CompletionStage<T> recover(
+            CompletionStage<T> stage, Class<E> type, Function<E, CompletionStage<T>> fallback) {
+        return stage.exceptionallyCompose(error -> type.isInstance(Futures.cause(error))
+                ? fallback.apply(type.cast(Futures.cause(error)))
+                : CompletableFuture.failedFuture(error));
     }
 
     /** The keys of all namespaces are for this node's index of names, which lookups also need while results are marked. */
@@ -65,103 +131,137 @@ public record CatalogPages(
         if (scope.isEmpty()) {
             return cluster.catalog().bestKnown().names();
         }
-        return view.allowsPartial() ? cluster.catalog().bestKnown() : cluster.catalog();
+        return view.allowsPartial() ? cluster.catalog().bestEffort() : cluster.catalog();
     }
 
-    private String entry(String key) {
-        return scope.isPresent() ? StoreKeys.plain(key) : key;
-    }
+    // ------------------------------------------------------------ snapshots
 
-    private CompletionStage<CatalogPage> begin(int limit) {
-        return reader().position(deadlineNanos)
-                .thenCompose(position -> read(position, Optional.empty(), limit)
-                        .thenApply(page -> toPage(position, page.orElseThrow(ReadGap.RING_CHANGED::error), true)));
-    }
-
-    /** Returns the next page of the snapshot, or restarts it if nodes have joined or left since its first page. */
-    private CompletionStage<CatalogPage> page(CatalogReader.Position position, Optional<String> after, int limit) {
-        return read(position, after, limit)
-                .thenCompose(page -> page.isPresent()
-                        ? CompletableFuture.completedFuture(toPage(position, page.get(), false))
-                        : begin(limit));
-    }
-
-    private CompletionStage<Optional<CatalogReader.Page>> read(
-            CatalogReader.Position position, Optional<String> after, int limit) {
-        if (!view.isFiltered()) {
-            return readAll(position, after, limit);
+    private CompletionStage<CatalogResponse> snapshot(Read read) {
+        if (scope.isEmpty()) {
+            return fromOwners(read);
         }
-        Namespace namespace = scope.orElseThrow();
-        Optional<String> lastShown = Optional.of(after.orElse(""));
-        String token = view.encode(new CatalogToken(position, lastShown));
-        return readVisible(position, hidden.end(namespace, token).or(() -> after), limit, HIDDEN_PER_PAGE)
-                .thenApply(found -> found.map(page -> {
-                    if (!page.entries().isEmpty() || page.last().isEmpty()) {
-                        return page;
-                    }
-                    // A token contains the last entry of its page, and must not reveal a hidden one.
-                    hidden.extend(namespace, token, page.last().get());
-                    return new CatalogReader.Page(List.of(), lastShown, page.coverage());
-                }));
+        return recover(
+                cached(read).thenCompose(cached -> respondOrQueue(read, cached)),
+                TimeoutException.class,
+                stillLoading -> read.request().resumable() && read.token().isEmpty()
+                        ? expired()
+                        : inTurn(() -> fromOwners(read)));
     }
 
-    /** Returns the next visible entries, or an empty page that ends at a hidden entry if there are too many to pass. */
-    private CompletionStage<Optional<CatalogReader.Page>> readVisible(
-            CatalogReader.Position position, Optional<String> after, int limit, int hiddenMax) {
-        int batch = Math.min(Math.max(limit, FILTERED_BATCH_MIN), hiddenMax);
-        return readAll(position, after, batch)
-                .thenApplyAsync(found -> found.map(page -> visiblePart(page, limit)), ForkJoinPool.commonPool())
-                .thenCompose(found -> {
-                    Optional<String> lastHidden =
-                            found.filter(page -> page.entries().isEmpty()).flatMap(CatalogReader.Page::last);
-                    return lastHidden.isPresent() && batch < hiddenMax && ticker.getAsLong() - deadlineNanos < 0
-                            ? readVisible(position, lastHidden, limit, hiddenMax - batch)
-                            : CompletableFuture.completedFuture(found);
-                });
+    private CompletionStage<CatalogResponse> respondOrQueue(Read read, Optional<CachedCatalog.Snapshot> cached) {
+        if (cached.isEmpty()) {
+            return inTurn(() -> fromOwners(read));
+        }
+        if (isHeldBack(read, cached.get())) {
+            return shared.after(COVERAGE_CHECK).thenCompose(elapsed -> snapshot(read));
+        }
+        CatalogResponse small = fromCache(read, cached.get(), Math.min(read.limit(), SMALL_PAGE_MAX));
+        if (!small.page().more() || read.limit() <= SMALL_PAGE_MAX) {
+            return CompletableFuture.completedFuture(small);
+        }
+        // The cache is read again, so that the waiting readers do not each hold on to another version of it.
+        return inTurn(() -> cached(read)
+                .thenCompose(latest -> latest.isPresent()
+                        ? CompletableFuture.completedFuture(fromCache(read, latest.get(), read.limit()))
+                        : fromOwners(read)));
     }
 
-    private CatalogReader.Page visiblePart(CatalogReader.Page page, int limit) {
-        List<String> visible =
-                page.entries().stream().filter(view.isVisible()).limit(limit).toList();
-        boolean hasMore = page.last().isPresent() || visible.size() == limit;
-        Optional<String> last =
-                hasMore && !visible.isEmpty() ? Optional.of(visible.get(visible.size() - 1)) : page.last();
-        return new CatalogReader.Page(visible, last, page.coverage());
+    /** A brief gap would take entries from the reader that it would have to download again a moment later. */
+    private boolean isHeldBack(Read read, CachedCatalog.Snapshot snapshot) {
+        return read.request().digests().isPresent()
+                && snapshot.coverage() == CatalogReader.Coverage.UNCOVERED
+                && remaining(read.untilNanos()).compareTo(COVERAGE_CHECK) > 0;
     }
 
-    private CompletionStage<Optional<CatalogReader.Page>> readAll(
-            CatalogReader.Position position, Optional<String> after, int limit) {
-        return reader().page(
-                        position,
-                        scope.map(only -> StoreKeys.prefix(only, "")).orElse(""),
-                        scope.map(only -> StoreKeys.after(only, after)).orElse(after),
-                        limit,
-                        deadlineNanos)
-                .thenApply(found -> found.map(page -> new CatalogReader.Page(
-                        page.entries().stream().map(this::entry).toList(),
-                        page.last().map(this::entry),
-                        page.coverage())));
+    /** A later page must come from the nodes of the reader's position; see {@link CatalogReader#page}. */
+    private CompletionStage<Optional<CachedCatalog.Snapshot>> cached(Read read) {
+        return shared.current(scope.orElseThrow(), view, patience())
+                .thenApply(cached -> cached.filter(snapshot ->
+                                view.allowsPartial() || snapshot.coverage() == CatalogReader.Coverage.COMPLETE)
+                        .filter(snapshot -> read.token().isEmpty()
+                                || snapshot.position()
+                                        .hasReached(read.token().get().position())));
     }
 
-    private CatalogPage toPage(CatalogReader.Position position, CatalogReader.Page page, boolean reset) {
-        List<String> added = truncateToFit(page.entries());
+    private CompletionStage<CatalogResponse> inTurn(Supplier<CompletionStage<CatalogResponse>> download) {
+        return shared.queue().submit(scope.orElseThrow(), patience(), download);
+    }
+
+    /** A wait leaves half of the request's time to the steps after it. */
+    private Duration patience() {
+        return remaining(deadlineNanos).dividedBy(2);
+    }
+
+    private CatalogResponse fromCache(Read read, CachedCatalog.Snapshot snapshot, int limit) {
+        Optional<CatalogDigests.Buckets> buckets = read.request()
+                .digests()
+                .map(digests -> digests.differingFrom(snapshot.entries().hashes()))
+                .or(read::buckets);
+        List<String> found = snapshot.entries().list(read.after(), buckets, limit + 1);
+        CatalogReader.Page page = found.size() > limit
+                ? new CatalogReader.Page(
+                        found.subList(0, limit), Optional.of(found.get(limit - 1)), snapshot.coverage())
+                : new CatalogReader.Page(found, Optional.empty(), snapshot.coverage());
+        return toResponse(read, read.token().map(CatalogToken::position).orElse(snapshot.position()), buckets, page);
+    }
+
+    /** Without the cache there is nothing to compare digests with, so a new snapshot has all entries. */
+    private CompletionStage<CatalogResponse> fromOwners(Read read) {
+        if (read.token().isPresent()) {
+            return scan(read, read.token().get().position()).thenApply(page -> page.orElse(CatalogResponse.EXPIRED));
+        }
+        return reader().position(deadlineNanos)
+                .thenCompose(position -> scan(read, position))
+                .thenApply(page -> page.orElseThrow(ReadGap.RING_CHANGED::error));
+    }
+
+    private CompletionStage<Optional<CatalogResponse>> scan(Read read, CatalogReader.Position position) {
+        return new CatalogScan(reader(), cluster.listings(), shared.hiddenRanges(), ticker, scope, view, deadlineNanos)
+                .read(position, read.after(), read.limit())
+                .thenApply(found ->
+                        found.map(page -> toResponse(read, position, read.buckets(), within(read.buckets(), page))));
+    }
+
+    private static CatalogReader.Page within(Optional<CatalogDigests.Buckets> buckets, CatalogReader.Page page) {
+        if (buckets.isEmpty()) {
+            return page;
+        }
+        List<String> entries = page.entries().stream()
+                .filter(entry -> buckets.get().contains(CatalogDigests.hash(entry)))
+                .toList();
+        return new CatalogReader.Page(entries, page.last(), page.coverage());
+    }
+
+    private CatalogResponse toResponse(
+            Read read,
+            CatalogReader.Position position,
+            Optional<CatalogDigests.Buckets> buckets,
+            CatalogReader.Page page) {
+        boolean isFirst = read.token().isEmpty();
+        int bucketBytes = buckets.map(each -> each.selected().cardinality() * Integer.BYTES)
+                .orElse(0);
+        List<String> added = truncateToFit(page.entries(), bucketBytes);
         Optional<String> last =
                 added.size() < page.entries().size() ? Optional.of(added.get(added.size() - 1)) : page.last();
-        return new CatalogPage(
-                added,
-                List.of(),
-                view.encode(new CatalogToken(position, last)),
-                last.isPresent(),
-                reset,
-                isMarked(page.coverage()));
+        String token = new CatalogToken(position, last, last.isPresent() ? buckets : Optional.empty()).encode(view);
+        return new CatalogResponse(
+                new CatalogPage(
+                        added,
+                        List.of(),
+                        token,
+                        last.isPresent(),
+                        isFirst && buckets.isEmpty(),
+                        isMarked(page.coverage())),
+                false,
+                isFirst ? buckets : Optional.empty());
     }
 
     private boolean isMarked(CatalogReader.Coverage coverage) {
         return view.allowsPartial() && coverage != CatalogReader.Coverage.COMPLETE;
     }
 
-    private List<String> truncateToFit(List<String> entries) {
-        long bytes = 0;
+    private List<String> truncateToFit(List<String> entries, int otherBytes) {
+        long bytes = otherBytes;
         for (int i = 0; i < entries.size(); i++) {
             bytes += Utf8.length(entries.get(i));
             bytes += TEXT_BYTES;
@@ -172,7 +272,9 @@ public record CatalogPages(
         return entries;
     }
 
-    private CompletionStage<CatalogPage> changes(CatalogReader.Position position, int limit, Duration wait) {
+    // ------------------------------------------------------------ changes
+
+    private CompletionStage<CatalogResponse> changes(CatalogReader.Position position, int limit, Duration wait) {
         long untilNanos = ticker.getAsLong() + wait.toNanos();
         int pageSize = Math.min(limit, CHANGES_PER_PAGE);
         ChangeLogs.Log log = scope.isPresent() ? ChangeLogs.Log.ENTRIES : ChangeLogs.Log.NAMES;
@@ -180,7 +282,7 @@ public record CatalogPages(
         return reader().since(position, pageSize, deadlineNanos).thenCompose(part -> {
             // A reader that relies on the mark must not follow a node that has fallen behind.
             if (part.isEmpty() || (view.allowsPartial() && part.get().coverage() == CatalogReader.Coverage.PARTIAL)) {
-                return begin(limit);
+                return expired();
             }
             Duration left = Duration.ofNanos(untilNanos - ticker.getAsLong());
             CatalogPage page = toPage(part.get());
@@ -193,7 +295,7 @@ public record CatalogPages(
                         .thenCompose(woken ->
                                 changes(part.get().next(), limit, woken ? remaining(untilNanos) : Duration.ZERO));
             }
-            return CompletableFuture.completedFuture(page);
+            return CompletableFuture.completedFuture(CatalogResponse.of(page));
         });
     }
 
@@ -206,15 +308,16 @@ public record CatalogPages(
         List<String> added = new ArrayList<>();
         List<String> removed = new ArrayList<>();
         part.present().forEach((key, isPresent) -> {
+            String entry = scope.isPresent() ? StoreKeys.plain(key) : key;
             if (scope.isEmpty()
-                    || (StoreKeys.isIn(scope.get(), key) && view.isVisible().test(entry(key)))) {
-                (isPresent ? added : removed).add(entry(key));
+                    || (StoreKeys.isIn(scope.get(), key) && view.isVisible().test(entry))) {
+                (isPresent ? added : removed).add(entry);
             }
         });
         return new CatalogPage(
                 added,
                 removed,
-                view.encode(new CatalogToken(part.next(), Optional.empty())),
+                new CatalogToken(part.next(), Optional.empty()).encode(view),
                 part.more(),
                 false,
                 isMarked(part.coverage()));

@@ -1,51 +1,56 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.listing;
 
-import io.tagbahn.server.cluster.read.CatalogReader;
+import io.tagbahn.model.CatalogDigests;
+import io.tagbahn.model.TokenLimits;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
  * The part of the catalog that a reader gets.
  *
- * @param allowsPartial whether the reader takes marked pages during a recovery, instead of a refusal
+ * @param allowsPartial whether the reader takes marked pages while data is missing, instead of a refusal
  * @param isVisible tests the plain spelling of an entry
- * @param filterVersion changes whenever {@code isVisible} may judge an entry differently; 0 if nothing is hidden
+ * @param filter empty if nothing is hidden
+ * @param layoutMask what nodes before 0.6.0 mix into a position to tell filters apart
  */
-public record CatalogView(boolean allowsPartial, Predicate<String> isVisible, long filterVersion) {
+public record CatalogView(
+        boolean allowsPartial, Predicate<String> isVisible, Optional<Filter> filter, long layoutMask) {
 
-    public static final CatalogView COMPLETE = new CatalogView(false, entry -> true, 0);
-    public static final CatalogView UNFILTERED = new CatalogView(true, entry -> true, 0);
+    public static final CatalogView COMPLETE = new CatalogView(false, entry -> true, Optional.empty(), 0);
+    public static final CatalogView UNFILTERED = new CatalogView(true, entry -> true, Optional.empty(), 0);
 
     /** A change of the ontologies can change the filter, but does not end a poll. */
     private static final Duration FILTERED_WAIT_MAX = Duration.ofSeconds(2);
 
-    /** Returns the view of a limited token. The ontologies decide which tags are within its limits. */
-    public static CatalogView filtered(Predicate<String> isVisible, String tokenId, String ontologyVersion) {
-        return new CatalogView(true, isVisible, ((long) (tokenId + " " + ontologyVersion).hashCode() << 1) | 1);
+    /**
+     * Everything that decides which entries are visible. Views with equal filters show the same entries.
+     *
+     * @param ontologyVersion empty if the limits do not depend on the ontologies
+     */
+    public record Filter(List<TokenLimits> limits, Optional<String> ontologyVersion) {}
+
+    /** Returns the view of a limited token. */
+    public static CatalogView filtered(
+            Predicate<String> isVisible, String tokenId, List<TokenLimits> limits, String ontologyVersion) {
+        boolean dependsOnConcepts = limits.stream().anyMatch(TokenLimits::isOfTags);
+        Filter filter = new Filter(limits, dependsOnConcepts ? Optional.of(ontologyVersion) : Optional.empty());
+        long layoutMask = ((long) (tokenId + " " + ontologyVersion).hashCode() << 1) | 1;
+        return new CatalogView(true, isVisible, Optional.of(filter), layoutMask);
     }
 
     public boolean isFiltered() {
-        return filterVersion != 0;
+        return filter.isPresent();
     }
 
     public Duration limitWait(Duration wait) {
         return isFiltered() && wait.compareTo(FILTERED_WAIT_MAX) > 0 ? FILTERED_WAIT_MAX : wait;
     }
 
-    /** Encodes a token that only a view with the same filter can resume. Any other view starts over. */
-    String encode(CatalogToken token) {
-        return toggleFilter(token).encode();
-    }
-
-    Optional<CatalogToken> parse(String text) {
-        return CatalogToken.parse(text).map(this::toggleFilter);
-    }
-
-    private CatalogToken toggleFilter(CatalogToken token) {
-        CatalogReader.Position position = token.position();
-        return new CatalogToken(
-                new CatalogReader.Position(position.layout() ^ filterVersion, position.nodes()), token.after());
+    /** Identifies the filter in a {@link CatalogToken}. */
+    long filterHash() {
+        return CatalogDigests.hash(filter.toString());
     }
 }

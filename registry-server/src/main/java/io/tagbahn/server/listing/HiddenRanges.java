@@ -14,27 +14,29 @@ import java.util.function.BinaryOperator;
  * The token cannot hold that position, because it would reveal a hidden entry. A node that does not know a range reads it again.
  * Thread-safe.
  */
-public final class HiddenRanges {
+final class HiddenRanges {
 
     private static final int RANGES_MAX = 2_000;
 
-    private final Map<String, String> ends = new LinkedHashMap<>(16, 0.75f, true) {
+    private record Key(Namespace namespace, Optional<CatalogView.Filter> filter, String tokenHash) {}
+
+    private final Map<Key, String> ends = new LinkedHashMap<>(16, 0.75f, true) {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, String> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<Key, String> eldest) {
             return size() > RANGES_MAX;
         }
     };
 
     /** Returns the entry up to which everything after the token is known to be hidden. */
-    synchronized Optional<String> end(Namespace namespace, String token) {
-        return Optional.ofNullable(ends.get(key(namespace, token)));
+    synchronized Optional<String> end(Namespace namespace, CatalogView view, CatalogToken token) {
+        return Optional.ofNullable(ends.get(key(namespace, view, token)));
     }
 
-    synchronized void extend(Namespace namespace, String token, String end) {
-        ends.merge(key(namespace, token), end, BinaryOperator.maxBy(Utf8.ORDER));
+    synchronized void extend(Namespace namespace, CatalogView view, CatalogToken token, String end) {
+        ends.merge(key(namespace, view, token), end, BinaryOperator.maxBy(Utf8.ORDER));
     }
 
-    private static String key(Namespace namespace, String token) {
-        return Sha256.of(namespace.name() + " " + token);
+    private static Key key(Namespace namespace, CatalogView view, CatalogToken token) {
+        return new Key(namespace, view.filter(), Sha256.of(token.encode(view)));
     }
 }

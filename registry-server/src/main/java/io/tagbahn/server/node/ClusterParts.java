@@ -8,6 +8,7 @@ import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.edge.peer.LocalPeers;
 import io.tagbahn.server.health.cluster.HealthChecker;
 import io.tagbahn.server.inference.ClusterInference;
+import io.tagbahn.server.listing.SharedCatalog;
 import io.tagbahn.server.namespace.cluster.NamespaceReplicator;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.watch.WatchHub;
@@ -27,6 +28,7 @@ record ClusterParts(
         Quotas quotas,
         HealthChecker health,
         WatchHub watches,
+        SharedCatalog catalog,
         PeerLookup<WatchPeer> watchPeers,
         NamespaceReplicator namespaces,
         LocalPeers localPeers) {}

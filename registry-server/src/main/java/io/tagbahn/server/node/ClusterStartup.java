@@ -40,6 +40,7 @@ import io.tagbahn.server.inference.InferenceEngine;
 import io.tagbahn.server.inference.InferencePeer;
 import io.tagbahn.server.inference.LocalMatcher;
 import io.tagbahn.server.limits.CacheBudget;
+import io.tagbahn.server.listing.SharedCatalog;
 import io.tagbahn.server.namespace.Namespaces;
 import io.tagbahn.server.namespace.cluster.NamespaceReplicator;
 import io.tagbahn.server.node.disk.MemberFiles;
@@ -199,6 +200,8 @@ record ClusterStartup(
         HealthChecker health = healthChecker(cluster, connections.roleUnlessStalled(PeerClient::features));
         WatchHub watches = opened.add(
                 new WatchHub(cluster, inference, ontologies, config.watches(), load, ticker, watchedThread("watches")));
+        SharedCatalog catalog =
+                opened.add(new SharedCatalog(cluster, watchedThread("catalog"), SharedCatalog.defaultBytesMax()));
         PeerLookup<WatchPeer> watchPeers = connections.roleUnlessStalled(PeerClient::features);
 
         engine.repository()
@@ -219,6 +222,7 @@ record ClusterStartup(
                 quotas,
                 health,
                 watches,
+                catalog,
                 watchPeers.withLocal(watches),
                 definitions,
                 local));

@@ -9,6 +9,7 @@ import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.health.cluster.HealthChecker;
 import io.tagbahn.server.inference.ClusterInference;
+import io.tagbahn.server.listing.SharedCatalog;
 import io.tagbahn.server.namespace.cluster.NamespaceReplicator;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.ring.Placement;
@@ -112,6 +113,10 @@ final class Joined {
 
     Optional<WatchHub> presentWatches() {
         return state.parts().map(ClusterParts::watches);
+    }
+
+    Optional<SharedCatalog> presentCatalog() {
+        return state.parts().map(ClusterParts::catalog);
     }
 
     Optional<NamespaceReplicator> presentNamespaces() {

@@ -245,6 +245,7 @@ public final class Node implements AutoCloseable {
                 joined::inference,
                 joined::ontologies,
                 joined::watches,
+                () -> joined.parts().catalog(),
                 (id, view) -> joined.parts().watchPeers().get(id, view),
                 () -> joined.parts().health());
     }
@@ -287,6 +288,7 @@ public final class Node implements AutoCloseable {
                 joined::cacheStats,
                 joined::presentHealth,
                 joined::presentWatches,
+                joined::presentCatalog,
                 joined::presentNamespaces,
                 compat::consulWaiting,
                 this::memberCounts,

@@ -22,6 +22,7 @@ import io.tagbahn.server.edge.metrics.Metrics;
 import io.tagbahn.server.health.HealthStats;
 import io.tagbahn.server.health.cluster.HealthChecker;
 import io.tagbahn.server.inference.InferenceEngine;
+import io.tagbahn.server.listing.SharedCatalog;
 import io.tagbahn.server.namespace.cluster.NamespaceReplicator;
 import io.tagbahn.server.node.disk.DiskWriter;
 import io.tagbahn.server.security.ClusterKeys;
@@ -67,6 +68,7 @@ final class NodeMetrics {
             Supplier<ReadCacheStats> cache,
             Supplier<Optional<HealthChecker>> health,
             Supplier<Optional<WatchHub>> watches,
+            Supplier<Optional<SharedCatalog>> catalog,
             Supplier<Optional<NamespaceReplicator>> namespaces,
             IntSupplier blockingQueries,
             Supplier<CompletableFuture<Map<SwimCounter, Long>>> gossip,
@@ -94,6 +96,7 @@ final class NodeMetrics {
         addInference();
         addReadCache();
         addWatches();
+        addCatalog();
         addCalls();
         PortMetrics ports = new PortMetrics(metrics);
         ports.addThrift("clients", () -> Optional.of(parts.port().get()));
@@ -342,6 +345,22 @@ final class NodeMetrics {
                 "tagbahn_watch_outdated_queries",
                 "Watched queries that keep the last meaning of a term, because its concept was removed or its name became ambiguous.",
                 () -> watches.outdated());
+    }
+
+    private void addCatalog() {
+        Supplier<Optional<SharedCatalog>> catalog = parts.catalog();
+        metrics.counter(
+                "tagbahn_catalog_downloads",
+                "Full downloads of the catalog that readers have begun.",
+                () -> catalog.get().map(SharedCatalog::downloads).orElse(0L));
+        metrics.counter(
+                "tagbahn_catalog_resumptions",
+                "Times that a reader of the catalog has resumed by its digests, instead of downloading it again.",
+                () -> catalog.get().map(SharedCatalog::resumptions).orElse(0L));
+        metrics.gauge(
+                "tagbahn_catalog_cache_bytes",
+                "Estimated memory of the catalogs that are cached for readers that start or resume.",
+                () -> catalog.get().map(SharedCatalog::bytes).orElse(0L));
     }
 
     private void addCalls() {

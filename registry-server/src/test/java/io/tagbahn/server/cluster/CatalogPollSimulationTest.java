@@ -4,6 +4,8 @@ package io.tagbahn.server.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.CatalogPage;
+import io.tagbahn.model.CatalogRequest;
+import io.tagbahn.model.CatalogResponse;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Namespace;
@@ -13,7 +15,6 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.listing.CatalogPages;
 import io.tagbahn.server.listing.CatalogView;
-import io.tagbahn.server.listing.HiddenRanges;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.RegisterCommand;
 import java.time.Duration;
@@ -90,14 +91,15 @@ class CatalogPollSimulationTest {
         return new CatalogPages(
                         node.cluster,
                         node.services.orElseThrow().hub(),
-                        new HiddenRanges(),
+                        node.services.orElseThrow().catalog(),
                         waiting -> waiting,
                         NodeConfig.defaults().limits().service(),
                         cluster::nowNanos,
                         scope,
                         CatalogView.UNFILTERED,
                         cluster.deadline() + WAIT.toNanos())
-                .next(token, 100, WAIT)
+                .next(CatalogRequest.of(token), 100, WAIT)
+                .thenApply(CatalogResponse::page)
                 .toCompletableFuture();
     }
 

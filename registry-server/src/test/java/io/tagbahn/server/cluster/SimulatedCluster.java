@@ -173,6 +173,7 @@ public final class SimulatedCluster {
     boolean withServices;
 
     boolean servicesNeedTokens;
+    long catalogBytesMax = Long.MAX_VALUE;
 
     /** What callers without a token may do. */
     Optional<TokenRule> anonymous = Optional.empty();
@@ -325,7 +326,8 @@ public final class SimulatedCluster {
                             links.roleUnlessStalled(SimulatedFeatureLink::new),
                             cluster.coordinator()));
             this.services = withServices
-                    ? Optional.of(SimulatedServices.of(this, servicesNeedTokens ? access : Access.open(), table))
+                    ? Optional.of(SimulatedServices.of(
+                            this, servicesNeedTokens ? access : Access.open(), table, catalogBytesMax))
                     : Optional.empty();
         }
 

@@ -6,6 +6,7 @@ import io.tagbahn.server.access.cluster.TokenTable;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.limits.ServiceLimits;
+import io.tagbahn.server.listing.SharedCatalog;
 import io.tagbahn.server.namespace.cluster.NamespaceReplicator;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.service.Services;
@@ -31,10 +32,10 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /** The services of a simulated node. */
-record SimulatedServices(NamespaceReplicator replicator, WatchHub hub, Services all) {
+record SimulatedServices(NamespaceReplicator replicator, WatchHub hub, SharedCatalog catalog, Services all) {
 
     /** @param node has all its other parts */
-    static SimulatedServices of(SimulatedNode node, Access access, TokenTable tokens) {
+    static SimulatedServices of(SimulatedNode node, Access access, TokenTable tokens, long catalogBytesMax) {
         Cluster cluster = node.cluster;
         ClusterContext context = cluster.context();
         WatchHub hub = new WatchHub(
@@ -45,6 +46,7 @@ record SimulatedServices(NamespaceReplicator replicator, WatchHub hub, Services 
                 NodeLoad.IDLE,
                 context.ticker(),
                 node::schedule);
+        SharedCatalog catalog = new SharedCatalog(cluster, node::schedule, catalogBytesMax);
         NodeData data = new NodeData(
                 context.local(),
                 () -> cluster,
@@ -52,6 +54,7 @@ record SimulatedServices(NamespaceReplicator replicator, WatchHub hub, Services 
                 () -> node.inference,
                 () -> node.ontologies,
                 () -> hub,
+                () -> catalog,
                 (id, view) -> id.equals(node.id) ? Optional.of(hub) : Optional.empty(),
                 () -> node.health.orElseThrow());
         RequestGuard guard = new RequestGuard(access, data, node.id, context.ticker(), Duration.ZERO);
@@ -64,6 +67,7 @@ record SimulatedServices(NamespaceReplicator replicator, WatchHub hub, Services 
         return new SimulatedServices(
                 replicator,
                 hub,
+                catalog,
                 new Services(
                         guard,
                         new RegistryService(guard, info, limits),

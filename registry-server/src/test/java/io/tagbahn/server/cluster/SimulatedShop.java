@@ -4,14 +4,17 @@ package io.tagbahn.server.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.ChangeOptions;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.Iri;
 import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.model.NewToken;
+import io.tagbahn.model.OntologyReceipt;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
@@ -22,6 +25,8 @@ import io.tagbahn.server.access.Access;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.service.Services;
+import io.tagbahn.server.service.ontology.OntologyPut;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -51,7 +56,11 @@ final class SimulatedShop {
 
     /** Starts the nodes, and registers {@code blue-0} and {@code green-0} in their namespaces. */
     SimulatedShop(long seed, int nodes) {
-        cluster = new SimulatedCluster(seed, 3);
+        this(new SimulatedCluster(seed, 3), nodes);
+    }
+
+    SimulatedShop(SimulatedCluster cluster, int nodes) {
+        this.cluster = cluster;
         cluster.members.weight(2);
         cluster.withServices = true;
         cluster.servicesNeedTokens = true;
@@ -59,8 +68,9 @@ final class SimulatedShop {
         cluster.startAll(nodes);
         cluster.running().forEach(this::at);
         cluster.run(Duration.ofSeconds(1));
-        operator = CallContext.NONE.withToken(Optional.of(
-                token("read,register,operate namespace=*", Optional.empty()).token()));
+        operator = CallContext.NONE.withToken(
+                Optional.of(token("read,register,operate,ontology namespace=*", Optional.empty())
+                        .token()));
         for (Namespace namespace : List.of(BLUE, GREEN)) {
             await(setFallback("n0", namespace, List.of()));
             await(register("n0", namespace, 0));
@@ -98,7 +108,7 @@ final class SimulatedShop {
         return token("read namespace=*", Optional.empty());
     }
 
-    private <T> CompletionStage<T> call(String node, Function<Services, CompletionStage<T>> request) {
+    <T> CompletionStage<T> call(String node, Function<Services, CompletionStage<T>> request) {
         return cluster.call(cluster.node(node), deadline -> request.apply(at(node).services()));
     }
 
@@ -130,6 +140,33 @@ final class SimulatedShop {
                 RegisterMode.REPLACE,
                 OptionalLong.empty());
         return call(node, services -> services.registry().register(request, operator.withNamespace(namespace)));
+    }
+
+    /** Registers the only instance of a service, whose id is the service's name. */
+    CompletionStage<LeaseGrant> register(String node, Namespace namespace, String service, List<String> tags) {
+        RegisterRequest request = new RegisterRequest(
+                Instance.of(new ServiceName(service), HostPort.parse("10.0.0.1:80"))
+                        .withId(new InstanceId(service)),
+                Tag.parseAll("tags", tags),
+                Optional.of(Duration.ofHours(1)),
+                RegisterMode.REPLACE,
+                OptionalLong.empty());
+        return call(node, services -> services.registry().register(request, operator.withNamespace(namespace)));
+    }
+
+    /** Uploads a taxonomy in which {@code urn:x:card} is a payment, and {@code urn:x:wallet} is below the given concept. */
+    CompletionStage<OntologyReceipt> placeWallet(String node, String parent) {
+        String turtle = """
+                @prefix : <urn:x:> . @prefix rdfs: <http://www.w3.org/2000/01/rdf-schema#> .
+                :shipping a rdfs:Class . :card rdfs:subClassOf :payment . :wallet rdfs:subClassOf :%s .
+                """.formatted(parent);
+        OntologyPut put = new OntologyPut(
+                new Iri("urn:x:shop"),
+                StandardCharsets.UTF_8.encode(turtle),
+                "text/turtle",
+                Optional.empty(),
+                ChangeOptions.APPLY);
+        return call(node, services -> services.ontologies().put(put, operator));
     }
 
     CompletionStage<Void> deregister(String node, Namespace namespace, LeaseRef lease) {

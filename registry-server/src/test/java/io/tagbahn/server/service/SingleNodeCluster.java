@@ -98,6 +98,7 @@ public final class SingleNodeCluster {
                 SingleNodeCluster::absent,
                 () -> ontologies,
                 SingleNodeCluster::absent,
+                SingleNodeCluster::absent,
                 (id, view) -> Optional.empty(),
                 SingleNodeCluster::absent);
     }

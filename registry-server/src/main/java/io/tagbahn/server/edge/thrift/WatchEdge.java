@@ -2,7 +2,7 @@
 package io.tagbahn.server.edge.thrift;
 
 import io.tagbahn.model.CallContext;
-import io.tagbahn.model.CatalogPage;
+import io.tagbahn.model.CatalogResponse;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.rpc.RpcCall;
 import io.tagbahn.rpc.RpcService;
@@ -17,6 +17,7 @@ import io.tagbahn.thrift.SemanticQuery;
 import io.tagbahn.thrift.WatchDelta;
 import io.tagbahn.thrift.WatchQuery;
 import io.tagbahn.thrift.WatchResult;
+import io.tagbahn.wire.WireCatalog;
 import io.tagbahn.wire.WireQuery;
 import io.tagbahn.wire.WireSemantics;
 import java.time.Duration;
@@ -45,7 +46,7 @@ final class WatchEdge {
                 Discovery.catalog_args::new,
                 Discovery.catalog_result::new,
                 Discovery.catalog_result::setSuccess,
-                (arguments, call) -> edge.catalog(arguments.getQuery(), call).thenApply(WatchEdge::toWire));
+                (arguments, call) -> edge.catalog(arguments.getQuery(), call).thenApply(WireCatalog::toWire));
         service.method(
                 "watch",
                 Discovery.watch_args::new,
@@ -55,19 +56,13 @@ final class WatchEdge {
         return service.build();
     }
 
-    private CompletionStage<CatalogPage> catalog(CatalogQuery query, RpcCall call) {
+    private CompletionStage<CatalogResponse> catalog(CatalogQuery query, RpcCall call) {
         return watches.catalog(
-                Optional.ofNullable(query.getToken()).filter(token -> !token.isEmpty()),
+                WireCatalog.fromWire(query),
                 query.isSetLimit() ? OptionalInt.of(query.getLimit()) : OptionalInt.empty(),
                 wait(query.isSetWaitMillis(), query.getWaitMillis()),
                 query.isAllowPartial(),
                 context(query.getContext(), call));
-    }
-
-    private static io.tagbahn.thrift.CatalogPage toWire(CatalogPage page) {
-        var wire = new io.tagbahn.thrift.CatalogPage(
-                page.added(), page.removed(), page.token(), page.more(), page.reset());
-        return page.incomplete() ? wire.setIncomplete(true) : wire;
     }
 
     private CompletionStage<WatchResult> watch(WatchQuery query, RpcCall call) {

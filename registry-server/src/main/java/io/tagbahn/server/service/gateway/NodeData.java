@@ -9,6 +9,7 @@ import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.replica.PeerLookup;
 import io.tagbahn.server.health.cluster.HealthChecker;
 import io.tagbahn.server.inference.ClusterInference;
+import io.tagbahn.server.listing.SharedCatalog;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.watch.WatchHub;
 import io.tagbahn.server.watch.WatchPeer;
@@ -28,6 +29,7 @@ public final class NodeData {
     private final Supplier<ClusterInference> inference;
     private final Supplier<OntologyReplicator> ontologies;
     private final Supplier<WatchHub> watches;
+    private final Supplier<SharedCatalog> catalog;
     private final PeerLookup<WatchPeer> watchPeers;
     private final Supplier<HealthChecker> health;
 
@@ -39,6 +41,7 @@ public final class NodeData {
             Supplier<ClusterInference> inference,
             Supplier<OntologyReplicator> ontologies,
             Supplier<WatchHub> watches,
+            Supplier<SharedCatalog> catalog,
             PeerLookup<WatchPeer> watchPeers,
             Supplier<HealthChecker> health) {
         this.store = store;
@@ -47,6 +50,7 @@ public final class NodeData {
         this.inference = inference;
         this.ontologies = ontologies;
         this.watches = watches;
+        this.catalog = catalog;
         this.watchPeers = watchPeers;
         this.health = health;
     }
@@ -81,6 +85,10 @@ public final class NodeData {
 
     WatchHub watches() {
         return watches.get();
+    }
+
+    SharedCatalog catalog() {
+        return catalog.get();
     }
 
     PeerLookup<WatchPeer> watchPeers() {

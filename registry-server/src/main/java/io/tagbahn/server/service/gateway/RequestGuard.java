@@ -23,7 +23,6 @@ import io.tagbahn.server.census.ConceptCensus;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.inference.Fallback;
 import io.tagbahn.server.inference.Visibility;
-import io.tagbahn.server.listing.HiddenRanges;
 import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.namespace.Namespaces;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
@@ -67,7 +66,6 @@ public final class RequestGuard {
     private final Namespaces namespaces = new Namespaces();
     private final Denials denials = new Denials();
     private final DenialLog denialLog = new DenialLog(this);
-    private final HiddenRanges hiddenRanges = new HiddenRanges();
     private final OpenPolls polls;
     private final LimitedRenewals limitedRenewals;
     private final CallerRecord callers;
@@ -213,10 +211,6 @@ public final class RequestGuard {
 
     public Auditor auditor() {
         return auditor;
-    }
-
-    HiddenRanges hiddenRanges() {
-        return hiddenRanges;
     }
 
     OpenPolls polls() {

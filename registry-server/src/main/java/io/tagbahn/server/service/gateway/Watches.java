@@ -3,8 +3,11 @@ package io.tagbahn.server.service.gateway;
 
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
+import io.tagbahn.model.CatalogRequest;
+import io.tagbahn.model.CatalogResponse;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.Scope;
 import io.tagbahn.model.Selector;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.Where;
@@ -171,7 +174,8 @@ public final class Watches {
     }
 
     /** Returns the next page of the namespace's catalog. Only a reader that allows a partial one may have a limited token. */
-    public CompletionStage<CatalogPage> catalog(boolean allowsPartial, int limit, ServiceLimits limits, Poll poll) {
+    public CompletionStage<CatalogResponse> catalog(
+            CatalogRequest request, boolean allowsPartial, int limit, ServiceLimits limits, Poll poll) {
         return guard.callers()
                 .watch(
                         caller,
@@ -180,8 +184,14 @@ public final class Watches {
                         MeaningSince.EVER,
                         poll.token().isEmpty(),
                         () -> allowsPartial
-                                ? visibleCatalog(limit, limits, poll)
-                                : catalog(Optional.of(caller.namespace()), CatalogView.COMPLETE, limit, limits, poll),
+                                ? visibleCatalog(request, limit, limits, poll)
+                                : catalog(
+                                        request,
+                                        Optional.of(caller.namespace()),
+                                        CatalogView.COMPLETE,
+                                        limit,
+                                        limits,
+                                        poll),
                         page -> Stream.empty());
     }
 
@@ -190,36 +200,44 @@ public final class Watches {
      * authorize each request before it consults the index.
      */
     public CompletionStage<CatalogPage> catalogOfKeys(int limit, ServiceLimits limits, Poll poll) {
-        return catalog(Optional.empty(), CatalogView.COMPLETE, limit, limits, poll);
+        return catalog(CatalogRequest.of(poll.token()), Optional.empty(), CatalogView.COMPLETE, limit, limits, poll)
+                .thenApply(CatalogResponse::page);
     }
 
     /**
      * One closure filters the whole page, because the page's token names its version. If the ontologies change meanwhile, the page
      * may hold entries that are now hidden, so it is read again.
      */
-    private CompletionStage<CatalogPage> visibleCatalog(int limit, ServiceLimits limits, Poll poll) {
+    private CompletionStage<CatalogResponse> visibleCatalog(
+            CatalogRequest request, int limit, ServiceLimits limits, Poll poll) {
         Optional<Namespace> scope = Optional.of(caller.namespace());
         if (!guard.visibility(caller).isLimited()) {
-            return catalog(scope, CatalogView.UNFILTERED, limit, limits, poll);
+            return catalog(request, scope, CatalogView.UNFILTERED, limit, limits, poll);
         }
         Supplier<Closure> current = guard.ontologies().toRead(caller);
         Closure closure = current.get();
         TokenVisibility visibility = new TokenVisibility(caller, () -> closure);
-        CatalogView view = CatalogView.filtered(visibility::lists, caller.id(), closure.version());
-        return catalog(scope, view, limit, limits, poll)
+        CatalogView view =
+                CatalogView.filtered(visibility::lists, caller.id(), caller.limits(Scope.READ), closure.version());
+        return catalog(request, scope, view, limit, limits, poll)
                 .thenCompose(page -> current.get().version().equals(closure.version())
                         ? CompletableFuture.completedFuture(page)
-                        : visibleCatalog(limit, limits, poll));
+                        : visibleCatalog(request, limit, limits, poll));
     }
 
-    private CompletionStage<CatalogPage> catalog(
-            Optional<Namespace> scope, CatalogView view, int limit, ServiceLimits limits, Poll poll) {
+    private CompletionStage<CatalogResponse> catalog(
+            CatalogRequest request,
+            Optional<Namespace> scope,
+            CatalogView view,
+            int limit,
+            ServiceLimits limits,
+            Poll poll) {
         guard.check(caller, view.isFiltered() ? Permissions.READ : Permissions.READ_CATALOG);
         NodeData data = guard.data();
         CatalogPages pages = new CatalogPages(
                 data.cluster(),
                 data.watches(),
-                guard.hiddenRanges(),
+                data.catalog(),
                 waiting -> guard.polls().whileAllowed(caller, waiting),
                 limits,
                 guard::nanoTime,
@@ -229,7 +247,7 @@ public final class Watches {
         return rechecked(guard.polls()
                 .whileAllowed(
                         caller,
-                        pages.next(poll.token(), limit, patience(view.limitWait(poll.patience()), poll))
+                        pages.next(request, limit, patience(view.limitWait(poll.patience()), poll))
                                 .toCompletableFuture()));
     }
 

@@ -3,6 +3,8 @@ package io.tagbahn.server.service.lookup;
 
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
+import io.tagbahn.model.CatalogRequest;
+import io.tagbahn.model.CatalogResponse;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
@@ -251,12 +253,13 @@ public final class WatchService {
      */
     public CompletionStage<CatalogPage> catalog(
             Optional<String> token, OptionalInt limit, Optional<Duration> wait, CallContext context) {
-        return catalog(token, limit, wait, /* allowsPartial= */ false, context);
+        return catalog(CatalogRequest.of(token), limit, wait, /* allowsPartial= */ false, context)
+                .thenApply(CatalogResponse::page);
     }
 
-    /** With {@code allowsPartial}, a limited token gets the entries that it may read, and pages are marked during a recovery. */
-    public CompletionStage<CatalogPage> catalog(
-            Optional<String> token,
+    /** With {@code allowsPartial}, a limited token gets the entries that it may read, and pages are marked while data is missing. */
+    public CompletionStage<CatalogResponse> catalog(
+            CatalogRequest request,
             OptionalInt limit,
             Optional<Duration> wait,
             boolean allowsPartial,
@@ -272,7 +275,12 @@ public final class WatchService {
                 allowsPartial ? Permissions.READ : Permissions.READ_CATALOG,
                 time.plus(DEADLINE_MARGIN),
                 (deadlineNanos, gateway) -> gateway.watches()
-                        .catalog(allowsPartial, pageSize, limits, new Watches.Poll(token, time, deadlineNanos)));
+                        .catalog(
+                                request,
+                                allowsPartial,
+                                pageSize,
+                                limits,
+                                new Watches.Poll(request.token(), time, deadlineNanos)));
     }
 
     /** See {@link Watches#catalogOfKeys}. */

@@ -1,0 +1,275 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.server.listing;
+
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.StoreKeys;
+import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.cluster.read.CatalogReader;
+import io.tagbahn.server.cluster.read.ReadGap;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's cache of the catalog of one namespace. Confined to the thread of the {@link SharedCatalog}.
+ *
+ * <p>It is refreshed on demand: from the change logs while its position is valid, and otherwise by reading all entries. A reader gets
+ * the result of a refresh that began after it had asked, and so sees every write that was acknowledged before. The readers that arrive
+ * during one refresh share the next.
+ */
+final class CachedCatalog {
+
+    private static final Logger log = LoggerFactory.getLogger(CachedCatalog.class);
+
+    /** The most filters whose entries are kept. The least recently used are computed again when they are needed. */
+    static final int FILTERS_MAX = 256;
+
+    /** The most entries that one task reads or filters, so that other readers get their turn. */
+    private static final int BATCH = 10_000;
+
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
+
+    /** How often a refresh may start over because the ring has changed or a node has failed. */
+    private static final int LOADS_MAX = 3;
+
+    /** The entries of a view at a position. */
+    record Snapshot(CatalogReader.Position position, CatalogReader.Coverage coverage, SortedEntries entries) {}
+
+    private record Filtered(Predicate<String> isVisible, CompletableFuture<SortedEntries> entries) {
+        long bytes() {
+            return entries.isDone() && !entries.isCompletedExceptionally()
+                    ? entries.join().slotBytes()
+                    : 0;
+        }
+    }
+
+    private record Waiter(CatalogView view, CompletableFuture<Optional<Snapshot>> result) {}
+
+    private final Namespace namespace;
+    private final Cluster cluster;
+    private final CatalogReader reader;
+    private final Executor thread;
+    private final LongPredicate reserve;
+    private final Map<CatalogView.Filter, Filtered> filters = new LinkedHashMap<>(16, 0.75f, true);
+    private final List<SortedEntries> loading = new ArrayList<>();
+
+    /** Bounded by the node's limits on calls in flight. */
+    private final List<Waiter> waiting = new ArrayList<>();
+
+    private enum State {
+        IDLE,
+        REFRESHING,
+        /** The entries did not fit, or nobody needs them any more. This state is final. */
+        DISCARDED
+    }
+
+    private State state = State.IDLE;
+    private Optional<Snapshot> snapshot = Optional.empty();
+    private long reservedBytes;
+    private long usedNanos;
+
+    /** @param reserve changes the memory in use by a number of bytes, or returns false if that would exceed the limit */
+    CachedCatalog(Namespace namespace, Cluster cluster, Executor thread, LongPredicate reserve) {
+        this.namespace = namespace;
+        this.cluster = cluster;
+        this.reader = cluster.catalog().bestEffort();
+        this.thread = thread;
+        this.reserve = reserve;
+    }
+
+    /** Returns the current entries of a view, or empty if the catalog does not fit. */
+    CompletionStage<Optional<Snapshot>> current(CatalogView view) {
+        Waiter waiter = new Waiter(view, new CompletableFuture<>());
+        waiting.add(waiter);
+        serveWaiting();
+        return waiter.result();
+    }
+
+    /** Frees the memory if there has been no refresh for this long, and returns whether it did. */
+    boolean discardIfIdleFor(Duration time) {
+        if (state == State.REFRESHING || cluster.context().nowNanos() - usedNanos < time.toNanos()) {
+            return false;
+        }
+        state = State.DISCARDED;
+        clear();
+        return true;
+    }
+
+    private void serveWaiting() {
+        if (state == State.REFRESHING || waiting.isEmpty()) {
+            return;
+        }
+        List<Waiter> served = List.copyOf(waiting);
+        waiting.clear();
+        if (state == State.DISCARDED) {
+            served.forEach(waiter -> waiter.result().complete(Optional.empty()));
+            return;
+        }
+        state = State.REFRESHING;
+        usedNanos = cluster.context().nowNanos();
+        CompletableFuture.completedStage(LOADS_MAX)
+                .thenCompose(this::refresh)
+                .whenCompleteAsync((done, error) -> finishRefresh(served, error), thread);
+    }
+
+    private void finishRefresh(List<Waiter> served, @Nullable Throwable error) {
+        if (error != null) {
+            clear();
+            served.forEach(waiter -> waiter.result().completeExceptionally(error));
+        } else {
+            served.forEach(waiter -> visibleTo(waiter.view())
+                    .whenComplete((visible, failure) -> Futures.complete(waiter.result(), visible, failure)));
+        }
+        if (state == State.REFRESHING) {
+            state = State.IDLE;
+        }
+        serveWaiting();
+    }
+
+    // ------------------------------------------------------------ reading the cluster
+
+    private CompletionStage<Void> refresh(int loadsLeft) {
+        int left = snapshot.isPresent() ? loadsLeft : loadsLeft - 1;
+        return (snapshot.isPresent() ? catchUp() : load())
+                .exceptionallyComposeAsync(
+                        error -> {
+                            clear();
+                            return left > 0 && Futures.cause(error) instanceof NotReady
+                                    ? refresh(left)
+                                    : CompletableFuture.failedFuture(error);
+                        },
+                        thread);
+    }
+
+    private CompletionStage<Void> load() {
+        return reader.position(deadline())
+                .thenCompose(position -> loadAfter(position, StoreKeys.after(namespace, Optional.empty())));
+    }
+
+    private CompletionStage<Void> loadAfter(CatalogReader.Position position, Optional<String> key) {
+        return reader.page(position, StoreKeys.prefix(namespace, ""), key, BATCH, deadline())
+                .thenComposeAsync(page -> addPage(position, page.orElseThrow(ReadGap.RING_CHANGED::error)), thread);
+    }
+
+    private CompletionStage<Void> addPage(CatalogReader.Position position, CatalogReader.Page page) {
+        loading.add(
+                SortedEntries.of(page.entries().stream().map(StoreKeys::plain).toList()));
+        if (!fitOrDiscard()) {
+            return CompletableFuture.completedFuture(null);
+        } else if (page.last().isPresent()) {
+            return loadAfter(position, page.last());
+        }
+        snapshot = Optional.of(new Snapshot(position, page.coverage(), SortedEntries.concat(loading)));
+        loading.clear();
+        return catchUp(); // the pages were read at different times
+    }
+
+    private CompletionStage<Void> catchUp() {
+        return reader.since(snapshot.orElseThrow().position(), BATCH, deadline())
+                .thenComposeAsync(part -> apply(part.orElseThrow(ReadGap.RING_CHANGED::error)), thread);
+    }
+
+    private CompletionStage<Void> apply(CatalogReader.Part part) {
+        if (part.coverage() == CatalogReader.Coverage.PARTIAL) {
+            throw ReadGap.PARTIAL_DATA.error();
+        }
+        Map<String, Boolean> present = part.present().entrySet().stream()
+                .filter(change -> StoreKeys.isIn(namespace, change.getKey()))
+                .collect(Collectors.toMap(change -> StoreKeys.plain(change.getKey()), Map.Entry::getValue));
+        SortedEntries entries = snapshot.orElseThrow().entries().changed(present, entry -> true);
+        snapshot = Optional.of(new Snapshot(part.next(), part.coverage(), entries));
+        if (!present.isEmpty()) {
+            filters.replaceAll((filter, before) -> new Filtered(
+                    before.isVisible(),
+                    before.entries().thenApplyAsync(visible -> visible.changed(present, before.isVisible()), thread)));
+        }
+        return fitOrDiscard() && part.more() ? catchUp() : CompletableFuture.completedFuture(null);
+    }
+
+    private long deadline() {
+        return cluster.context()
+                .deadlineAfter(READ_TIMEOUT.plus(cluster.context().config().peerTimeout()));
+    }
+
+    // ------------------------------------------------------------ limited tokens
+
+    private CompletionStage<Optional<Snapshot>> visibleTo(CatalogView view) {
+        if (snapshot.isEmpty() || view.filter().isEmpty()) {
+            return CompletableFuture.completedFuture(snapshot);
+        }
+        Snapshot all = snapshot.get();
+        return filters.computeIfAbsent(
+                        view.filter().get(),
+                        first -> new Filtered(view.isVisible(), filter(all.entries(), view.isVisible())))
+                .entries()
+                .thenApply(visible -> {
+                    fit();
+                    return Optional.of(new Snapshot(all.position(), all.coverage(), visible));
+                });
+    }
+
+    private CompletableFuture<SortedEntries> filter(SortedEntries all, Predicate<String> isVisible) {
+        List<SortedEntries> parts = new ArrayList<>();
+        CompletableFuture<Void> steps = CompletableFuture.completedFuture(null);
+        for (int next = 0; next < all.size(); next += BATCH) {
+            int from = next;
+            steps = steps.thenRunAsync(
+                    () -> parts.add(all.filtered(from, Math.min(from + BATCH, all.size()), isVisible)), thread);
+        }
+        return steps.thenApply(done -> SortedEntries.concat(parts));
+    }
+
+    // ------------------------------------------------------------ memory
+
+    /** Reserves the memory in use, dropping filters if necessary. Returns false if the entries alone are too large. */
+    private boolean fit() {
+        long bytes = snapshot.map(all -> all.entries().bytes()).orElse(0L)
+                + loading.stream().mapToLong(SortedEntries::bytes).sum()
+                + filters.values().stream().mapToLong(Filtered::bytes).sum();
+        Iterator<Filtered> leastRecent = filters.values().iterator();
+        while (filters.size() > FILTERS_MAX || !reserve.test(bytes - reservedBytes)) {
+            if (!leastRecent.hasNext()) {
+                return false;
+            }
+            bytes -= leastRecent.next().bytes();
+            leastRecent.remove();
+        }
+        reservedBytes = bytes;
+        return true;
+    }
+
+    private boolean fitOrDiscard() {
+        if (fit()) {
+            return true;
+        }
+        log.warn(
+                "the catalog of namespace {} does not fit the cache, so its readers cannot resume and must download"
+                        + " all entries; enlarge the heap",
+                namespace);
+        state = State.DISCARDED;
+        clear();
+        return false;
+    }
+
+    private void clear() {
+        snapshot = Optional.empty();
+        loading.clear();
+        filters.clear();
+        fit();
+    }
+}
