@@ -7,6 +7,8 @@ import io.tagbahn.client.internal.transport.WatchUpdate;
 import io.tagbahn.client.internal.transport.WatchedTarget;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
+import io.tagbahn.model.CatalogRequest;
+import io.tagbahn.model.CatalogResponse;
 import io.tagbahn.model.ChangeOptions;
 import io.tagbahn.model.ConceptPage;
 import io.tagbahn.model.ConceptQuery;
@@ -70,11 +72,12 @@ public class ChangingNode implements SemanticNode {
 
     /** Each page contains a new entry. */
     @Override
-    public CompletionStage<CatalogPage> catalog(Optional<String> token, Duration wait, CallContext context) {
+    public CompletionStage<CatalogResponse> catalog(CatalogRequest request, Duration wait, CallContext context) {
+        Optional<String> token = request.token();
         return answer(
                 token,
-                () -> new CatalogPage(
-                        List.of("e" + calls.size()), List.of(), "c" + calls.size(), false, token.isEmpty()));
+                () -> CatalogResponse.of(new CatalogPage(
+                        List.of("e" + calls.size()), List.of(), "c" + calls.size(), false, token.isEmpty())));
     }
 
     private <T> CompletionStage<T> answer(Optional<String> token, Supplier<T> answer) {

@@ -11,22 +11,20 @@ import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.client.internal.transport.RegistryNode;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
-import io.tagbahn.model.Criticality;
+import io.tagbahn.model.CatalogRequest;
+import io.tagbahn.model.CatalogResponse;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unreachable;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +35,11 @@ import org.slf4j.LoggerFactory;
  * Mirrors the entries of one namespace: it lists them once, and then reads only the changes. An index reads them on demand, and a
  * copy follows them with long polls. One read runs at a time. Thread-safe.
  *
- * <p>If the registry restarts the snapshot, the old one stays in use until the new one is complete. While a node refuses the catalog
- * but still serves {@code serviceNames}, each read lists all entries instead. That happens after the loss of a node. Nodes of
- * release 0.2.0 also refuse it during a recovery, and to limited tokens.
+ * <p>If its position expires, the mirror resumes: it sends the digests of its entries, and gets a snapshot of the buckets that differ.
+ * The old entries stay in use until a snapshot is complete.
+ *
+ * <p>Nodes before 0.6.0 send all entries instead. They also refuse the catalog after the loss of a node, and those of 0.2.0 refuse it
+ * during a recovery and to limited tokens. While such a node still serves {@code serviceNames}, each read lists all entries.
  */
 public final class CatalogMirror {
 
@@ -74,6 +74,12 @@ public final class CatalogMirror {
      */
     private static final Duration WAIT_WHILE_INCOMPLETE = Duration.ofSeconds(1);
 
+    /** How long a complete copy that resumes waits for missing nodes, before it gives up their entries. */
+    private static final Duration WAIT_FOR_COVERAGE = Duration.ofSeconds(3);
+
+    /** How often the position may expire during one read. */
+    private static final int EXPIRIES_MAX = 8;
+
     private static final Duration PAGE = Duration.ofSeconds(10);
     private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
@@ -90,25 +96,29 @@ public final class CatalogMirror {
     /** @param accessToken decides the namespace and which entries are visible, so the position is valid only with it */
     private record Position(String token, Optional<String> accessToken) {}
 
-    private record Response(CatalogPage page, Position next) {}
+    private record Response(CatalogResponse content, Position next) {}
 
     private final PollingContext polling;
     private final InferenceConfig config;
     private final Listener listener;
 
     private final AtomicReference<State> state = new AtomicReference<>(State.ON_DEMAND);
-    private final Set<String> entries = ConcurrentHashMap.newKeySet();
+    private final CatalogEntries entries = new CatalogEntries();
     private volatile Optional<RegistryException> failure = Optional.empty();
     private volatile boolean incomplete;
     private volatile OptionalLong behindSinceNanos = OptionalLong.empty();
 
-    /** Empty if the next read starts over. */
+    /** Empty if the next read begins with a snapshot. */
     private volatile Optional<Position> position = Optional.empty();
 
     // Accessed by one read at a time.
     /** A new snapshot that is still loading. */
-    private Optional<Set<String>> loading = Optional.empty();
+    private Optional<CatalogEntries.Replacement> loading = Optional.empty();
 
+    /** The pages of one read go to one node, which has them in its cache. */
+    private RegistryCalls.NodeAffinity affinity = new RegistryCalls.NodeAffinity();
+
+    private int expiries;
     private OptionalLong deniedNanos = OptionalLong.empty();
     private boolean isTooLarge;
 
@@ -243,6 +253,8 @@ public final class CatalogMirror {
         long beganNanos = polling.nanos().getAsLong();
         isTooLarge = false;
         mayRestart = true;
+        expiries = 0;
+        affinity = new RegistryCalls.NodeAffinity();
         CompletionStage<Void> read =
                 state() != State.CLOSED && isWithin(deniedNanos, DENIED_PAUSE) ? listAll() : readPages(wait);
         read.whenComplete((done, error) -> finish(beganNanos, result, error));
@@ -303,9 +315,8 @@ public final class CatalogMirror {
     private CompletionStage<Void> readPages(Duration wait) {
         RegistryCalls.NodeCall<Optional<Response>> call = (node, context) -> requestPage(node, wait, context);
         CompletionStage<Optional<Response>> response = switch (state()) {
-            case ON_DEMAND -> polling.calls().call(config.callTimeout(), Criticality.NORMAL, call);
-            case FOLLOWING ->
-                polling.calls().longPoll(wait.plus(PAGE).multipliedBy(2), new RegistryCalls.NodeAffinity(), call);
+            case ON_DEMAND -> polling.calls().pinnedCall(config.callTimeout(), affinity, call);
+            case FOLLOWING -> polling.calls().longPoll(wait.plus(PAGE).multipliedBy(2), affinity, call);
             case CLOSED -> CompletableFuture.failedFuture(new Unreachable("the copy of the tags is closed"));
         };
         return response.thenCompose(page -> page.isPresent() ? applyPage(page.get()) : readAfterRefusal());
@@ -329,9 +340,18 @@ public final class CatalogMirror {
     private CompletionStage<Optional<Response>> requestPage(RegistryNode node, Duration wait, CallContext context) {
         Optional<String> token = position.filter(known -> known.accessToken().equals(context.token()))
                 .map(Position::token);
+        boolean resumes = token.isEmpty() && isLoaded;
+        Duration patience = context.attempt() > 0 ? Duration.ZERO : wait;
+        if (resumes) {
+            fallBehind();
+            patience = state() == State.FOLLOWING && !incomplete ? WAIT_FOR_COVERAGE : Duration.ZERO;
+        }
+        CatalogRequest request =
+                new CatalogRequest(token, true, resumes ? Optional.of(entries.digests()) : Optional.empty());
         return node.semantics()
-                .catalog(token, context.attempt() > 0 ? Duration.ZERO : wait, context)
-                .thenApply(page -> Optional.of(new Response(page, new Position(page.token(), context.token()))))
+                .catalog(request, patience, context)
+                .thenApply(content -> Optional.of(
+                        new Response(content, new Position(content.page().token(), context.token()))))
                 .exceptionallyCompose(error -> {
                     fallBehind();
                     RegistryException cause = Failures.of(error);
@@ -350,38 +370,51 @@ public final class CatalogMirror {
     }
 
     private CompletionStage<Void> applyPage(Response response) {
-        CatalogPage page = response.page();
-        position = Optional.of(response.next());
+        CatalogResponse content = response.content();
+        CatalogPage page = content.page();
         if (page.reset() || page.more()) {
             fallBehind();
         }
-        if (page.reset()) {
-            loading = Optional.of(new HashSet<>());
+        if (content.expired()) {
+            return resume();
         }
-        checkSize((long) loading.orElse(entries).size()
-                + page.added().size()
-                - page.removed().size());
+        position = Optional.of(response.next());
+        boolean beginsSnapshot = page.reset() || content.buckets().isPresent();
+        if (beginsSnapshot) {
+            loading = Optional.of(entries.replace(content.buckets()));
+        }
         if (loading.isEmpty()) {
-            setIncomplete(incomplete || page.incomplete());
-            List<String> removed =
-                    page.removed().stream().filter(entries::remove).toList();
-            List<String> added = page.added().stream().filter(entries::add).toList();
-            CompletionStage<Void> applied = added.isEmpty() && removed.isEmpty()
-                    ? CompletableFuture.completedFuture(null)
-                    : notifyListener(added, removed);
-            return page.more()
-                    ? applied.thenCompose(done -> readPages(Duration.ZERO))
-                    : applied.thenRun(() -> setIncomplete(page.incomplete()));
+            return applyChanges(page);
         }
-        Set<String> snapshot = loading.get();
-        snapshot.addAll(page.added());
+        CatalogEntries.Replacement snapshot = loading.get();
+        checkSize((long) snapshot.size() + page.added().size());
+        snapshot.add(page.added(), page.incomplete());
         if (page.more()) {
             return readPages(Duration.ZERO);
         }
         loading = Optional.empty();
-        CompletionStage<Void> replaced = replaceBy(snapshot, page.incomplete());
+        CompletionStage<Void> replaced = replaceBy(snapshot);
         // The first pages of a long snapshot may be older than this read.
-        return page.reset() ? replaced : replaced.thenCompose(done -> readPages(Duration.ZERO));
+        return beginsSnapshot ? replaced : replaced.thenCompose(done -> readPages(Duration.ZERO));
+    }
+
+    private CompletionStage<Void> resume() {
+        startOver();
+        if (++expiries > EXPIRIES_MAX) {
+            throw new NotReady(
+                    "the registry's catalog is still loading, or its nodes keep changing; retry later",
+                    Optional.empty());
+        }
+        return readPages(Duration.ZERO);
+    }
+
+    private CompletionStage<Void> applyChanges(CatalogPage page) {
+        checkSize((long) entries.size() + page.added().size() - page.removed().size());
+        setIncomplete(incomplete || page.incomplete());
+        CompletionStage<Void> applied = publish(entries.apply(page.added(), page.removed()));
+        return page.more()
+                ? applied.thenCompose(done -> readPages(Duration.ZERO))
+                : applied.thenRun(() -> setIncomplete(page.incomplete()));
     }
 
     private void checkSize(long size) {
@@ -405,21 +438,26 @@ public final class CatalogMirror {
                         config.entriesMax(),
                         new QueryDeadline(polling.nanos(), config))
                 .thenCompose(page -> polling.calls().restarts().checked().thenApply(done -> page))
-                .thenCompose(page -> replaceBy(new HashSet<>(page.names()), page.mayBeIncomplete()));
+                .thenCompose(
+                        page -> replaceBy(entries.replace(Optional.empty()).add(page.names(), page.mayBeIncomplete())));
     }
 
     /**
      * Replaces the entries with a snapshot. The mirror is marked incomplete before it loses entries, and the mark is
      * cleared only after the listener has received the complete set.
      */
-    private CompletionStage<Void> replaceBy(Set<String> snapshot, boolean isIncomplete) {
-        setIncomplete(incomplete || isIncomplete);
-        List<String> removed =
-                entries.stream().filter(entry -> !snapshot.contains(entry)).toList();
-        removed.forEach(entries::remove);
-        List<String> added = snapshot.stream().filter(entries::add).toList();
+    private CompletionStage<Void> replaceBy(CatalogEntries.Replacement snapshot) {
+        setIncomplete(incomplete || snapshot.isIncomplete());
+        return publish(snapshot.commit()).thenRun(() -> setIncomplete(snapshot.isIncomplete()));
+    }
+
+    /** The listener receives the first snapshot even if it is empty. */
+    private CompletionStage<Void> publish(CatalogEntries.Change change) {
+        if (isLoaded && change.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
         isLoaded = true;
-        return notifyListener(added, removed).thenRun(() -> setIncomplete(isIncomplete));
+        return notifyListener(change.added(), change.removed());
     }
 
     private void setIncomplete(boolean isIncomplete) {

@@ -142,6 +142,11 @@ public final class RegistryCalls {
         return call(timeout, criticality, CallMode.AT_ONCE, RetryScope.WITHIN_BUDGET, new NodeAffinity(), call);
     }
 
+    /** Makes a call that is pinned to the node of the previous call. */
+    public <T> CompletableFuture<T> pinnedCall(Duration timeout, NodeAffinity affinity, NodeCall<T> call) {
+        return call(timeout, Criticality.NORMAL, CallMode.AT_ONCE, RetryScope.WITHIN_BUDGET, affinity, call);
+    }
+
     /** Makes a long poll that is pinned to the node of the previous poll. Cancelling the future gives it up. */
     public <T> CompletableFuture<T> longPoll(Duration timeout, NodeAffinity affinity, NodeCall<T> call) {
         return call(timeout, Criticality.NORMAL, CallMode.ON_CHANGE, RetryScope.WITHIN_BUDGET, affinity, call);

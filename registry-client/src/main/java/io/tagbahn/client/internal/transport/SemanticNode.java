@@ -4,7 +4,8 @@ package io.tagbahn.client.internal.transport;
 import io.tagbahn.client.OntologyFile;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.model.CallContext;
-import io.tagbahn.model.CatalogPage;
+import io.tagbahn.model.CatalogRequest;
+import io.tagbahn.model.CatalogResponse;
 import io.tagbahn.model.ChangeOptions;
 import io.tagbahn.model.ConceptPage;
 import io.tagbahn.model.ConceptQuery;
@@ -29,7 +30,7 @@ public interface SemanticNode {
     CompletionStage<QueryResult> query(InstanceQuery query, CallContext context);
 
     /** @param wait how long the node waits for a change if there is none yet */
-    CompletionStage<CatalogPage> catalog(Optional<String> token, Duration wait, CallContext context);
+    CompletionStage<CatalogResponse> catalog(CatalogRequest request, Duration wait, CallContext context);
 
     /**
      * @param token identifies the result that the caller already has

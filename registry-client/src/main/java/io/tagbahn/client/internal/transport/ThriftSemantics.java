@@ -6,7 +6,8 @@ import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticMatch;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
-import io.tagbahn.model.CatalogPage;
+import io.tagbahn.model.CatalogRequest;
+import io.tagbahn.model.CatalogResponse;
 import io.tagbahn.model.ChangeOptions;
 import io.tagbahn.model.ConceptPage;
 import io.tagbahn.model.ConceptQuery;
@@ -34,6 +35,7 @@ import io.tagbahn.thrift.SemanticResult;
 import io.tagbahn.thrift.WatchQuery;
 import io.tagbahn.thrift.WatchResult;
 import io.tagbahn.thrift.WatchTarget;
+import io.tagbahn.wire.WireCatalog;
 import io.tagbahn.wire.WireConcepts;
 import io.tagbahn.wire.WireContext;
 import io.tagbahn.wire.WireDiscovery;
@@ -119,28 +121,17 @@ public final class ThriftSemantics implements SemanticNode {
     }
 
     @Override
-    public CompletionStage<CatalogPage> catalog(Optional<String> token, Duration wait, CallContext context) {
-        CatalogQuery query = new CatalogQuery()
+    public CompletionStage<CatalogResponse> catalog(CatalogRequest request, Duration wait, CallContext context) {
+        CatalogQuery query = WireCatalog.toWire(request)
                 .setAllowPartial(true)
                 .setWaitMillis(wait.toMillis())
                 .setContext(WireContext.toWire(context));
-        token.ifPresent(query::setToken);
         Discovery.catalog_args arguments = new Discovery.catalog_args(query);
-        Function<Discovery.catalog_result, CatalogPage> page =
-                result -> fromWire(ThriftNode.present(result.getSuccess()));
+        Function<Discovery.catalog_result, CatalogResponse> page =
+                result -> WireCatalog.fromWire(ThriftNode.present(result.getSuccess()), request);
         return wait.isZero()
                 ? node.call("catalog", arguments, Discovery.catalog_result::new, context, page)
                 : node.longPoll("catalog", arguments, Discovery.catalog_result::new, context, page);
-    }
-
-    private static CatalogPage fromWire(io.tagbahn.thrift.CatalogPage wire) {
-        return new CatalogPage(
-                wire.getAdded(),
-                wire.getRemoved(),
-                wire.getToken(),
-                wire.isMore(),
-                wire.isReset(),
-                wire.isIncomplete());
     }
 
     @Override

@@ -14,6 +14,8 @@ import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CallerList;
 import io.tagbahn.model.CallersQuery;
 import io.tagbahn.model.CatalogPage;
+import io.tagbahn.model.CatalogRequest;
+import io.tagbahn.model.CatalogResponse;
 import io.tagbahn.model.ChangeVerdict;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
@@ -62,6 +64,9 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
     boolean lacksRecords;
 
     int recordReads;
+
+    /** While this is not done, every position of the catalog has expired, and readers wait for a new one. */
+    CompletableFuture<Void> catalogReloaded = CompletableFuture.completedFuture(null);
 
     private final SteppedTimer timer;
     private final Map<Integer, ListedInstance> records = new TreeMap<>();
@@ -123,8 +128,13 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
             }
 
             @Override
-            public CompletionStage<CatalogPage> catalog(Optional<String> token, Duration wait, CallContext context) {
-                return respond(() -> changesSince(token, context.token().orElse("")));
+            public CompletionStage<CatalogResponse> catalog(
+                    CatalogRequest request, Duration wait, CallContext context) {
+                if (!catalogReloaded.isDone() && request.token().isPresent()) {
+                    return respond(() -> CatalogResponse.EXPIRED);
+                }
+                return catalogReloaded.thenCompose(done -> respond(() -> CatalogResponse.of(
+                        changesSince(request.token(), context.token().orElse("")))));
             }
         };
     }

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference;
+
+import io.tagbahn.model.CatalogDigests;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The entries of a {@link CatalogMirror}, with the hashes that it needs to resume. Written by one thread at a time, and read by any. */
+final class CatalogEntries {
+
+    /** The entries that were actually added and removed. */
+    record Change(List<String> added, List<String> removed) {
+        boolean isEmpty() {
+            return added.isEmpty() && removed.isEmpty();
+        }
+    }
+
+    private final Map<String, Long> hashes = new ConcurrentHashMap<>();
+
+    int size() {
+        return hashes.size();
+    }
+
+    boolean contains(String entry) {
+        return hashes.containsKey(entry);
+    }
+
+    CatalogDigests digests() {
+        return CatalogDigests.of(
+                hashes.values().stream().mapToLong(Long::longValue), CatalogDigests.bucketsFor(size()));
+    }
+
+    Change apply(List<String> added, List<String> removed) {
+        List<String> gone =
+                removed.stream().filter(entry -> hashes.remove(entry) != null).toList();
+        return new Change(
+                added.stream()
+                        .filter(entry -> hashes.put(entry, CatalogDigests.hash(entry)) == null)
+                        .toList(),
+                gone);
+    }
+
+    /** Begins to replace the entries of some buckets, or all entries. */
+    Replacement replace(Optional<CatalogDigests.Buckets> buckets) {
+        return new Replacement(buckets);
+    }
+
+    /** Collects the pages of a snapshot. The entries stay as they are until it is committed. */
+    final class Replacement {
+        private final Set<String> unconfirmed = new HashSet<>();
+        private final Map<String, Long> added = new HashMap<>();
+        private boolean incomplete;
+
+        private Replacement(Optional<CatalogDigests.Buckets> buckets) {
+            hashes.forEach((entry, hash) -> {
+                if (buckets.isEmpty() || buckets.get().contains(hash)) {
+                    unconfirmed.add(entry);
+                }
+            });
+        }
+
+        Replacement add(List<String> page, boolean isMarked) {
+            incomplete |= isMarked;
+            for (String entry : page) {
+                if (!unconfirmed.remove(entry) && !contains(entry)) {
+                    added.put(entry, CatalogDigests.hash(entry));
+                }
+            }
+            return this;
+        }
+
+        /** Returns whether any page may have lacked entries. */
+        boolean isIncomplete() {
+            return incomplete;
+        }
+
+        /** Returns the number of entries after a commit. */
+        int size() {
+            return hashes.size() - unconfirmed.size() + added.size();
+        }
+
+        Change commit() {
+            unconfirmed.forEach(hashes::remove);
+            hashes.putAll(added);
+            return new Change(List.copyOf(added.keySet()), List.copyOf(unconfirmed));
+        }
+    }
+}

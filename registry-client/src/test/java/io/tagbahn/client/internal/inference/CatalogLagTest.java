@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference;
+
+import static io.tagbahn.client.TestShop.FAST_PAYMENT;
+import static io.tagbahn.client.TestShop.ports;
+import static io.tagbahn.client.TestShop.provider;
+import static io.tagbahn.client.TestShop.rules;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tagbahn.client.SemanticAnswer;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** The mark of a copy that is not following the catalog, in virtual time. */
+class CatalogLagTest {
+
+    private final SimulatedInference client = new SimulatedInference(rules(""));
+
+    private SemanticAnswer answerAfter(LiveQuery query, int millis) {
+        client.timer.run(Duration.ofMillis(millis));
+        return query.answer(Optional.empty()).orElseThrow();
+    }
+
+    @Test
+    void answersAreStaleFromHalfASecondAfterThePositionExpiredUntilTheCopyHasResumed() {
+        client.node.register(1, provider("acme", 1));
+        LiveQuery fast = client.follow(FAST_PAYMENT);
+
+        client.node.catalogReloaded = new CompletableFuture<>();
+        assertThat(answerAfter(fast, 400).freshness().stale()).isFalse();
+        client.node.register(2, provider("giro", 1));
+        SemanticAnswer behind = answerAfter(fast, 300);
+        assertThat(ports(behind)).containsExactly(1);
+        assertThat(behind.freshness().stale()).isTrue();
+
+        client.node.catalogReloaded.complete(null);
+        SemanticAnswer resumed = answerAfter(fast, 1_000);
+        assertThat(ports(resumed)).containsExactly(1, 2);
+        assertThat(resumed.freshness().stale()).isFalse();
+    }
+}
