@@ -44,6 +44,9 @@ final class WeightedLoadBalancer extends LoadBalancer {
     /** How long calls wait for a tier's first connection before the next tier is tried too. */
     private static final long FAILOVER_MILLIS = 1_000;
 
+    /** The longest pause between connection attempts. gRPC's own grows to two minutes, but the registry soon removes a dead host. */
+    private static final long RECONNECT_MILLIS_MAX = 1_000;
+
     private final Helper helper;
     private final Map<Set<SocketAddress>, Backend> backends = new LinkedHashMap<>();
     private final AtomicLong turn = new AtomicLong(ThreadLocalRandom.current().nextLong());
@@ -58,7 +61,10 @@ final class WeightedLoadBalancer extends LoadBalancer {
     private SynchronizationContext.@Nullable ScheduledHandle failoverTimer;
 
     private static final class Backend {
-        final Subchannel subchannel;
+        /** Replaced only while the backend has failed. */
+        volatile Subchannel subchannel;
+
+        SynchronizationContext.@Nullable ScheduledHandle reconnectTimer;
         ConnectivityStateInfo state = ConnectivityStateInfo.forNonError(ConnectivityState.CONNECTING);
         int weight;
         int tier;
@@ -66,6 +72,18 @@ final class WeightedLoadBalancer extends LoadBalancer {
 
         Backend(Subchannel subchannel) {
             this.subchannel = subchannel;
+        }
+
+        void cancelReconnect() {
+            if (reconnectTimer != null) {
+                reconnectTimer.cancel();
+                reconnectTimer = null;
+            }
+        }
+
+        void shutdown() {
+            cancelReconnect();
+            subchannel.shutdown();
         }
     }
 
@@ -98,19 +116,42 @@ final class WeightedLoadBalancer extends LoadBalancer {
             }
         }
         publish();
-        previous.values().forEach(backend -> backend.subchannel.shutdown());
+        previous.values().forEach(Backend::shutdown);
         return Status.OK;
     }
 
     private Backend create(Set<SocketAddress> key, EquivalentAddressGroup group) {
-        Backend backend = new Backend(helper.createSubchannel(
-                CreateSubchannelArgs.newBuilder().setAddresses(group).build()));
-        backend.subchannel.start(state -> {
-            if (backend.equals(backends.get(key))) {
+        Backend backend = new Backend(newSubchannel(group));
+        listen(key, backend);
+        return backend;
+    }
+
+    private Subchannel newSubchannel(EquivalentAddressGroup group) {
+        return helper.createSubchannel(
+                CreateSubchannelArgs.newBuilder().setAddresses(group).build());
+    }
+
+    private void listen(Set<SocketAddress> key, Backend backend) {
+        Subchannel subchannel = backend.subchannel;
+        subchannel.start(state -> {
+            if (backend.equals(backends.get(key)) && subchannel.equals(backend.subchannel)) {
+                backend.cancelReconnect();
+                if (state.getState() == ConnectivityState.TRANSIENT_FAILURE) {
+                    long pause = ThreadLocalRandom.current().nextLong(RECONNECT_MILLIS_MAX / 2, RECONNECT_MILLIS_MAX);
+                    backend.reconnectTimer = after(pause, () -> reconnect(key, backend));
+                }
                 changed(backend, state);
             }
         });
-        return backend;
+    }
+
+    /** Replaces a failed subchannel, because a policy has no way to reset its backoff. */
+    private void reconnect(Set<SocketAddress> key, Backend backend) {
+        Subchannel next = newSubchannel(backend.subchannel.getAddresses());
+        backend.shutdown();
+        backend.subchannel = next;
+        listen(key, backend);
+        next.requestConnection();
     }
 
     private void changed(Backend backend, ConnectivityStateInfo state) {
@@ -247,7 +288,7 @@ final class WeightedLoadBalancer extends LoadBalancer {
     public void shutdown() {
         cancelFailover();
         cancelWait();
-        backends.values().forEach(backend -> backend.subchannel.shutdown());
+        backends.values().forEach(Backend::shutdown);
         backends.clear();
     }
 }

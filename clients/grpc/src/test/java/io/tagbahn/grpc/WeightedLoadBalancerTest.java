@@ -77,6 +77,20 @@ class WeightedLoadBalancerTest {
         assertThat(state).isEqualTo(ConnectivityState.READY);
     }
 
+    @Test
+    void failedConnectionIsReplacedSoThatItsBackoffCannotGrow() {
+        ConnectivityStateInfo refused = ConnectivityStateInfo.forTransientFailure(Status.UNAVAILABLE);
+        resolve(1);
+        for (int connection = 0; connection < 20; connection++) {
+            assertThat(after(connection, refused)).isEqualTo(ConnectivityState.TRANSIENT_FAILURE);
+            List.copyOf(timer.getQueue()).forEach(Runnable::run);
+            assertThat(connections).hasSize(connection + 2);
+        }
+
+        assertThat(after(20, READY)).isEqualTo(ConnectivityState.READY);
+        assertThat(after(19, refused)).isEqualTo(ConnectivityState.READY);
+    }
+
     private void resolve(int... weights) {
         List<EquivalentAddressGroup> groups = IntStream.range(0, weights.length)
                 .mapToObj(i -> new EquivalentAddressGroup(
@@ -102,7 +116,7 @@ class WeightedLoadBalancerTest {
 
         @Override
         public LoadBalancer.Subchannel createSubchannel(LoadBalancer.CreateSubchannelArgs args) {
-            return new TestingSubchannel();
+            return new TestingSubchannel(args.getAddresses());
         }
 
         @Override
@@ -135,6 +149,17 @@ class WeightedLoadBalancerTest {
     }
 
     private final class TestingSubchannel extends LoadBalancer.Subchannel {
+        private final List<EquivalentAddressGroup> addresses;
+
+        TestingSubchannel(List<EquivalentAddressGroup> addresses) {
+            this.addresses = addresses;
+        }
+
+        @Override
+        public List<EquivalentAddressGroup> getAllAddresses() {
+            return addresses;
+        }
+
         @Override
         public void start(LoadBalancer.SubchannelStateListener listener) {
             connections.add(listener);
