@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tagbahn.client.calls.CallRejected;
 import io.tagbahn.client.calls.CallTarget;
 import io.tagbahn.client.calls.Caller;
+import io.tagbahn.client.calls.HostRejected;
 import io.tagbahn.client.calls.Idempotency;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.Unreachable;
@@ -79,6 +80,25 @@ final class CallerStartTest {
             assertThat(known.awaitReady(Duration.ofSeconds(Long.MAX_VALUE))).isTrue();
             assertThat(known.hosts()).hasSize(1);
             assertThat(unknown.awaitReady(PATIENCE)).isTrue();
+        }
+    }
+
+    @Test
+    void newCallerThrottlesOnlyTheValuesWhoseHostsReject() {
+        try (Caller caller = Caller.of(registry, CHEAPEST)) {
+            for (int i = 0; i < 250; i++) {
+                assertThatThrownBy(
+                                () -> caller.call(CHEAPEST.with("fee", 1), PATIENCE, Idempotency.IDEMPOTENT, host -> {
+                                    throw new HostRejected("429");
+                                }))
+                        .isInstanceOfAny(HostRejected.class, CallRejected.class);
+                if (i >= 200) {
+                    String receipt =
+                            caller.call(CHEAPEST.with("fee", 2), PATIENCE, Idempotency.IDEMPOTENT, host -> "paid");
+                    assertThat(receipt).isEqualTo("paid");
+                }
+            }
+            assertThat(caller.counters().throttled()).isPositive();
         }
     }
 

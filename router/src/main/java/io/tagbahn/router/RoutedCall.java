@@ -189,5 +189,20 @@ public final class RoutedCall {
         public boolean isStream() {
             return call.isStream();
         }
+
+        @Override
+        public Optional<CompletionStage<?>> streamOutcome() {
+            return call.streamOutcome();
+        }
+
+        @Override
+        public boolean isAwaitingHost() {
+            return call.isAwaitingHost();
+        }
+
+        @Override
+        public Optional<Duration> retryAfter() {
+            return call.retryAfter();
+        }
     }
 }

@@ -10,10 +10,11 @@ import java.time.Duration;
  * @param callsMin calls required in the window before the failure rate applies; 1 to 10,000, default 20
  * @param failuresInRow consecutive failures that open the breaker regardless of the rate; 1 to 10,000, default 5
  * @param window the sliding window of the failure rate; 100 ms to 1 h, default 10 s
- * @param openFor how long the breaker stays open before it allows probes; 1 ms to 1 h, default 2 s
+ * @param openFor how long the breaker stays open before it allows probes. After a probe has lost a call, the next probe
+ *     of that provider or service also waits for 20 to 640 calls, or five minutes; 1 ms to 1 h, default 2 s
  * @param probes successful probes needed to close the breaker. The first runs alone, and one failure reopens it; 1 to
  *     16, default 2
- * @param probeTimeout time after which an unfinished probe's slot goes to another call; 1 ms to 1 h, default 2 s
+ * @param probeTimeout time after which an unfinished probe counts as lost, and frees its slot; 1 ms to 1 h, default 2 s
  * @param panicThreshold if a smaller share of the hosts is available, the cause is probably not the hosts, and those that
  *     accept connections get calls in spite of their open breakers. 0 turns this off; 0 to 1, default 0.5
  */

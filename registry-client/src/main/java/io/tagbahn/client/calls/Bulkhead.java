@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 /** Limits concurrent calls with a fixed number of slots and a bounded FIFO queue. */
 final class Bulkhead {
 
+    private final int slots;
     private final int waitingMax;
 
     @GuardedBy("this")
@@ -20,6 +21,7 @@ final class Bulkhead {
     private final Deque<CompletableFuture<Void>> waiting = new ArrayDeque<>();
 
     Bulkhead(int slots, int waitingMax) {
+        this.slots = slots;
         this.free = slots;
         this.waitingMax = waitingMax;
     }
@@ -36,6 +38,17 @@ final class Bulkhead {
         CompletableFuture<Void> slot = new CompletableFuture<>();
         waiting.add(slot);
         return Optional.of(slot);
+    }
+
+    /** Returns whether calls have reached the last quarter of the slots. */
+    synchronized boolean isCrowded() {
+        return slots - free > shareAfter(0);
+    }
+
+    /** Returns how many slots a provider with a backup may use: three quarters of those that the better providers have not taken. */
+    int shareAfter(int taken) {
+        int left = slots - taken;
+        return left - left / 4;
     }
 
     /** Stops waiting. Returns false if the slot was already granted; it must then be released. */

@@ -7,7 +7,7 @@ import java.time.Duration;
  * Concurrency limits of one {@link Caller}, so that a slow service cannot tie up all of the application's threads. A
  * value outside its range causes an {@link IllegalArgumentException}.
  *
- * @param callsMax calls in flight; 1 to 100,000, default 256
+ * @param callsMax calls in flight, of which a selector's best providers leave a quarter to their backups; 1 to 100,000, default 256
  * @param waitingMax calls that may wait for a slot; further calls are rejected immediately; 0 to 100,000, default 256
  * @param waitMax how long a call may wait for a slot; 0 to 1 h, default 100 ms
  * @param perHostMax calls in flight per host; 1 to 100,000, default 64

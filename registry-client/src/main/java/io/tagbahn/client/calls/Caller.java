@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Calls a service through client-side load balancing. It watches the service's instances ("hosts") in the registry,
  * picks one for each attempt, and applies a deadline, retries, circuit breakers, a bulkhead, outlier ejection and
- * throttling.
+ * throttling. For HTTP, wrap it in an {@link HttpCaller}. For any other protocol or client, supply the function that sends the request:
  *
  * <pre>{@code
  * Caller books = Caller.of(registry, CallTarget.named("books"));
@@ -294,6 +294,7 @@ public final class Caller implements AutoCloseable {
             if (!closed) { // also ends the loop: a closed timer runs tasks immediately
                 List<HostRoster> rosters = rosters().toList();
                 rosters.forEach(HostRoster::sweep);
+                context.pool().forgetGone(context.nanos().getAsLong());
                 if (context.pool()
                         .ejectOutliers(rosters.stream()
                                 .flatMap(roster -> roster.peerGroups().stream())
@@ -362,7 +363,11 @@ public final class Caller implements AutoCloseable {
         return callAt(values.destination(selector), timeout, idempotency, call);
     }
 
-    private Destination ownDestination() {
+    Destination destinationOf(SparqlSelector selector) {
+        return values.destination(selector);
+    }
+
+    Destination ownDestination() {
         if (!context.roster().hosts().known() && context.target() instanceof CallTarget.Selected selected) {
             selected.selector().requireComplete();
         }
@@ -372,15 +377,15 @@ public final class Caller implements AutoCloseable {
     private <T extends @Nullable Object> T callAt(
             Destination destination, Duration timeout, Idempotency idempotency, HostCall<T> call) {
         Objects.requireNonNull(call, "call");
+        return callBlocking(
+                destination, timeout, idempotency, host -> CompletableFuture.completedFuture(call.on(host)));
+    }
+
+    /** @param call runs on this thread, and returns a stage that is already complete */
+    <T extends @Nullable Object> T callBlocking(
+            Destination destination, Duration timeout, Idempotency idempotency, AsyncHostCall<T> call) {
         CallingThread thread = new CallingThread();
-        GuardedCall<T> guarded = new GuardedCall<>(
-                context,
-                destination,
-                idempotency,
-                timeout,
-                host -> CompletableFuture.completedFuture(call.on(host)),
-                thread,
-                true);
+        GuardedCall<T> guarded = new GuardedCall<>(context, destination, idempotency, timeout, call, thread, true);
         CompletableFuture<T> result = guarded.start();
         try {
             thread.runUntil(result);
@@ -402,13 +407,13 @@ public final class Caller implements AutoCloseable {
     }
 
     /** Leaves the application's own exceptions as they are, and so too the failure of a nested call. */
-    private static RuntimeException withStack(RuntimeException error) {
+    static RuntimeException withStack(RuntimeException error) {
         return error instanceof CallFailure failure && failure.getStackTrace().length == 0
                 ? failure.withCurrentStack()
                 : error;
     }
 
-    private static RuntimeException unchecked(@Nullable Throwable cause) {
+    static RuntimeException unchecked(@Nullable Throwable cause) {
         if (cause instanceof Error error) {
             throw error;
         }
@@ -441,7 +446,7 @@ public final class Caller implements AutoCloseable {
         return callAsyncAt(values.destination(selector), timeout, idempotency, call);
     }
 
-    private <T extends @Nullable Object> CompletionStage<T> callAsyncAt(
+    <T extends @Nullable Object> CompletionStage<T> callAsyncAt(
             Destination destination, Duration timeout, Idempotency idempotency, AsyncHostCall<T> call) {
         Objects.requireNonNull(call, "call");
         return new GuardedCall<>(context, destination, idempotency, timeout, call, context.callTimer(), false).start();

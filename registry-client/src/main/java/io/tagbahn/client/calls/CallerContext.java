@@ -29,7 +29,7 @@ record CallerContext(
         HostPicker picker,
         Optional<Bulkhead> bulkhead,
         Duration waitMax,
-        Optional<AdaptiveThrottle> throttle,
+        Optional<Throttles> throttles,
         RetryBudget budget,
         Backoff backoff,
         Function<Throwable, FailureKind> kinds,
@@ -59,16 +59,18 @@ record CallerContext(
         CallerCounters counters = new CallerCounters(listener, callbacks);
         HostPool pool = new HostPool(config, nanos, counters);
         RetryConfig retry = config.retry();
-        int perHostMax = config.bulkhead().map(BulkheadConfig::perHostMax).orElse(Integer.MAX_VALUE);
+        Optional<Bulkhead> bulkhead = config.bulkhead().map(each -> new Bulkhead(each.callsMax(), each.waitingMax()));
         return new CallerContext(
                 target,
                 config,
                 pool,
                 new HostRoster(config, nanos, counters, pool),
-                new HostPicker(config, perHostMax, nanos, random),
-                config.bulkhead().map(each -> new Bulkhead(each.callsMax(), each.waitingMax())),
+                new HostPicker(config, bulkhead, pool.probes(), nanos, random),
+                bulkhead,
                 config.bulkhead().map(BulkheadConfig::waitMax).orElse(Duration.ZERO),
-                config.throttle() ? Optional.of(AdaptiveThrottle.standard(nanos, random)) : Optional.empty(),
+                config.throttle()
+                        ? Optional.of(new Throttles(() -> AdaptiveThrottle.standard(nanos, random)))
+                        : Optional.empty(),
                 new RetryBudget(retry.budgetShare(), retry.budgetPerSecond(), Duration.ofSeconds(10), nanos),
                 new Backoff(retry.backoffMin(), retry.backoffMax()),
                 kinds,

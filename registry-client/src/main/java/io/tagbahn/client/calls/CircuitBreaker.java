@@ -73,6 +73,9 @@ final class CircuitBreaker {
     @GuardedBy("this")
     private int probesSucceeded;
 
+    /** Whether {@code probesSucceeded} is positive. */
+    private volatile boolean isRecovering;
+
     CircuitBreaker(BreakerConfig config, LongSupplier nanos, Listener listener) {
         this.config = config;
         this.nanos = nanos;
@@ -86,6 +89,19 @@ final class CircuitBreaker {
 
     State state() {
         return state;
+    }
+
+    /** Returns whether the breaker is half open, and a probe has succeeded. */
+    boolean isRecovering() {
+        return isRecovering;
+    }
+
+    static boolean isProbe(long permit) {
+        return permit > 0 && slotOf(permit) >= 0;
+    }
+
+    private static int slotOf(long permit) {
+        return (int) (permit & ((1 << SLOT_BITS) - 1)) - 1;
     }
 
     /** Returns whether a call would probably be admitted. Lock-free; acquires nothing. */
@@ -150,6 +166,7 @@ final class CircuitBreaker {
         }
         if (state == State.HALF_OPEN) {
             probesSucceeded++;
+            isRecovering = true;
             free(permit);
             if (probesSucceeded >= config.probes()) {
                 transitionTo(State.CLOSED);
@@ -202,6 +219,7 @@ final class CircuitBreaker {
         epoch.incrementAndGet();
         failuresInRow = 0;
         probesSucceeded = 0;
+        isRecovering = false;
         Arrays.fill(granted, false);
         long now = nanos.getAsLong();
         counts = new SlidingCounts(2, config.window(), now);
@@ -227,7 +245,7 @@ final class CircuitBreaker {
     /** Frees a probe slot. If the slot had timed out and been reassigned, this admits at most one extra probe. */
     @GuardedBy("this")
     private void free(long permit) {
-        int slot = (int) (permit & ((1 << SLOT_BITS) - 1)) - 1;
+        int slot = slotOf(permit);
         if (slot >= 0) {
             granted[slot] = false;
             updateSlots();

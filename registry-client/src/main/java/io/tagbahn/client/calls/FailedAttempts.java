@@ -1,20 +1,42 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.text.Causes;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the failed attempts of a call add up to, which decides the error that the application gets.
  *
  * @param kind of the last failure
  * @param cause of the last failure
- * @param outcomeUnknown whether any of the hosts may have executed the call
+ * @param executors the hosts that may have executed the call
  */
-record FailedAttempts(FailureKind kind, Throwable cause, int count, boolean outcomeUnknown) {
+record FailedAttempts(FailureKind kind, Throwable cause, int count, List<Instance> executors) {
+
+    /** Adds a failure to the earlier ones, if any. */
+    static FailedAttempts after(@Nullable FailedAttempts earlier, Instance host, FailureKind kind, Throwable cause) {
+        List<Instance> executors = new ArrayList<>(earlier == null ? List.of() : earlier.executors);
+        if ((kind == FailureKind.HOST_FAILED || isAbandonment(kind, cause)) && !executors.contains(host)) {
+            executors.add(host);
+        }
+        return new FailedAttempts(kind, cause, earlier == null ? 1 : earlier.count + 1, executors);
+    }
+
+    static boolean isAbandonment(FailureKind kind, Throwable cause) {
+        return kind == FailureKind.CALLER_FAILED
+                && (cause instanceof InterruptedException || cause instanceof CancellationException);
+    }
+
+    boolean outcomeUnknown() {
+        return !executors.isEmpty();
+    }
 
     /** Returns the delay that a rejecting host has asked for. */
     Optional<Duration> retryAfter() {
@@ -28,9 +50,9 @@ record FailedAttempts(FailureKind kind, Throwable cause, int count, boolean outc
         return switch (kind) {
             case ANSWERED -> unchecked();
             case CALLER_FAILED ->
-                outcomeUnknown || cause instanceof InterruptedException || cause instanceof CancellationException
+                outcomeUnknown()
                         ? new CallOutcomeUnknown(
-                                "call to " + target + " was abandoned: " + Causes.describe(cause), cause)
+                                "call to " + target + " was abandoned: " + Causes.describe(cause), executors, cause)
                         : unchecked();
             case NOT_SENT, REJECTED, HOST_FAILED -> ofHosts(target);
         };
@@ -42,8 +64,8 @@ record FailedAttempts(FailureKind kind, Throwable cause, int count, boolean outc
 
     private CallFailure ofHosts(CallTarget target) {
         String detail = "after " + count + (count == 1 ? " attempt: " : " attempts: ") + Causes.describe(cause);
-        if (outcomeUnknown) {
-            return new CallOutcomeUnknown("no valid response from " + target + ' ' + detail, cause);
+        if (outcomeUnknown()) {
+            return new CallOutcomeUnknown("no valid response from " + target + ' ' + detail, executors, cause);
         }
         if (kind == FailureKind.REJECTED) {
             return cause instanceof HostRejected rejected

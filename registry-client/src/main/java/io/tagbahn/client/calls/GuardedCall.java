@@ -2,44 +2,28 @@
 package io.tagbahn.client.calls;
 
 import io.tagbahn.client.calls.CallerCounters.Count;
-import io.tagbahn.client.calls.TrackedHost.Outcome;
 import io.tagbahn.client.resilience.AdaptiveThrottle;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
-import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * One call to a service. It passes these steps in order: closed check, deadline, throttle, bulkhead, host list, host
+ * One call to a service. It passes these steps in order: closed check, deadline, bulkhead, host list, throttle, host
  * selection, circuit breaker, and the attempt with the remaining time. A failure is classified and, if its kind and the
  * retry budget allow, retried on another host after a backoff. No other layer retries calls to services.
  */
 final class GuardedCall<T> {
 
-    /** An attempt that fails after this fraction of its timeout counts as timed out, whatever its exception. */
-    private static final double TIMED_OUT = 0.95;
-
     /** Declined attempts that a call repeats, in addition to its other attempts. */
     private static final int DECLINED_MAX = 5;
-
-    /** How long a proxy waits for a connection while another host could take the call. A lost SYN takes a second. */
-    private static final Duration CONNECT_MAX = Duration.ofMillis(500);
-
-    private static final Logger log = LoggerFactory.getLogger(GuardedCall.class);
 
     private final CallerContext context;
     private final Destination destination;
@@ -60,13 +44,15 @@ final class GuardedCall<T> {
     private final List<TrackedHost> tried = new ArrayList<>(2);
 
     private volatile @Nullable CompletableFuture<Void> bulkheadSlot;
-    private volatile @Nullable Attempt attempt;
+    private volatile @Nullable CallAttempt<T> attempt;
+    private volatile Optional<AdaptiveThrottle> throttle = Optional.empty();
     private volatile @Nullable FailedAttempts failures;
     /** The destination's roster, once the call has passed the bulkhead. */
     private HostRoster roster;
 
     private int made;
     private int declined;
+    private int prioritiesCounted;
 
     private Failover failover = Failover.NONE;
     /** The refused attempts after which the call has moved on toward the backups. They do not count toward its limit. */
@@ -112,12 +98,7 @@ final class GuardedCall<T> {
             reject(CallRejected.Reason.CLOSED, "the caller is closed");
         } else if (timeout.isNegative() || timeout.isZero()) {
             result.completeExceptionally(new DeadlineExceeded("deadline exceeded before the call started"));
-        } else if (isThrottled()) {
-            reject(
-                    CallRejected.Reason.THROTTLE,
-                    "call throttled: the hosts of " + destination.target() + " are rejecting most calls");
         } else {
-            context.budget().called();
             enter();
         }
         if (!handed.isDone()) {
@@ -125,13 +106,6 @@ final class GuardedCall<T> {
             abandoned.whenComplete((value, error) -> Futures.complete(result, value, error));
         }
         return handed;
-    }
-
-    /** A proxy does not throttle, because the rejections that one of its clients provokes would hit the others. */
-    private boolean isThrottled() {
-        return relayed == null
-                && context.throttle().isPresent()
-                && !context.throttle().get().admits();
     }
 
     // ------------------------------------------------------------ bulkhead
@@ -221,6 +195,15 @@ final class GuardedCall<T> {
             fail(new NoHosts("no host of " + destination.target() + " is available"));
             return;
         }
+        if (made == 0) {
+            if (isThrottled(hosts)) {
+                reject(
+                        CallRejected.Reason.THROTTLE,
+                        "call throttled: the hosts of " + destination.target() + " are rejecting most calls");
+                return;
+            }
+            context.budget().called();
+        }
         Optional<HostPicker.Chosen> chosen = context.picker().choose(hosts, tried, failover);
         if (chosen.isEmpty() && relayed != null) {
             // The proxy's client would have tried to connect, so a host that is back must not be refused.
@@ -233,6 +216,16 @@ final class GuardedCall<T> {
             return;
         }
         attempt(chosen.get(), hosts);
+    }
+
+    /** A proxy does not throttle, because the rejections that one of its clients provokes would hit the others. */
+    private boolean isThrottled(HostSet hosts) {
+        throttle = context.throttles().map(all -> roster.equals(context.roster()) ? all.own() : all.of(hosts));
+        if (relayed != null || throttle.isEmpty() || throttle.get().refusedShare() == 0) {
+            return false;
+        }
+        long now = context.nanos().getAsLong();
+        return !hosts.anyMatch(host -> host.isHealthy(now)) && !throttle.get().admits();
     }
 
     // ------------------------------------------------------------ attempts
@@ -249,9 +242,42 @@ final class GuardedCall<T> {
         if (chosen.priority() > 0) {
             context.counters().count(Count.BACKUP_ATTEMPTS);
         }
-        Attempt now = new Attempt(chosen, hosts, share);
-        attempt = now;
-        now.make(new CalledHost(host.instance(), share, number, host.distance()));
+        countTowardProbes(hosts, chosen.priority());
+        CallAttempt.Listener<T> listener = new CallAttempt.Listener<>() {
+            @Override
+            public void succeeded(T value) {
+                result.complete(value);
+            }
+
+            @Override
+            public void failed(FailureKind kind, Throwable cause) {
+                attemptFailed(chosen, hosts, kind, cause);
+            }
+        };
+        CallAttempt<T> next = new CallAttempt<>(
+                context, function, new HostFeedback(context, chosen, hosts), share, attempt, listener);
+        attempt = next;
+        try {
+            next.start(
+                    new CalledHost(host.instance(), share, number, host.distance()),
+                    blocking ? null : timer,
+                    () -> hasUntriedHost() && !isLastAttempt());
+        } catch (Error e) {
+            result.completeExceptionally(e);
+            throw e;
+        }
+        if (result.isDone() && next.equals(attempt)) {
+            next.callEnded(); // the application may have cancelled while the function was running
+        }
+    }
+
+    /** Counts this call once for each provider that it has reached or passed over. */
+    private void countTowardProbes(HostSet hosts, int priority) {
+        int first = prioritiesCounted;
+        if (priority >= first) {
+            prioritiesCounted = priority + 1;
+            context.pool().probes().countCall(provider -> hosts.hasProvider(provider, first, priority));
+        }
     }
 
     /**
@@ -267,154 +293,20 @@ final class GuardedCall<T> {
                 .orElseGet(this::left);
     }
 
-    /** One attempt on one host. Its permit is returned exactly once, whatever the outcome. */
-    private final class Attempt {
-        private final HostPicker.Chosen chosen;
-        private final HostSet hosts;
-        private final Duration share;
-        private final long sentNanos = context.nanos().getAsLong();
-        private final AtomicBoolean settled = new AtomicBoolean();
-        private volatile @Nullable CompletionStage<T> stage;
-
-        Attempt(HostPicker.Chosen chosen, HostSet hosts, Duration share) {
-            this.chosen = chosen;
-            this.hosts = hosts;
-            this.share = share;
+    private void attemptFailed(HostPicker.Chosen chosen, HostSet hosts, FailureKind kind, Throwable cause) {
+        TrackedHost host = chosen.host();
+        FailedAttempts failed = FailedAttempts.after(failures, host.instance(), kind, cause);
+        failures = failed;
+        if (kind == FailureKind.REJECTED) {
+            failed.retryAfter()
+                    .ifPresent(each -> host.pauseFor(each, context.nanos().getAsLong()));
         }
-
-        void make(CalledHost host) {
-            CompletionStage<T> made;
-            try {
-                made = Objects.requireNonNull(function.on(host), "the call function returned null instead of a stage");
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                failed(e);
-                return;
-            } catch (Exception e) {
-                failed(e);
-                return;
-            } catch (Error e) {
-                settle(Outcome.NOTHING, false);
-                result.completeExceptionally(e);
-                throw e;
-            }
-            stage = made;
-            Scheduler.Scheduled over = blocking ? () -> {} : timer.after(share, this::timedOut);
-            Scheduler.Scheduled connecting = limitConnecting();
-            made.whenComplete((value, error) -> {
-                over.cancel();
-                connecting.cancel();
-                if (error == null) {
-                    succeeded(value);
-                } else {
-                    failed(error);
-                }
-            });
-            if (result.isDone()) {
-                giveUp(); // the application cancelled while the function was running
-            }
-        }
-
-        /** Leaves a proxy enough time to try another host if this one does not respond to the handshake. */
-        private Scheduler.Scheduled limitConnecting() {
-            if (relayed == null || !relayed.isConnecting() || !hasUntriedHost() || isLastAttempt()) {
-                return () -> {};
-            }
-            Duration limit = shorter(CONNECT_MAX, share.dividedBy(3));
-            return timer.after(limit, () -> {
-                if (relayed.isConnecting()) {
-                    failed(new NotSent("no connection within " + limit.toMillis() + " ms"));
-                    cancel();
-                }
-            });
-        }
-
-        private void succeeded(T value) {
-            if (settle(relayed != null && relayed.isStream() ? Outcome.STREAM : Outcome.ANSWER, false)) {
-                result.complete(value);
-            }
-        }
-
-        private void timedOut() {
-            failed(new TimeoutException("no response within " + share.toMillis() + " ms"));
-            cancel();
-        }
-
-        private void cancel() {
-            CompletionStage<T> under = stage;
-            if (under == null) {
-                return;
-            }
-            try {
-                under.toCompletableFuture().cancel(true);
-            } catch (RuntimeException e) {
-                log.debug(
-                        "cannot cancel a call to {}", destination.target(), e); // stages need not support cancellation
-            }
-        }
-
-        private void failed(Throwable error) {
-            Throwable cause = Futures.cause(error);
-            boolean isOver = context.nanos().getAsLong() - sentNanos >= share.toNanos() * TIMED_OUT;
-            FailureKind classified = kind(cause);
-            // A host also signals STOP if it got to an attempt after its deadline. Another host may still be in time.
-            boolean dropped = isOver && classified == FailureKind.ANSWERED && cause instanceof Overloaded;
-            FailureKind kind = dropped ? FailureKind.REJECTED : classified;
-            boolean timedOut = isOver && kind == FailureKind.HOST_FAILED;
-            boolean wasDeclined = kind == FailureKind.NOT_SENT && relayed != null && relayed.wasDeclined();
-            boolean first = settle(
-                    switch (kind) {
-                        case NOT_SENT -> wasDeclined ? Outcome.NOTHING : Outcome.UNREACHABLE;
-                        case HOST_FAILED -> Outcome.HOST_FAILURE;
-                        case REJECTED -> Outcome.REJECTION;
-                        case ANSWERED -> Outcome.ANSWER;
-                        case CALLER_FAILED -> Outcome.NOTHING;
-                    },
-                    timedOut);
-            if (!first) {
-                return;
-            }
-            FailedAttempts failed =
-                    new FailedAttempts(kind, cause, made, kind == FailureKind.HOST_FAILED || isOutcomeUnknown());
-            failures = failed;
-            if (kind == FailureKind.REJECTED) {
-                failed.retryAfter()
-                        .ifPresent(each ->
-                                chosen.host().pauseFor(each, context.nanos().getAsLong()));
-            }
-            if (wasDeclined) {
-                repeatDeclined(chosen.host(), failed);
-            } else {
-                int refusers = failover.refusers().size();
-                failover = failover.after(kind, chosen, hosts);
-                retryOrFail(chosen.host(), failed, failover.refusers().size() > refusers);
-            }
-        }
-
-        /** Cancels the attempt because its result is no longer needed. */
-        void giveUp() {
-            if (settle(Outcome.NOTHING, false)) {
-                cancel();
-            }
-        }
-
-        private boolean settle(Outcome outcome, boolean timedOut) {
-            if (!settled.compareAndSet(false, true)) {
-                return false;
-            }
-            chosen.host()
-                    .settle(chosen.permit(), outcome, sentNanos, context.nanos().getAsLong(), timedOut);
-            return true;
-        }
-    }
-
-    /** Applies the application's classifier, falling back to the default because the attempt must be settled. */
-    private FailureKind kind(Throwable cause) {
-        try {
-            return Objects.requireNonNull(context.kinds().apply(cause), "the failure classifier returned null");
-        } catch (Throwable e) {
-            log.warn("cannot classify a failure of a call to {}", destination.target(), e);
-            return FailureKind.of(cause);
+        if (kind == FailureKind.NOT_SENT && relayed != null && relayed.wasDeclined()) {
+            repeatDeclined(host, failed);
+        } else {
+            int refusers = failover.refusers().size();
+            failover = failover.after(kind, chosen, hosts);
+            retryOrFail(host, failed, failover.refusers().size() > refusers);
         }
     }
 
@@ -453,7 +345,7 @@ final class GuardedCall<T> {
         }
         // One overloaded host says nothing about the others. Restrict the budget only if most calls end up rejected.
         boolean crowded = kind == FailureKind.REJECTED
-                && context.throttle().map(each -> each.refusedShare() > 0).orElse(true);
+                && throttle.map(each -> each.refusedShare() > 0).orElse(true);
         // A call that reached no host has added no load, and a proxy sends many at once to a host that has just
         // stopped.
         boolean free = relayed != null && kind == FailureKind.NOT_SENT && elsewhere;
@@ -478,9 +370,7 @@ final class GuardedCall<T> {
 
     private boolean hasUntriedHost() {
         HostSet hosts = roster.hosts();
-        return IntStream.range(0, hosts.size())
-                .mapToObj(hosts::host)
-                .anyMatch(host -> !tried.contains(host) && failover.permits(host, hosts.ranking()));
+        return hosts.anyMatch(host -> !tried.contains(host) && failover.permits(host, hosts.ranking()));
     }
 
     /** Returns whether the attempt that was started last is the last one allowed. */
@@ -488,21 +378,17 @@ final class GuardedCall<T> {
         return made - declined - failovers >= context.config().retry().attemptsMax();
     }
 
-    /** A proxy passes a rejection on instead of repeating the call on the same host; its client may retry. */
+    /** A proxy or an HTTP caller passes a rejection on instead of repeating the call on the same host; its client may retry. */
     private boolean mayRetry(FailureKind kind, boolean elsewhere) {
         return kind.mayGoElsewhere(idempotency)
-                && (relayed == null || ((elsewhere || kind != FailureKind.REJECTED) && relayed.mayRetry(kind)));
+                && (!(function instanceof ProtocolCall<T> protocol)
+                        || ((elsewhere || kind != FailureKind.REJECTED) && protocol.mayRetry(kind)));
     }
 
     /** Fails a call that cannot continue, with the error of its last attempt if there was one. */
     private void fail(CallFailure withoutAttempts) {
         FailedAttempts failed = failures;
         result.completeExceptionally(failed == null ? withoutAttempts : failed.toError(destination.target()));
-    }
-
-    private boolean isOutcomeUnknown() {
-        FailedAttempts failed = failures;
-        return failed != null && failed.outcomeUnknown();
     }
 
     /**
@@ -526,8 +412,9 @@ final class GuardedCall<T> {
 
     /** Ends the call because the waiting thread was interrupted. */
     CallFailure interrupted(InterruptedException interruption) {
-        CallFailure failure = isOutcomeUnknown()
-                ? new CallOutcomeUnknown("interrupted; a host may have executed the call", interruption)
+        FailedAttempts failed = failures;
+        CallFailure failure = failed != null && failed.outcomeUnknown()
+                ? new CallOutcomeUnknown("interrupted", failed.executors(), interruption)
                 : new NotSent("interrupted before the call was sent", interruption);
         result.completeExceptionally(failure);
         return failure;
@@ -538,10 +425,10 @@ final class GuardedCall<T> {
         if (slot != null && !context.bulkhead().orElseThrow().abandon(slot)) {
             context.bulkhead().orElseThrow().leave();
         }
-        Attempt under = attempt;
+        CallAttempt<T> under = attempt;
         if (under != null) {
-            under.giveUp();
-            context.throttle().ifPresent(each -> learn(each, error));
+            under.callEnded();
+            throttle.ifPresent(each -> learn(each, error));
         }
         context.counters().countEnd(error);
     }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +23,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Open breakers are ignored while too few hosts are available ({@link BreakerConfig#panicThreshold}), as in Envoy's
  * panic mode. Unlike there, available hosts with spare capacity still come first, and unreachable hosts stay excluded.
  *
- * <p>All that happens among the hosts of one priority. A backup is considered only if no better host is eligible, so latency and
- * saturation never move a call to it.
+ * <p>All that happens among the hosts of one priority. A backup is considered only if no better host is eligible. A slow
+ * provider therefore keeps its calls until its hosts have {@code perHostMax} calls each, or three quarters of the bulkhead together.
+ *
+ * <p>While another host can take a call, the {@link ProbeSchedule} decides whether that call may probe a failing host.
  */
 final class HostPicker {
 
@@ -40,24 +43,33 @@ final class HostPicker {
     private static final int SAMPLED_MAX = 64;
 
     private static final Pass[] ALL_PASSES = Pass.values();
-    private static final Pass[] LAST_PASS = {Pass.ANY};
+    private static final Pass[] PASSES_WITHOUT_BACKUPS = {Pass.PREFERRED, Pass.ANY};
 
     private final double panicThreshold;
     private final boolean pickRandomly;
     private final boolean spillOver;
     private final int perHostMax;
+    private final Optional<Bulkhead> bulkhead;
+    private final ProbeSchedule probes;
     private final LongSupplier nanos;
     private final RandomGenerator random;
     /** Differs between callers, so that they do not all call the same host at once. */
     private final long firstTurn;
 
-    HostPicker(CallerConfig config, int perHostMax, LongSupplier nanos, RandomGenerator random) {
+    HostPicker(
+            CallerConfig config,
+            Optional<Bulkhead> bulkhead,
+            ProbeSchedule probes,
+            LongSupplier nanos,
+            RandomGenerator random) {
         SpreadConfig spread = config.spread();
         this.panicThreshold =
                 config.breaker().map(BreakerConfig::panicThreshold).orElse(0.0);
         this.pickRandomly = spread.choice() == SpreadConfig.Choice.RANDOM;
         this.spillOver = spread.spillOver();
-        this.perHostMax = perHostMax;
+        this.perHostMax = config.bulkhead().map(BulkheadConfig::perHostMax).orElse(Integer.MAX_VALUE);
+        this.bulkhead = bulkhead;
+        this.probes = probes;
         this.nanos = nanos;
         this.random = random;
         this.firstTurn = random.nextLong();
@@ -67,14 +79,18 @@ final class HostPicker {
      * A host and a permit from its circuit breaker.
      *
      * @param priority 0 unless the host is a backup
+     * @param probe present if the attempt is a scheduled probe
      */
-    record Chosen(TrackedHost host, long permit, int priority) {}
+    record Chosen(TrackedHost host, long permit, int priority, Optional<ProbeSchedule.Probe> probe) {}
 
     /** The hosts that a search accepts. Each pass covers all priorities before the next one begins. */
     private enum Pass {
-        /** Those that have not refused the call, and whose breakers admit it. */
-        AVAILABLE,
-        /** Also those that panic mode admits. */
+        /**
+         * Those that have not refused the call, and that their breakers, the probe schedule and the bulkhead's reserve admit. If there are no
+         * backups, panic mode can override the breakers.
+         */
+        PREFERRED,
+        /** Also those that are held back in favour of others, and those that panic mode admits. */
         PANIC,
         /** Also those that have refused the call. */
         ANY
@@ -83,25 +99,43 @@ final class HostPicker {
     /** Returns a host, or empty if none may be called. Among those of one priority, hosts already tried come last. */
     Optional<Chosen> choose(HostSet hosts, List<TrackedHost> tried, Failover failover) {
         long now = nanos.getAsLong();
-        for (Pass pass : hosts.backups().isEmpty() ? LAST_PASS : ALL_PASSES) {
-            for (int priority = 0; priority <= hosts.backups().size(); priority++) {
+        int lastPriority = hosts.backups().size();
+        for (Pass pass : lastPriority == 0 ? PASSES_WITHOUT_BACKUPS : ALL_PASSES) {
+            boolean isCrowded = pass == Pass.PREFERRED
+                    && bulkhead.isPresent()
+                    && bulkhead.get().isCrowded();
+            for (int priority = 0; priority <= lastPriority; priority++) {
+                if (isCrowded && priority < lastPriority && hasUsedItsShare(hosts, priority)) {
+                    continue;
+                }
                 // Another thread may take a probe slot between the check and the acquire, so try a few times.
                 for (int i = 0; i < ACQUIRES; i++) {
-                    Query query = new Query(hosts, priority, pass, tried, failover, now, random.nextDouble());
+                    Query query =
+                            new Query(hosts, priority, pass, tried, failover, now, isCrowded && lastPriority == 0);
                     TrackedHost best = query.best();
                     if (best == null) {
                         break;
                     }
-                    long permit = query.bypasses(best) ? best.acquireAnyway(now) : best.acquire(now);
-                    if (permit != CircuitBreaker.REFUSED) {
-                        return Optional.of(new Chosen(best, permit, priority));
+                    Optional<Chosen> chosen = query.acquire(best);
+                    if (chosen.isPresent()) {
+                        return chosen;
                     }
                 }
+            }
+            if (pass == Pass.PREFERRED && tried.isEmpty() && !hosts.anyMatch(host -> !host.isFailing())) {
+                probes.endWaits(provider -> hosts.hasProvider(provider, 0, lastPriority));
             }
         }
         // All breakers are open, so probe early. Simultaneous failures usually have one short-lived cause,
         // such as a pause of the caller. With a single host, its breaker decides as usual.
         return hosts.size() < 2 ? Optional.empty() : scan(hosts, tried, failover, host -> host.acquireEarly(now));
+    }
+
+    private boolean hasUsedItsShare(HostSet hosts, int priority) {
+        int taken = IntStream.range(0, priority)
+                .map(better -> hosts.at(better).pending())
+                .sum();
+        return hosts.at(priority).pending() >= bulkhead.orElseThrow().shareAfter(taken);
     }
 
     /** Returns an untried host even if it was unreachable a moment ago, for a call that would otherwise be refused. */
@@ -124,7 +158,7 @@ final class HostPicker {
                         && host.isPauseOver(now)) {
                     long permit = acquire.applyAsLong(host);
                     if (permit != CircuitBreaker.REFUSED) {
-                        return Optional.of(new Chosen(host, permit, priority));
+                        return Optional.of(new Chosen(host, permit, priority, Optional.empty()));
                     }
                 }
             }
@@ -136,11 +170,15 @@ final class HostPicker {
     private final class Query {
         private final HostSet allPriorities;
         private final HostSet hosts;
+        private final int priority;
         private final Pass pass;
         private final List<TrackedHost> tried;
         private final Failover failover;
         private final long now;
-        private final double sample;
+        private final double sample = random.nextDouble();
+        /** Whether the rest of the bulkhead is reserved for the hosts that respond. */
+        private boolean avoidSilent;
+
         private boolean allowBypass;
         private boolean avoidSuspects;
         private boolean allowTried;
@@ -154,14 +192,71 @@ final class HostPicker {
                 List<TrackedHost> tried,
                 Failover failover,
                 long now,
-                double sample) {
+                boolean avoidSilent) {
             this.allPriorities = allPriorities;
             this.hosts = allPriorities.at(priority);
             this.pass = pass;
             this.failover = failover;
             this.tried = tried;
             this.now = now;
-            this.sample = sample;
+            this.priority = priority;
+            this.avoidSilent = avoidSilent;
+        }
+
+        /** Returns a permit for the result of {@link #best}, or for the replica whose turn it is to be probed. */
+        Optional<Chosen> acquire(TrackedHost best) {
+            TrackedHost host = best;
+            Optional<ProbeSchedule.Probe> probe = Optional.empty();
+            if (pass == Pass.PREFERRED && best.isFailing() && best.isAvailable(now)) {
+                host = leastRecentlyProbed(best);
+                probe = probes.tryStart(allPriorities.providerOf(host), host, host.prospect());
+                if (probe.isEmpty()) {
+                    return Optional.empty();
+                }
+            }
+            long permit = bypasses(host) ? host.acquireAnyway(now) : host.acquire(now);
+            if (permit == CircuitBreaker.REFUSED) {
+                probe.ifPresent(unused -> unused.end(false));
+                return Optional.empty();
+            }
+            return Optional.of(new Chosen(host, permit, priority, probe));
+        }
+
+        private TrackedHost leastRecentlyProbed(TrackedHost candidate) {
+            if (!isUnproven(candidate)) {
+                return candidate;
+            }
+            String provider = allPriorities.providerOf(candidate);
+            TrackedHost oldest = candidate;
+            for (int i = 0; i < hosts.all().size(); i++) {
+                TrackedHost host = hosts.all().host(i);
+                if (isUnproven(host)
+                        && host.probedNanos() - oldest.probedNanos() < 0
+                        && allPriorities.providerOf(host).equals(provider)
+                        && host.isAvailable(now)
+                        && isEligible(host)) {
+                    oldest = host;
+                }
+            }
+            return oldest;
+        }
+
+        private static boolean isUnproven(TrackedHost host) {
+            return host.isFailing() && host.prospect() != ProbeSchedule.Prospect.RECOVERING;
+        }
+
+        /** Returns whether a host gets the call only in a later pass. */
+        private boolean isHeldBack(TrackedHost host) {
+            if (pass != Pass.PREFERRED) {
+                return false;
+            }
+            // A call makes one probe, because several connect timeouts would leave no time for a healthy host.
+            if (isUnproven(host)
+                    && (tried.stream().anyMatch(TrackedHost::isFailing)
+                            || probes.holds(allPriorities.providerOf(host), host.prospect()))) {
+                return true;
+            }
+            return (allowTried && host.isRefusing() && isTried(host)) || (avoidSilent && host.isSilent(now));
         }
 
         @Nullable
@@ -169,8 +264,9 @@ final class HostPicker {
             // A retry has few attempts left, so it avoids hosts that may not have recovered.
             avoidSuspects = !tried.isEmpty() && !pickRandomly;
             TrackedHost best = untried();
-            if (best == null && avoidSuspects) {
+            if (best == null && (avoidSuspects || avoidSilent)) {
                 avoidSuspects = false;
+                avoidSilent = false;
                 best = untried();
             }
             if (best == null) {
@@ -208,7 +304,7 @@ final class HostPicker {
         }
 
         private boolean isSaturated(HostSet.Tier tier) {
-            double full = tier.shareOf(host -> isFull(host) && host.isAvailable(now));
+            double full = tier.shareOf(host -> isFull(host) && host.isAvailable(now) && !isHeldBack(host));
             return full > 0 && full > tier.shareOf(host -> !isFull(host) && isEligible(host));
         }
 
@@ -294,16 +390,17 @@ final class HostPicker {
                     && (pass == Pass.ANY || !failover.refusers().contains(host))
                     && host.pending() < perHostMax
                     && (host.isAvailable(now) || (allowBypass && bypasses(host)))
-                    && !(avoidSuspects && host.isSuspect(now));
+                    && !(avoidSuspects && host.isSuspect(now))
+                    && !isHeldBack(host);
         }
 
         /** Returns whether the host takes calls although its breaker would refuse them. */
-        boolean bypasses(TrackedHost host) {
-            return pass != Pass.AVAILABLE
+        private boolean bypasses(TrackedHost host) {
+            return (pass != Pass.PREFERRED || allPriorities.backups().isEmpty())
                     && !host.isAvailable(now)
                     && host.isReachable()
                     && host.isPauseOver(now)
-                    && availableShare() < panicThreshold;
+                    && ((pass != Pass.PREFERRED && host.isLastResort()) || availableShare() < panicThreshold);
         }
 
         private double availableShare() {

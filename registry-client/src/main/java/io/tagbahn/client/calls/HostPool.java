@@ -46,6 +46,7 @@ final class HostPool {
     private final LongSupplier nanos;
     private final CallerCounters counters;
     private final TierLatencies latencies;
+    private final ProbeSchedule probes;
     private final Map<Integer, AtomicLong> turns = new ConcurrentHashMap<>();
     private final AtomicLong turnOfAll = new AtomicLong();
 
@@ -61,6 +62,11 @@ final class HostPool {
         this.nanos = nanos;
         this.counters = counters;
         this.latencies = new TierLatencies(nanos.getAsLong());
+        this.probes = new ProbeSchedule(config.breaker().orElseGet(BreakerConfig::defaults), nanos);
+    }
+
+    ProbeSchedule probes() {
+        return probes;
     }
 
     /** Rosters share their turns, so that new ones do not all begin with the same host. */
@@ -97,13 +103,19 @@ final class HostPool {
                 key, (same, known) -> known.uses() == 1 ? null : new Listed(host, known.uses() - 1));
         if (rest == null && gone.size() < HostRoster.HOSTS_MAX) {
             gone.put(key, new Gone(host, now));
+        } else if (rest == null) {
+            probes.forget(host);
         }
     }
 
-    @GuardedBy("this")
-    private void forgetGone(long now) {
+    synchronized void forgetGone(long now) {
         Iterator<Gone> oldest = gone.values().iterator();
-        while (oldest.hasNext() && now - oldest.next().atNanos() >= REMEMBERED_FOR.toNanos()) {
+        while (oldest.hasNext()) {
+            Gone next = oldest.next();
+            if (now - next.atNanos() < REMEMBERED_FOR.toNanos()) {
+                return;
+            }
+            probes.forget(next.host());
             oldest.remove();
         }
     }

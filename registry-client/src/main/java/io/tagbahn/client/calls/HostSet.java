@@ -4,9 +4,13 @@ package io.tagbahn.client.calls;
 import io.tagbahn.client.Ranking;
 import io.tagbahn.client.resilience.WeightedChoice;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot of the hosts that take calls. Immutable except for the turn counters, so calls read it without a lock.
@@ -66,6 +70,38 @@ record HostSet(boolean known, List<Tier> tiers, Tier all, Tier ejected, List<Hos
                 .toList();
     }
 
+    /** Returns whether any of the {@link #size} hosts matches. */
+    boolean anyMatch(Predicate<TrackedHost> matches) {
+        return all.choice.items().stream().anyMatch(matches)
+                || backups.stream().anyMatch(backup -> backup.anyMatch(matches));
+    }
+
+    String providerOf(TrackedHost host) {
+        return ranking.providerOf(host.instance());
+    }
+
+    /** Returns whether a provider has a host within an inclusive range of priorities. */
+    boolean hasProvider(String provider, int fromPriority, int toPriority) {
+        return IntStream.rangeClosed(fromPriority, toPriority)
+                .mapToObj(this::at)
+                .anyMatch(hosts -> hosts.all.providers(this).contains(provider)
+                        || hosts.ejected.providers(this).contains(provider));
+    }
+
+    /** Returns a hash of the hosts and the backups, whatever their order and whether they are ejected. */
+    long fingerprint() {
+        long sum = all.fingerprint + ejected.fingerprint;
+        for (int i = 0; i < backups.size(); i++) {
+            sum += backups.get(i).fingerprint();
+        }
+        return sum;
+    }
+
+    /** Returns the calls in flight, without those of the backups. */
+    int pending() {
+        return members().stream().mapToInt(TrackedHost::pending).sum();
+    }
+
     /** Hosts that are equally preferred and equally near. */
     static final class Tier {
         static final Tier NONE = new Tier(List.of(), new AtomicLong());
@@ -82,6 +118,10 @@ record HostSet(boolean known, List<Tier> tiers, Tier all, Tier ejected, List<Hos
         private final TrackedHost[] sample;
         private final int[] sampleWeights;
         private final long sampleWeight;
+        private final long fingerprint;
+
+        /** Null until a provider fails. */
+        private volatile @Nullable Set<String> providers;
 
         Tier(List<TrackedHost> hosts, AtomicLong turn) {
             this.choice = new WeightedChoice<>(hosts, host -> host.instance().weight());
@@ -94,6 +134,17 @@ record HostSet(boolean known, List<Tier> tiers, Tier all, Tier ejected, List<Hos
                 sampleWeights[i] = whole ? sample[i].instance().weight() : 1;
             }
             this.sampleWeight = whole ? choice.totalWeight() : sample.length;
+            this.fingerprint =
+                    hosts.stream().mapToLong(System::identityHashCode).sum();
+        }
+
+        private Set<String> providers(HostSet owner) {
+            Set<String> known = providers;
+            if (known == null) {
+                known = choice.items().stream().map(owner::providerOf).collect(Collectors.toSet());
+                providers = known;
+            }
+            return known;
         }
 
         int size() {

@@ -3,6 +3,8 @@ package io.tagbahn.client.calls;
 
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.concurrent.Scheduler;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 
 /**
  * A call that a proxy makes through a {@link Relay} on behalf of its client.
@@ -11,7 +13,7 @@ import io.tagbahn.concurrent.Scheduler;
  * @hidden
  */
 @Internal
-public interface RelayedCall<T> extends AsyncHostCall<T> {
+public interface RelayedCall<T> extends ProtocolCall<T> {
 
     /** Returns the event loop that runs the call's timers and retries, so that the call stays on one thread. */
     Scheduler loop();
@@ -22,6 +24,7 @@ public interface RelayedCall<T> extends AsyncHostCall<T> {
      *
      * @param kind {@link FailureKind#NOT_SENT}, {@link FailureKind#REJECTED} or {@link FailureKind#HOST_FAILED}
      */
+    @Override
     boolean mayRetry(FailureKind kind);
 
     /**
@@ -35,6 +38,14 @@ public interface RelayedCall<T> extends AsyncHostCall<T> {
     /** Returns whether the current attempt has no connection yet. Such an attempt must send nothing once it is cancelled. */
     default boolean isConnecting() {
         return false;
+    }
+
+    /**
+     * Returns the outcome of a stream whose attempt has just succeeded without a response. The stage must end as the attempt's would have, or
+     * with a {@code TimeoutException}, or with a {@code CancellationException} if the client leaves.
+     */
+    default Optional<CompletionStage<?>> streamOutcome() {
+        return Optional.empty();
     }
 
     /** Returns whether the attempt that has just succeeded opened a stream, and is therefore no latency sample. */

@@ -2,6 +2,7 @@
 package io.tagbahn.client.calls;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.tagbahn.client.calls.ProbeSchedule.Prospect;
 import io.tagbahn.client.resilience.PeakEwma;
 import io.tagbahn.model.Instance;
 import java.time.Duration;
@@ -36,6 +37,14 @@ final class TrackedHost {
     private volatile PeakEwma latency;
     private volatile MeanLatency meanLatency = MeanLatency.UNKNOWN;
     private volatile long pausedUntilNanos;
+    /** The end of a pause that applies only while other hosts can take the calls. */
+    private volatile long avoidedUntilNanos;
+
+    private volatile long probedNanos;
+    private volatile long respondedNanos;
+    /** Whether the breaker's last failure was an abandoned or rejected call, which a healthy host can have too. */
+    private volatile boolean isFailureDoubtful;
+
     private volatile boolean answered;
     private volatile Outcome lastOutcome = Outcome.NOTHING;
     private volatile boolean ramping;
@@ -77,6 +86,9 @@ final class TrackedHost {
         this.slowStartNanos = slowStart.toNanos();
         this.latency = new PeakEwma(0, nowNanos);
         this.pausedUntilNanos = nowNanos;
+        this.avoidedUntilNanos = nowNanos;
+        this.probedNanos = nowNanos;
+        this.respondedNanos = nowNanos;
     }
 
     Instance instance() {
@@ -146,9 +158,9 @@ final class TrackedHost {
         return usualNanos > 0 && nowNanos - quietSinceNanos > STALLING_TIMES * usualNanos;
     }
 
-    /** Returns whether the last call failed or the host is stalled, even though its breaker is not open. */
+    /** Returns whether the last call failed or was rejected, or the host is stalled, even though its breaker is not open. */
     boolean isSuspect(long nowNanos) {
-        return lastOutcome.isFailure() || isStalled(nowNanos);
+        return lastOutcome.isFailure() || isRefusing() || isStalled(nowNanos);
     }
 
     /** Returns false if the last attempt got no connection. Unlike other failures, no request can provoke that. */
@@ -161,17 +173,53 @@ final class TrackedHost {
         diverted.updateAndGet(before -> Math.min(DIVERTED_MAX, before + 1));
     }
 
-    private boolean isFailing() {
+    /** Returns whether the host has calls in flight, and is stalled or has not responded for a second. */
+    boolean isSilent(long nowNanos) {
+        return isStalled(nowNanos)
+                || (pending.get() > 0 && nowNanos - quietSinceNanos >= HostFeedback.SILENCE_MIN.toNanos());
+    }
+
+    /** Returns whether the last attempt was rejected or got no connection. */
+    boolean isRefusing() {
+        return lastOutcome.isRefusal();
+    }
+
+    /** Returns whether the host has answered its last call, and has had no recent rejection or timeout. */
+    boolean isHealthy(long nowNanos) {
+        return lastOutcome.isSuccess() && !limit.wasOverloaded(nowNanos) && isAvailable(nowNanos);
+    }
+
+    /** Returns whether the host, although it is not available, should get the calls that no other host can take. */
+    boolean isLastResort() {
+        return isFailureDoubtful || !isFailing();
+    }
+
+    /** Meaningful only while the host {@link #isFailing}. */
+    Prospect prospect() {
+        if (breaker.isPresent() && breaker.get().isRecovering()) {
+            return Prospect.RECOVERING;
+        }
+        return isReachable() ? Prospect.FAILING : Prospect.UNREACHABLE;
+    }
+
+    /** Returns when the host's last probe began, or else when the host was listed. */
+    long probedNanos() {
+        return probedNanos;
+    }
+
+    /** Returns whether the breaker is open or half open. */
+    boolean isFailing() {
         return breaker.isPresent() && breaker.get().state() != CircuitBreaker.State.CLOSED;
     }
 
     /** Returns whether the host may be called: no retry-after delay is active, and its breaker would admit a call. */
     boolean isAvailable(long nowNanos) {
-        return nowNanos - pausedUntilNanos >= 0
+        return isPauseOver(nowNanos)
+                && nowNanos - avoidedUntilNanos >= 0
                 && (breaker.isEmpty() || breaker.get().admits(nowNanos));
     }
 
-    /** Returns whether the host's retry-after delay is over. */
+    /** Returns whether the delay of {@link #pauseFor} is over. */
     boolean isPauseOver(long nowNanos) {
         return nowNanos - pausedUntilNanos >= 0;
     }
@@ -204,6 +252,9 @@ final class TrackedHost {
                 quietSinceNanos = nowNanos;
             }
             pending.incrementAndGet();
+            if (CircuitBreaker.isProbe(permit)) {
+                probedNanos = nowNanos;
+            }
         }
         return permit;
     }
@@ -214,16 +265,30 @@ final class TrackedHost {
      * @param timedOut whether the attempt used up its timeout
      */
     void settle(long permit, Outcome outcome, long sentNanos, long nowNanos, boolean timedOut) {
-        int under = pending.getAndDecrement();
+        record(permit, outcome, release(), sentNanos, nowNanos, timedOut);
+    }
+
+    /** The first half of {@link #settle}: stops counting an attempt as in flight, and returns how many there were. */
+    int release() {
+        return pending.getAndDecrement();
+    }
+
+    /**
+     * The second half of {@link #settle}.
+     *
+     * @param under the result of {@link #release}
+     */
+    void record(long permit, Outcome outcome, int under, long sentNanos, long nowNanos, boolean timedOut) {
         boolean recovering = isFailing();
         switch (outcome) {
             case ANSWER, STREAM -> breaker.ifPresent(each -> each.succeeded(permit));
-            case HOST_FAILURE, UNREACHABLE -> {
+            case HOST_FAILURE, UNREACHABLE, ABANDONED -> {
                 if (timedOut && respondedAfter(sentNanos)) {
                     breaker.ifPresent(each -> each.released(permit)); // the request was slow, not the host
                 } else {
                     // The host was silent throughout a timeout, so the diverted calls would have failed too.
                     int others = timedOut ? diverted.getAndSet(0) : 0;
+                    isFailureDoubtful = outcome == Outcome.ABANDONED;
                     breaker.ifPresent(each -> each.failed(permit, others));
                 }
             }
@@ -235,6 +300,7 @@ final class TrackedHost {
         lastOutcome = outcome;
         if (!timedOut) {
             quietSinceNanos = nowNanos;
+            respondedNanos = nowNanos;
             diverted.set(0);
         }
         synchronized (this) {
@@ -247,7 +313,7 @@ final class TrackedHost {
                 latency = before.with(nowNanos - sentNanos, nowNanos, LATENCY_DECAY);
                 answered = true;
             }
-            if (recovering && (outcome == Outcome.ANSWER || outcome == Outcome.STREAM)) {
+            if (recovering && outcome.isSuccess()) {
                 limit.recovered();
             }
             if (outcome == Outcome.ANSWER) {
@@ -263,8 +329,14 @@ final class TrackedHost {
         }
     }
 
-    private boolean respondedAfter(long sentNanos) {
-        return quietSinceNanos - sentNanos > 0;
+    /** Counts a settled rejection toward the breaker, because its call could not move on. */
+    void recordLostCall(long permit) {
+        isFailureDoubtful = true;
+        breaker.ifPresent(each -> each.failed(permit));
+    }
+
+    boolean respondedAfter(long sentNanos) {
+        return respondedNanos - sentNanos > 0;
     }
 
     /** What the outcome of an attempt says about the host. */
@@ -275,19 +347,38 @@ final class TrackedHost {
         HOST_FAILURE,
         /** The host accepted no connection. */
         UNREACHABLE,
+        /** The client gave up while the host was silent. */
+        ABANDONED,
         REJECTION,
         NOTHING;
 
         boolean isFailure() {
-            return this == HOST_FAILURE || this == UNREACHABLE;
+            return this == HOST_FAILURE || this == UNREACHABLE || this == ABANDONED;
+        }
+
+        boolean isSuccess() {
+            return this == ANSWER || this == STREAM;
+        }
+
+        boolean isRefusal() {
+            return this == UNREACHABLE || this == REJECTION;
         }
     }
 
     /** Pauses calls to the host for the retry-after delay that it requested. */
     void pauseFor(Duration duration, long nowNanos) {
         if (!duration.isNegative()) {
-            pausedUntilNanos = nowNanos + (duration.compareTo(PAUSE_MAX) < 0 ? duration : PAUSE_MAX).toNanos();
+            pausedUntilNanos = nowNanos + cappedNanos(duration);
         }
+    }
+
+    /** Like {@link #pauseFor}, but the host still gets the calls that the others cannot take. */
+    void avoidFor(Duration duration, long nowNanos) {
+        avoidedUntilNanos = nowNanos + cappedNanos(duration);
+    }
+
+    private static long cappedNanos(Duration pause) {
+        return (pause.compareTo(PAUSE_MAX) < 0 ? pause : PAUSE_MAX).toNanos();
     }
 
     // ------------------------------------------------------------ outlier ejection, used by the pool

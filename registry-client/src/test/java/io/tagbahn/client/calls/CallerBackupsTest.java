@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Calls under a selector's limit, in virtual time. Provider 0 is the best, and the hosts of provider p have the numbers from 100 p. */
@@ -27,6 +28,8 @@ class CallerBackupsTest extends CallerFixture {
 
     /** The providers that each call of the last {@link #lost} has tried. */
     private final List<List<Integer>> paths = new ArrayList<>();
+
+    private Idempotency idempotency = Idempotency.IDEMPOTENT;
 
     private static int providerOf(Instance host) {
         return (host.port() - 8000) / 100;
@@ -58,7 +61,7 @@ class CallerBackupsTest extends CallerFixture {
         for (int i = 0; i < calls; i++) {
             List<Integer> path = new ArrayList<>();
             paths.add(path);
-            results.add(caller.callAsync(Idempotency.IDEMPOTENT, host -> {
+            results.add(caller.callAsync(idempotency, host -> {
                         path.add(providerOf(host.instance()));
                         return faults.getOrDefault(providerOf(host.instance()), this::answering)
                                 .on(host);
@@ -109,14 +112,103 @@ class CallerBackupsTest extends CallerFixture {
         deploy(1, 1, 1);
         faults.put(0, this::hanging);
 
-        // Five timeouts open the breaker, with nine more calls in flight. Each probe takes a second, after a pause of
-        // two.
-        assertThat(lost(300, TICK)).isEqualTo(5 + 9 + 9);
+        // Five timeouts open the breaker, with nine more calls in flight. The probes are 20, 40 and 80 calls apart.
+        assertThat(lost(300, TICK)).isEqualTo(5 + 9 + 4);
         assertThat(paths).allMatch(path -> path.size() == 1);
 
         faults.clear();
-        assertThat(lost(40, TICK)).isZero();
-        assertThat(paths.subList(20, 40)).containsOnly(List.of(0));
+        assertThat(lost(180, TICK)).isZero();
+        assertThat(paths.subList(160, 180)).containsOnly(List.of(0));
+    }
+
+    /** Returns the number of calls between each two that the best provider has got. */
+    private List<Integer> gaps() {
+        int[] probes = IntStream.range(0, paths.size())
+                .filter(i -> paths.get(i).contains(0))
+                .toArray();
+        return IntStream.range(1, probes.length)
+                .mapToObj(i -> probes[i] - probes[i - 1] - 1)
+                .toList();
+    }
+
+    @Test
+    void lostProbesDoubleTheWaitUpTo640CallsOrFiveMinutesAndHostsTakeTurns() {
+        idempotency = Idempotency.NOT_IDEMPOTENT;
+        deploy(1, 3, 1);
+        fail(0, new IOException("500"));
+        assertThat(lost(15, Duration.ofMillis(1))).isEqualTo(15);
+        asked.clear();
+
+        lost(2_000, TICK);
+        assertThat(gaps()).containsExactly(20, 40, 80, 160, 320, 640, 640);
+        List<Instance> probed = asked.stream()
+                .map(CalledHost::instance)
+                .filter(host -> providerOf(host) == 0)
+                .toList();
+        assertThat(probed.subList(0, 3)).doesNotHaveDuplicates().isEqualTo(probed.subList(3, 6));
+
+        lost(100, Duration.ofSeconds(10));
+        assertThat(gaps()).containsOnly(29);
+
+        faults.put(0, host -> host.instance().port() == 8003 ? answering(host) : hanging(host));
+        deploy(1, 4, 1);
+        assertThat(lost(5, TICK)).as("a new host has no wait").isZero();
+        assertThat(paths).containsOnly(List.of(0));
+    }
+
+    @Test
+    void probesThatLoseNoCallKeepTheirPace() {
+        deploy(1, 1, 1);
+        fail(0, new NotSent("refused"));
+
+        assertThat(lost(100, Duration.ofSeconds(1))).isZero();
+        assertThat(gaps()).hasSizeGreaterThan(50).isSubsetOf(0, 1);
+    }
+
+    @Test
+    void hangingReplicasLeaveTheBackupAQuarterOfTheBulkhead() {
+        deploy(1, 4, 1);
+
+        List<CompletableFuture<String>> calls = Stream.generate(() -> caller.callAsync(
+                                Idempotency.IDEMPOTENT,
+                                host -> providerOf(host.instance()) == 0 ? hanging(host) : answering(host))
+                        .toCompletableFuture())
+                .limit(1_000)
+                .toList();
+
+        assertThat(calls.subList(0, 192)).noneMatch(CompletableFuture::isDone);
+        assertThat(calls.subList(192, 1_000))
+                .allSatisfy(call -> assertThat(call).isCompletedWithValue("page"));
+    }
+
+    private void abandonFive(Caller of, Duration patience, Runnable meanwhile) {
+        List<CompletableFuture<String>> calls = Stream.generate(
+                        () -> of.callAsync(Duration.ofSeconds(30), idempotency, this::hanging)
+                                .toCompletableFuture())
+                .limit(5)
+                .toList();
+        time.pass(patience);
+        meanwhile.run();
+        calls.forEach(call -> call.cancel(true));
+    }
+
+    @Test
+    void abandonedCallsCountOnlyAfterASecondOfSilenceAndNeverShutOutTheLastHost() {
+        Caller calm = caller(
+                CallerConfig.defaults().withBreaker(BreakerConfig.defaults().withPanicThreshold(0)));
+        Duration second = Duration.ofSeconds(1);
+        deploy(1, 1);
+        abandonFive(calm, second, () -> {});
+        deploy(1, 1, 1);
+        abandonFive(calm, Duration.ofMillis(900), () -> {});
+        abandonFive(calm, second, () -> make(calm, idempotency, this::answering));
+        assertThat(calm.counters().breakersOpened()).isZero();
+
+        abandonFive(calm, second, () -> {});
+        assertThat(calm.counters().breakersOpened()).isOne();
+
+        deploy(1, 1);
+        assertThat(call(calm, idempotency, this::answering)).isCompletedWithValue("page");
     }
 
     @Test

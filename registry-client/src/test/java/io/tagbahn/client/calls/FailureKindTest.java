@@ -58,7 +58,7 @@ final class FailureKindTest {
                 new SocketTimeoutException("Read timed out"),
                 suppressing(new SocketException("Connection reset"), refused),
                 suppressing(new ConnectException("Connection refused"), new SocketException("Connection reset")),
-                new CallOutcomeUnknown("the first of two attempts timed out", refused),
+                new CallOutcomeUnknown("the first of two attempts timed out", TestingHosts.hosts(1), refused),
                 new ServerException("the host could not reach its database", refused));
     }
 

@@ -7,6 +7,7 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.tagbahn.client.calls.CalledHost;
 import io.tagbahn.client.calls.FailureKind;
 import io.tagbahn.client.calls.HostRejected;
+import io.tagbahn.client.calls.HttpRules;
 import io.tagbahn.client.calls.NotSent;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Instance;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,9 @@ final class Attempt {
     private final CalledHost host;
     private final boolean dedicated;
     private final CompletableFuture<Attempt> result = new CompletableFuture<>();
+    /** Takes the place of the result once the attempt has been released as a stream. */
+    private @Nullable CompletableFuture<Attempt> streamOutcome;
+
     private @Nullable HttpClientRequest request;
     private @Nullable HttpClientResponse response;
     private @Nullable Buffer firstChunk;
@@ -56,6 +61,7 @@ final class Attempt {
     private boolean requestEnded;
     private boolean responseEnded;
     private boolean overloaded;
+    private boolean hasInterimResponse;
     private boolean broken;
     private boolean closed;
 
@@ -112,6 +118,7 @@ final class Attempt {
         delivery = Delivery.SENT;
         opened.earlyHintsHandler(headers -> {
             if (!closed) {
+                hasInterimResponse = true;
                 exchange.interim(headers);
             }
         });
@@ -151,13 +158,12 @@ final class Attempt {
         response = received;
         String grpcStatus = exchange.head().grpc() ? received.getHeader(ProxyHeaders.GRPC_STATUS) : null;
         // The gRPC statuses are RESOURCE_EXHAUSTED and UNAVAILABLE.
-        boolean rejected = status == 429 || "8".equals(grpcStatus);
-        overloaded = rejected || status == 503 || status == 508 || "14".equals(grpcStatus);
-        if ((overloaded || status >= 500) && !result.isDone()) {
-            received.pause();
-            exchange.hold(this);
-            result.completeExceptionally(
-                    rejected ? new HostRejected("status " + status) : requestFailed("status " + status));
+        FailureKind kind = HttpRules.kindOf(status);
+        boolean rejected = kind == FailureKind.REJECTED || "8".equals(grpcStatus);
+        overloaded = rejected || HttpRules.isOverloaded(status) || "14".equals(grpcStatus);
+        if (overloaded || kind == FailureKind.HOST_FAILED) {
+            respondedWithError(
+                    received, rejected ? new HostRejected("status " + status) : requestFailed("status " + status));
         } else if (status == 101 || (exchange.head().grpc() && grpcStatus == null)) {
             succeed();
         } else {
@@ -165,10 +171,21 @@ final class Attempt {
         }
     }
 
+    private void respondedWithError(HttpClientResponse received, Exception failure) {
+        if (result.isDone()) {
+            failStream(failure);
+            awaitBody(received);
+        } else {
+            received.pause();
+            exchange.hold(this);
+            result.completeExceptionally(failure);
+        }
+    }
+
     /**
-     * Returns the failure of a request that a running instance may have executed. Usually that lowers the instance's share, but
-     * spares its breaker: one client's failing path must not lock out the rest. A ranked provider has no share to lower, so only
-     * its breaker can move requests to a backup.
+     * Returns the failure of a request that a running instance may have executed. Usually that lowers the instance's share, and
+     * counts toward its breaker only if another instance has no such errors: one client's failing path must not lock out the rest.
+     * A ranked provider has no share to lower, so only its breaker can move requests to a backup.
      */
     private Exception requestFailed(String reason) {
         return exchange.isRanked() ? new IOException(reason) : new HostRejected(reason);
@@ -191,13 +208,28 @@ final class Attempt {
     private void succeed() {
         headTimer.cancel();
         if (!closed && !result.complete(this)) {
+            if (streamOutcome != null) {
+                streamOutcome.complete(this);
+            }
             exchange.respond(this); // it was released as a stream
         }
     }
 
     /** Ends the call to the relay without a response, so that no deadline applies to the rest of the exchange. */
     void releaseAsStream() {
+        streamOutcome = new CompletableFuture<>();
         result.complete(this);
+    }
+
+    Optional<CompletionStage<?>> streamOutcome() {
+        return Optional.ofNullable(streamOutcome);
+    }
+
+    /** Reports a failure, if this is a stream that has no outcome yet. */
+    void failStream(Exception failure) {
+        if (streamOutcome != null) {
+            streamOutcome.completeExceptionally(failure);
+        }
     }
 
     private void failed(Throwable cause) {
@@ -216,6 +248,7 @@ final class Attempt {
             loop.failures.warn("no valid response from " + host.instance().id() + ": " + Causes.describe(cause));
             failure = reported(new IOException(cause), cause);
         }
+        failStream(failure);
         close();
         end(failure);
     }
@@ -262,6 +295,9 @@ final class Attempt {
             return;
         }
         closed = true;
+        if (streamOutcome != null && !streamOutcome.isDone()) {
+            streamOutcome.cancel(false);
+        }
         headTimer.cancel();
         if (request == null) {
             return;
@@ -324,6 +360,18 @@ final class Attempt {
     /** Returns whether the response asks to try elsewhere, and is not just an error. */
     boolean isOverloaded() {
         return overloaded;
+    }
+
+    /** Returns whether the instance has sent nothing so far. */
+    boolean isSilent() {
+        return response == null && !hasInterimResponse;
+    }
+
+    Optional<Duration> retryAfter() {
+        return overloaded && response != null
+                ? HttpRules.retryAfter(
+                        response.getHeader(HttpHeaders.RETRY_AFTER), response.getHeader(HttpHeaders.DATE))
+                : Optional.empty();
     }
 
     /** Returns the true kind of a failure that the relay knows as a rejection. */

@@ -5,6 +5,7 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.tagbahn.client.calls.CalledHost;
 import io.tagbahn.client.calls.DeclaredSelection;
 import io.tagbahn.client.calls.FailureKind;
+import io.tagbahn.client.calls.HttpRules;
 import io.tagbahn.client.calls.Relay;
 import io.tagbahn.client.calls.RelayedCall;
 import io.tagbahn.concurrent.Scheduler;
@@ -25,6 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,7 +36,8 @@ import org.slf4j.LoggerFactory;
  * One request and its response. Confined to the event loop of the client's connection.
  *
  * <p>The {@link Relay} owns the request until the response starts, and applies the deadline and retries. An upload or a
- * gRPC stream is released from it earlier, so that its duration neither hits the deadline nor counts as latency.
+ * gRPC stream is released from it earlier, so that its duration neither hits the deadline nor counts as latency. Its
+ * response still counts for or against the instance.
  */
 final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
 
@@ -227,10 +230,8 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
         if (isRanked() && kind == FailureKind.HOST_FAILED && reported == FailureKind.REJECTED) {
             return false; // the relay would go on to another provider
         }
-        boolean safe = kind == FailureKind.NOT_SENT
-                || (kind == FailureKind.REJECTED && isRanked())
-                || head().isIdempotent()
-                || routed().route().idempotent();
+        boolean safe = HttpRules.isSafeToRepeat(
+                kind, head().isIdempotent() || routed().route().idempotent(), isRanked());
         boolean useful = !current.equals(held) || current.isOverloaded();
         boolean retry = safe && useful && routed().body().isReplayable();
         if (retry) {
@@ -252,6 +253,24 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
     @Override
     public boolean isStream() {
         return stream;
+    }
+
+    @Override
+    public Optional<CompletionStage<?>> streamOutcome() {
+        return Objects.requireNonNull(current).streamOutcome();
+    }
+
+    /** A gRPC client may wait for a response before it ends its request. */
+    @Override
+    public boolean isAwaitingHost() {
+        RequestBody body = routed().body();
+        return Objects.requireNonNull(current).isSilent()
+                && (body.isEnded() || body.isPaused() || head().grpc() || isConnecting());
+    }
+
+    @Override
+    public Optional<Duration> retryAfter() {
+        return Objects.requireNonNull(current).retryAfter();
     }
 
     private boolean relayEnded(@Nullable Attempt attempt, @Nullable Throwable failure) {
@@ -336,6 +355,9 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
 
     @Override
     public void stalled() {
+        if (current != null) {
+            current.failStream(new TimeoutException("no response to a stream"));
+        }
         refuse(Refusal.timeout());
     }
 

@@ -3,6 +3,7 @@ package io.tagbahn.router.http;
 
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.tagbahn.client.calls.HttpRules;
 import io.tagbahn.text.Causes;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -10,7 +11,6 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.HostAndPort;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +30,6 @@ record RequestHead(
         boolean upgrade) {
 
     static final long UNKNOWN_LENGTH = -1;
-
-    private static final Set<HttpMethod> IDEMPOTENT = Set.of(
-            HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS, HttpMethod.TRACE, HttpMethod.PUT, HttpMethod.DELETE);
 
     /** A tunnel with one of these protocols would carry further requests past the routes. */
     private static final Pattern CARRIES_HTTP = Pattern.compile("(?:h2|http|tls).*");
@@ -148,6 +145,6 @@ record RequestHead(
     }
 
     boolean isIdempotent() {
-        return IDEMPOTENT.contains(method);
+        return HttpRules.isIdempotent(method.name());
     }
 }

@@ -164,7 +164,7 @@ final class Attempt {
                 relay.fail(failure.code(), failure.message());
             }
             case UNEXPECTED -> {
-                // Like HTTP 500, it spares the breaker: one failing endpoint must not lock out the others.
+                // Like HTTP 500, it counts as a rejection: one failing endpoint must not lock out the others.
                 relay.endReplay(); // the instance may have executed the call
                 outcome.completeExceptionally(new HostRejected(failure.message()));
                 relay.fail(failure.code(), failure.message());

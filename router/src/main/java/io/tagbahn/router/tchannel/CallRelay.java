@@ -175,6 +175,11 @@ final class CallRelay extends IncomingCall implements RelayedCall<Void> {
         return head.streaming();
     }
 
+    @Override
+    public boolean isAwaitingHost() {
+        return isRequestComplete();
+    }
+
     /** Stops keeping a request that has been sent, if it or its connection holds too much. */
     void limitReplay() {
         if (heldBytes() > REPLAY_BYTES_MAX || holdsMuch()) {

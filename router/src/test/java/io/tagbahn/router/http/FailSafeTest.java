@@ -101,6 +101,44 @@ final class FailSafeTest {
         assertThat(fixture.get(router, "/").body()).isEqualTo("up /");
     }
 
+    @Test
+    void retryAfterAppliesOnlyWhileAnotherInstanceTakesTheRequests() throws IOException {
+        AtomicInteger asked = new AtomicInteger();
+        fixture.backend(
+                "pausing",
+                request -> request.response()
+                        .setStatusCode(asked.incrementAndGet() == 1 ? 429 : 200)
+                        .putHeader("Retry-After", "30")
+                        .end());
+        HttpServer other = listen(0);
+        fixture.register(instance("pausing", other.actualPort()));
+        Router router = fixture.router("routes: [{to: {service: pausing}}]");
+
+        for (int i = 0; i < 30; i++) {
+            assertThat(fixture.get(router, "/").body()).isEqualTo("up /");
+        }
+        assertThat(asked).hasValue(1);
+
+        ProxyFixture.join(other.close());
+        assertThat(statuses(router, "/", 5)).containsOnly(200);
+    }
+
+    @Test
+    void errorsOfMostInstancesMoveTheRequestsToTheHealthyOne() throws IOException {
+        fixture.backend("mixed", saying("up"));
+        for (int i = 0; i < 3; i++) {
+            fixture.backend(
+                    "mixed", request -> request.response().setStatusCode(500).end());
+        }
+        Router router = fixture.router("routes: [{to: {service: mixed}}]");
+
+        assertThat(IntStream.range(0, 100)
+                        .map(i -> fixture.get(router, "/").statusCode())
+                        .filter(status -> status != 200)
+                        .count())
+                .isLessThan(40);
+    }
+
     private static HttpServer listen(int port) {
         return ProxyFixture.join(
                 fixture.vertx.createHttpServer().requestHandler(saying("up")).listen(port, "127.0.0.1"));

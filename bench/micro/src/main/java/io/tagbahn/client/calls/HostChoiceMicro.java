@@ -32,7 +32,12 @@ public class HostChoiceMicro {
     private final List<Instance> instances =
             IntStream.range(0, HOSTS).mapToObj(HostChoiceMicro::host).toList();
     private final HostRoster roster = listed(config, instances);
-    private final HostPicker choice = new HostPicker(config, 64, System::nanoTime, new SplittableRandom(1));
+    private final HostPicker choice = new HostPicker(
+            config,
+            Optional.empty(),
+            new ProbeSchedule(BreakerConfig.defaults(), System::nanoTime),
+            System::nanoTime,
+            new SplittableRandom(1));
     private final Caller caller = Caller.of(instances, CallTarget.named("works"), config);
 
     private static HostRoster listed(CallerConfig config, List<Instance> instances) {

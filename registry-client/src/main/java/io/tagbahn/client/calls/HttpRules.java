@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.calls;
+
+import io.tagbahn.annotation.Internal;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What HTTP's methods, statuses and {@code Retry-After} mean for failover (RFC 9110). The router, {@link HttpCaller} and Spring's load
+ * balancer share these rules.
+ *
+ * @hidden
+ */
+@Internal
+public final class HttpRules {
+
+    private static final Set<String> IDEMPOTENT = Set.of("GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE");
+    private static final Pattern SECONDS = Pattern.compile("[0-9]{1,18}");
+
+    private HttpRules() {}
+
+    public static boolean isIdempotent(String method) {
+        return IDEMPOTENT.contains(method);
+    }
+
+    /** Classifies a status. A 503 is no rejection, because a proxy may send it after the host has executed the request. */
+    public static FailureKind kindOf(int status) {
+        if (status == 429) {
+            return FailureKind.REJECTED;
+        }
+        return status >= 500 ? FailureKind.HOST_FAILED : FailureKind.ANSWERED;
+    }
+
+    /** Returns whether a status asks to try elsewhere, and is not just an error. */
+    public static boolean isOverloaded(int status) {
+        return status == 429 || status == 503 || status == 508;
+    }
+
+    /**
+     * Returns whether a request may be sent again after a failure.
+     *
+     * @param isRanked whether the target has a {@code LIMIT}, and so backups for the requests that are rejected
+     */
+    public static boolean isSafeToRepeat(FailureKind kind, boolean isIdempotent, boolean isRanked) {
+        return isIdempotent || kind == FailureKind.NOT_SENT || (kind == FailureKind.REJECTED && isRanked);
+    }
+
+    /**
+     * Returns the pause that a {@code Retry-After} header asks for, unless it is absent, malformed or in the past.
+     *
+     * @param date the response's {@code Date}. A point in time is compared with it, because the host's clock may differ from ours
+     */
+    public static Optional<Duration> retryAfter(@Nullable String value, @Nullable String date) {
+        if (value != null && SECONDS.matcher(value).matches()) {
+            return Optional.of(Duration.ofSeconds(Long.parseLong(value)));
+        }
+        if (value == null || date == null) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(Duration.between(parseDate(date), parseDate(value)))
+                    .filter(pause -> !pause.isNegative());
+        } catch (DateTimeException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static ZonedDateTime parseDate(String text) {
+        return ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME);
+    }
+}

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.calls;
+
+import io.tagbahn.annotation.Internal;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * A call whose function knows more about its attempts than their exceptions say.
+ *
+ * @param <T> the result type
+ * @hidden
+ */
+@Internal
+public interface ProtocolCall<T> extends AsyncHostCall<T> {
+
+    /** Returns whether the attempt that has just failed may be repeated. A rejected attempt is repeated only if another host is left. */
+    boolean mayRetry(FailureKind kind);
+
+    /** Returns false if the host has sent something for the current attempt, or is still waiting for the client. */
+    default boolean isAwaitingHost() {
+        return true;
+    }
+
+    /**
+     * Returns the pause that the host of the failed attempt has asked for. It may be meant for one end user, so it applies only while other
+     * hosts can take the calls.
+     */
+    default Optional<Duration> retryAfter() {
+        return Optional.empty();
+    }
+}

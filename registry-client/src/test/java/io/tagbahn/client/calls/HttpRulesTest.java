@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.calls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+final class HttpRulesTest {
+
+    private static final String NOW = "Sun, 06 Nov 1994 08:49:37 GMT";
+    private static final String LATER = "Sun, 06 Nov 1994 08:49:44 GMT";
+
+    @Test
+    void retryAfterIsSecondsOrADateOnTheHostsClock() {
+        assertThat(HttpRules.retryAfter("7", null)).contains(Duration.ofSeconds(7));
+        assertThat(HttpRules.retryAfter(LATER, NOW)).contains(Duration.ofSeconds(7));
+        assertThat(HttpRules.retryAfter(NOW, LATER)).isEmpty();
+        assertThat(List.of("", "-1", "1.5", "soon", "9".repeat(30)))
+                .allMatch(value -> HttpRules.retryAfter(value, NOW).isEmpty());
+    }
+
+    @Test
+    void damagedRetryAfterNeverThrowsOrGivesANegativePause() {
+        long seed = Long.getLong("fuzz.seed", 1);
+        Random random = new Random(seed);
+        for (int i = 0; i < 2_000; i++) {
+            StringBuilder value = new StringBuilder(random.nextBoolean() ? LATER : "9".repeat(18));
+            int at = random.nextInt(value.length());
+            value.replace(at, at + random.nextInt(3), Character.toString(random.nextInt(128)));
+
+            assertThat(HttpRules.retryAfter(value.toString(), NOW).filter(Duration::isNegative))
+                    .as("seed %d: %s", seed, value)
+                    .isEmpty();
+        }
+    }
+}
