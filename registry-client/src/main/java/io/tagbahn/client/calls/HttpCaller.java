@@ -1,0 +1,141 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.calls;
+
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.semantics.SparqlSelector;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends HTTP requests to the hosts that a {@link Caller} picks, with the JDK's {@link HttpClient}.
+ *
+ * <pre>{@code
+ * HttpCaller payments = HttpCaller.of(Caller.of(registry, cheapest));
+ *
+ * HttpRequest charge = HttpRequest.newBuilder(URI.create("http://payments/charge")).timeout(timeout).POST(body).build();
+ * HttpResponse<String> receipt = payments.send(cheapest.with("currency", currency), charge, BodyHandlers.ofString());
+ * }</pre>
+ *
+ * <p>The chosen host's address replaces the host and port of the request's URI. The request's timeout, or else {@link
+ * CallerConfig#timeout}, covers all attempts and the body handler. A handler that returns a stream has finished once it returns it.
+ *
+ * <p>Any request is repeated if it got no connection, or if a provider under a selector's {@code LIMIT} responds with 429. An idempotent
+ * request is also repeated after any 429, after 503, and if no response starts. A body of unknown length is never sent twice. The last response is
+ * returned whatever its status, and it is the only one that the body handler sees. A 4xx other than 429 does not count against the host.
+ *
+ * <p>Thread-safe. Only this class needs the module {@code java.net.http}.
+ *
+ * @since 0.6.0
+ */
+public final class HttpCaller implements AutoCloseable {
+
+    private static final Logger log = LoggerFactory.getLogger(HttpCaller.class);
+
+    private final Caller caller;
+    private final HttpClient client;
+    private final boolean ownsClient;
+
+    private HttpCaller(Caller caller, HttpClient client, boolean ownsClient) {
+        this.caller = caller;
+        this.client = client;
+        this.ownsClient = ownsClient;
+    }
+
+    /**
+     * Wraps a caller, with a client that prefers HTTP/1.1. A connection and its TLS handshake may take 500 ms, so that a host that drops
+     * packets leaves time for another. For distant hosts, or for other certificates, supply your own client.
+     */
+    public static HttpCaller of(Caller caller) {
+        Objects.requireNonNull(caller, "caller");
+        HttpClient client = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(CallAttempt.CONNECT_MAX)
+                .build();
+        return new HttpCaller(caller, client, /* ownsClient= */ true);
+    }
+
+    /** Wraps a caller, with a client that stays open when this object closes. Logs a warning if that client has no connect timeout, or follows redirects. */
+    public static HttpCaller of(Caller caller, HttpClient client) {
+        Objects.requireNonNull(caller, "caller");
+        if (Objects.requireNonNull(client, "client").connectTimeout().isEmpty()) {
+            log.warn(
+                    "the HTTP client of {} has no connect timeout, so a host that drops packets will use up a call's time;"
+                            + " set HttpClient.Builder.connectTimeout",
+                    caller);
+        }
+        if (client.followRedirects() != HttpClient.Redirect.NEVER) {
+            log.warn(
+                    "the HTTP client of {} follows redirects, so a request whose redirect fails may be executed twice;"
+                            + " use HttpClient.Redirect.NEVER",
+                    caller);
+        }
+        return new HttpCaller(caller, client, /* ownsClient= */ false);
+    }
+
+    /** Returns the wrapped caller, which has the counters and the hosts. */
+    public Caller caller() {
+        return caller;
+    }
+
+    /** See {@link Caller#awaitReady}. */
+    public boolean awaitReady(Duration timeout) throws InterruptedException {
+        return caller.awaitReady(timeout);
+    }
+
+    /**
+     * Sends a request to the caller's own target, and waits for the response. An interrupt abandons the request, and stays set.
+     *
+     * @throws CallFailure if there is no response. {@link CallOutcomeUnknown} names the hosts that may have executed the request
+     * @throws RuntimeException the body handler's own exception, which is wrapped in {@link CallFailed} if it is checked
+     * @throws InvalidArgument if the caller's selector lacks a value
+     */
+    public <T> HttpResponse<T> send(HttpRequest request, BodyHandler<T> handler) {
+        return new HttpCall<>(caller, client, caller.ownDestination(), request, handler).send();
+    }
+
+    /**
+     * Like {@link #send(HttpRequest, BodyHandler)}, for the hosts that a selector chooses. That is typically the caller's own with other values.
+     *
+     * @throws InvalidArgument if the selector lacks a value, or the caller cannot run selectors
+     */
+    public <T> HttpResponse<T> send(SparqlSelector selector, HttpRequest request, BodyHandler<T> handler) {
+        return new HttpCall<>(caller, client, caller.destinationOf(selector), request, handler).send();
+    }
+
+    /** The non-blocking form of {@link #send(HttpRequest, BodyHandler)}. Cancelling the future abandons the request. */
+    public <T> CompletableFuture<HttpResponse<T>> sendAsync(HttpRequest request, BodyHandler<T> handler) {
+        return new HttpCall<>(caller, client, caller.ownDestination(), request, handler).sendAsync();
+    }
+
+    /** The non-blocking form of {@link #send(SparqlSelector, HttpRequest, BodyHandler)}. It throws at once if the selector cannot run. */
+    public <T> CompletableFuture<HttpResponse<T>> sendAsync(
+            SparqlSelector selector, HttpRequest request, BodyHandler<T> handler) {
+        return new HttpCall<>(caller, client, caller.destinationOf(selector), request, handler).sendAsync();
+    }
+
+    /** Closes the caller. Requests in flight run to completion. Idempotent. */
+    @Override
+    public void close() {
+        caller.close();
+        // Before Java 21, only the garbage collector can end a client.
+        if (ownsClient && Runtime.version().feature() >= 21) {
+            try {
+                HttpClient.class.getMethod("shutdown").invoke(client);
+            } catch (ReflectiveOperationException e) {
+                log.debug("cannot shut down the HTTP client of {}", caller, e);
+            }
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "HttpCaller[" + caller.context().target() + "]";
+    }
+}
