@@ -13,7 +13,7 @@
 
   <artifactId>tagbahn-spring-cloud-boot4-test</artifactId>
   <name>Tagbahn for Spring Cloud: tests on Spring Boot 4</name>
-  <description>Runs the library's ConventionsTest and EcosystemTest on Spring Boot 4.</description>
+  <description>Runs the library's ClientFaultsTest, ConventionsTest and EcosystemTest on Spring Boot 4.</description>
 
   <properties>
     <module.name>io.tagbahn.spring.boot4test</module.name>
@@ -56,6 +56,11 @@
       <artifactId>spring-cloud-starter-gateway-server-webflux</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-gateway-server-webmvc</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -76,6 +81,7 @@
           <testIncludes>
             <testInclude>**/ConventionsTest.java</testInclude>
             <testInclude>**/EcosystemTest.java</testInclude>
+            <testInclude>**/ClientFaultsTest.java</testInclude>
             <testInclude>**/Shop.java</testInclude>
           </testIncludes>
         </configuration>

@@ -2,11 +2,16 @@
 package io.tagbahn.spring;
 
 import io.tagbahn.client.Ranking;
+import io.tagbahn.client.calls.BreakerConfig;
 import io.tagbahn.client.calls.FailureKind;
-import io.tagbahn.model.HostPort;
+import io.tagbahn.client.calls.HttpRules;
+import io.tagbahn.client.calls.ProbeSchedule;
+import io.tagbahn.client.calls.ProbeSchedule.Prospect;
 import io.tagbahn.model.Instance;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,82 +25,139 @@ import org.springframework.cloud.client.loadbalancer.LoadBalancerLifecycle;
 import org.springframework.cloud.client.loadbalancer.Request;
 import org.springframework.cloud.client.loadbalancer.Response;
 import org.springframework.cloud.client.loadbalancer.ResponseData;
-import org.springframework.http.HttpStatus;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.http.client.ClientHttpResponse;
+import org.springframework.util.ClassUtils;
+import org.springframework.web.servlet.function.ServerResponse;
 
 /**
- * Moves the requests of a selection with a {@code LIMIT} to its backups while the selected hosts fail. It learns of failures from
- * Spring's load balancer, and leaves every other service alone. Thread-safe.
+ * Keeps the requests of one service away from hosts that are unreachable. Under a selection with a {@code LIMIT}, it also passes over the
+ * hosts whose breakers are open, and moves on to the backups. It learns of failures from Spring's load balancer. Thread-safe.
  */
 final class BackupFailover implements LoadBalancerLifecycle<Object, Object, ServiceInstance> {
 
-    private record Host(ServiceInstance instance, HostHealth health) {}
+    /** Beyond this number, the outcomes of the requests in flight are ignored, because a custom client may never report them. */
+    private static final int IN_FLIGHT_MAX = 10_000;
+
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+    private static final boolean HAS_MVC = ClassUtils.isPresent(
+            "org.springframework.web.servlet.function.ServerResponse", BackupFailover.class.getClassLoader());
+
+    /** Identifies a host even if a gateway has wrapped its instance. */
+    private record Address(String host, int port) {
+        Address(ServiceInstance instance) {
+            this(instance.getHost(), instance.getPort());
+        }
+    }
+
+    private record Host(ServiceInstance instance, String provider, HostHealth health) {}
 
     /** @param tiers the selected hosts, and then each backup */
     private record Hosts(
-            List<ServiceInstance> selected,
-            Ranking ranking,
-            List<List<Host>> tiers,
-            Map<HostPort, HostHealth> health) {}
+            List<ServiceInstance> selected, Ranking ranking, List<List<Host>> tiers, Map<Address, Host> byAddress) {}
 
     private final String serviceId;
     private final Supplier<Ranking> rankings;
     private final LongSupplier nanos;
+    private final ProbeSchedule probes;
+    /** Keyed by identity, because Spring's requests can be equal, and can change. */
+    private final IdentityHashMap<Request<?>, HostHealth.Attempt> inFlight =
+            new IdentityHashMap<>(); // guarded by itself
+
+    private volatile long checkedNanos;
     private volatile Hosts hosts = new Hosts(List.of(), Ranking.NONE, List.of(), Map.of());
 
     BackupFailover(String serviceId, Supplier<Ranking> rankings, LongSupplier nanos) {
         this.serviceId = serviceId;
         this.rankings = rankings;
         this.nanos = nanos;
+        this.checkedNanos = nanos.getAsLong();
+        this.probes = new ProbeSchedule(BreakerConfig.defaults(), nanos);
     }
 
     /** Returns the hosts among which Spring may choose for the next request. Failing hosts are better than none. */
     List<ServiceInstance> candidates(List<ServiceInstance> selected) {
-        Ranking ranking = rankings.get();
-        if (ranking.equals(Ranking.NONE)) {
-            return selected;
+        checkOverdue();
+        List<List<Host>> tiers = tiersOf(selected, rankings.get());
+        for (int priority = 0; priority < tiers.size(); priority++) {
+            List<Host> tier = tiers.get(priority);
+            List<ServiceInstance> usable =
+                    nextProbe(tier).map(List::of).orElseGet(() -> matching(tier, HostHealth::isAvailable));
+            if (!usable.isEmpty()) {
+                List<List<Host>> reached = tiers.subList(0, priority + 1);
+                probes.countCall(provider -> reached.stream()
+                        .flatMap(List::stream)
+                        .anyMatch(host -> host.provider().equals(provider)));
+                return usable;
+            }
         }
-        List<List<Host>> tiers = tiersOf(selected, ranking);
-        return best(tiers, HostHealth::isAvailable)
-                .or(() -> best(tiers, HostHealth::isReachable))
+        probes.endWaits(provider -> true);
+        return tiers.stream()
+                .map(tier -> matching(tier, HostHealth::isReachable))
+                .filter(reachable -> !reachable.isEmpty())
+                .findFirst()
                 .orElse(selected);
     }
 
-    private static Optional<List<ServiceInstance>> best(List<List<Host>> tiers, Predicate<HostHealth> isUsable) {
-        return tiers.stream()
-                .map(tier -> tier.stream()
-                        .filter(host -> isUsable.test(host.health()))
-                        .map(Host::instance)
-                        .toList())
-                .filter(usable -> !usable.isEmpty())
-                .findFirst();
+    private void checkOverdue() {
+        long now = nanos.getAsLong();
+        if (now - checkedNanos >= CHECK_INTERVAL.toNanos()) {
+            checkedNanos = now;
+            synchronized (inFlight) {
+                inFlight.values().forEach(HostHealth.Attempt::checkOverdue);
+            }
+        }
+    }
+
+    private static List<ServiceInstance> matching(List<Host> tier, Predicate<HostHealth> isUsable) {
+        return tier.stream()
+                .filter(host -> isUsable.test(host.health()))
+                .map(Host::instance)
+                .toList();
+    }
+
+    /** Reserves a probe of the host whose turn it is, if one is due. */
+    private Optional<ServiceInstance> nextProbe(List<Host> tier) {
+        return tier.stream()
+                .filter(host -> host.health().needsProbe() && !probes.holds(host.provider(), Prospect.FAILING))
+                .min((one, other) ->
+                        Long.signum(one.health().probedNanos() - other.health().probedNanos()))
+                .filter(host -> host.health().tryReserveProbe(host.provider()))
+                .map(Host::instance);
     }
 
     private synchronized List<List<Host>> tiersOf(List<ServiceInstance> selected, Ranking ranking) {
         if (!selected.equals(hosts.selected()) || !ranking.equals(hosts.ranking())) {
-            Map<HostPort, HostHealth> health = new HashMap<>();
+            Map<Address, Host> byAddress = new HashMap<>();
             List<List<Host>> tiers = new ArrayList<>();
             tiers.add(selected.stream()
-                    .map(each -> track((TagbahnServiceInstance) each, health))
+                    .map(each -> track((TagbahnServiceInstance) each, ranking, byAddress))
                     .toList());
             for (List<Instance> backup : ranking.filter(Instance::canTakeCalls).backups()) {
                 tiers.add(backup.stream()
-                        .map(each -> track(TagbahnServiceInstance.of(serviceId, each), health))
+                        .map(each -> track(TagbahnServiceInstance.of(serviceId, each), ranking, byAddress))
                         .toList());
             }
-            hosts = new Hosts(selected, ranking, tiers, health);
+            hosts.byAddress().forEach((address, host) -> {
+                if (!byAddress.containsKey(address)) {
+                    probes.forget(host.health());
+                }
+            });
+            hosts = new Hosts(selected, ranking, tiers, byAddress);
         }
         return hosts.tiers();
     }
 
     /** Carries what is known of a host over into a new map. */
-    private Host track(TagbahnServiceInstance host, Map<HostPort, HostHealth> health) {
-        return new Host(
-                host,
-                health.computeIfAbsent(
-                        host.instance().address(),
-                        address -> hosts.health().getOrDefault(address, new HostHealth(address, nanos))));
+    private Host track(TagbahnServiceInstance instance, Ranking ranking, Map<Address, Host> byAddress) {
+        Address address = new Address(instance);
+        Host known = byAddress.getOrDefault(address, hosts.byAddress().get(address));
+        HostHealth health =
+                known == null ? new HostHealth(instance.instance().address(), nanos, probes) : known.health();
+        Host host = new Host(instance, ranking.providerOf(instance.instance()), health);
+        byAddress.putIfAbsent(address, host);
+        return host;
     }
 
     @Override
@@ -103,18 +165,36 @@ final class BackupFailover implements LoadBalancerLifecycle<Object, Object, Serv
 
     @Override
     public void onStartRequest(Request<Object> request, Response<ServiceInstance> choice) {
-        healthOf(choice).ifPresent(HostHealth::started);
+        Hosts known = hosts;
+        Host host = choice.hasServer() ? known.byAddress().get(new Address(choice.getServer())) : null;
+        if (host == null) {
+            return;
+        }
+        HostHealth.Attempt attempt =
+                host.health().start(host.provider(), !known.ranking().equals(Ranking.NONE));
+        synchronized (inFlight) {
+            if (inFlight.size() >= IN_FLIGHT_MAX) {
+                inFlight.clear();
+            }
+            inFlight.put(request, attempt);
+        }
+        Cancellation.of(request)
+                .ifPresent(cancellation -> cancellation.thenRun(() -> end(request, FailureKind.CALLER_FAILED)));
     }
 
     @Override
     public void onComplete(CompletionContext<Object, ServiceInstance, Object> completion) {
-        healthOf(completion.getLoadBalancerResponse()).ifPresent(health -> health.ended(outcomeOf(completion)));
+        end(completion.getLoadBalancerRequest(), outcomeOf(completion));
     }
 
-    private Optional<HostHealth> healthOf(@Nullable Response<ServiceInstance> choice) {
-        return choice != null && choice.getServer() instanceof TagbahnServiceInstance host
-                ? Optional.ofNullable(hosts.health().get(host.instance().address()))
-                : Optional.empty();
+    private void end(Request<?> request, FailureKind outcome) {
+        HostHealth.Attempt attempt;
+        synchronized (inFlight) {
+            attempt = inFlight.remove(request);
+        }
+        if (attempt != null) {
+            attempt.ended(outcome);
+        }
     }
 
     private static FailureKind outcomeOf(CompletionContext<Object, ServiceInstance, Object> completion) {
@@ -122,12 +202,20 @@ final class BackupFailover implements LoadBalancerLifecycle<Object, Object, Serv
             return FailureKind.of(completion.getThrowable());
         } else if (completion.getClientResponse() instanceof ClientHttpResponse) {
             return FailureKind.HOST_FAILED; // Spring passes the raw response only if it could not read the status
+        } else if (completion.getClientResponse() instanceof ResponseData response) {
+            return outcomeOf(response.getHttpStatus());
         }
-        HttpStatusCode status =
-                completion.getClientResponse() instanceof ResponseData response ? response.getHttpStatus() : null;
-        if (status != null && status.is5xxServerError()) {
-            return FailureKind.HOST_FAILED;
+        return HAS_MVC ? outcomeOf(Mvc.statusOf(completion.getClientResponse())) : FailureKind.ANSWERED;
+    }
+
+    private static FailureKind outcomeOf(@Nullable HttpStatusCode status) {
+        return status == null ? FailureKind.ANSWERED : HttpRules.kindOf(status.value());
+    }
+
+    /** Reads the responses of Spring Cloud Gateway Web MVC. It is a class of its own, because Spring MVC is optional. */
+    private static final class Mvc {
+        static @Nullable HttpStatusCode statusOf(@Nullable Object response) {
+            return response instanceof ServerResponse served ? served.statusCode() : null;
         }
-        return HttpStatus.TOO_MANY_REQUESTS.equals(status) ? FailureKind.REJECTED : FailureKind.ANSWERED;
     }
 }

@@ -3,11 +3,14 @@ package io.tagbahn.spring;
 
 import io.tagbahn.client.calls.FailureKind;
 import io.tagbahn.client.calls.HostBreaker;
+import io.tagbahn.client.calls.ProbeSchedule;
+import io.tagbahn.client.calls.ProbeSchedule.Prospect;
 import io.tagbahn.model.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,66 +24,163 @@ final class HostHealth {
 
     private static final Logger log = LoggerFactory.getLogger(HostHealth.class);
 
-    /** Also the timeout of a probe. */
-    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
+    /** The pause between bare connections, and their timeout. */
+    private static final Duration CONNECT_INTERVAL = Duration.ofSeconds(1);
 
     /** After this time a request is tried anyway, because the application may reach the host only through a proxy. */
     private static final Duration UNREACHABLE_MAX = Duration.ofMinutes(1);
 
+    /** A request without a timeout never ends at a host that hangs. This is the router's default timeout. */
+    private static final Duration OVERDUE_AFTER = Duration.ofSeconds(30);
+
     private final HostPort address;
     private final LongSupplier nanos;
-    private final HostBreaker breaker;
-    private volatile long unreachableUntilNanos;
-    /** Guarded by this. */
-    private long nextProbeNanos;
+    private final ProbeSchedule probes;
 
-    HostHealth(HostPort address, LongSupplier nanos) {
+    // Written only under this object's lock.
+    private volatile HostBreaker breaker;
+    private volatile boolean isUnreachable;
+    private volatile long unreachableSinceNanos;
+    private volatile long probedNanos;
+
+    // Guarded by this.
+    private long nextConnectNanos;
+    /** Whether the last bare connection has failed. */
+    private boolean isDown;
+    /** The probe that the host's next request stands for. */
+    private Optional<ProbeSchedule.Probe> reserved = Optional.empty();
+
+    HostHealth(HostPort address, LongSupplier nanos, ProbeSchedule probes) {
         this.address = address;
         this.nanos = nanos;
+        this.probes = probes;
         this.breaker = new HostBreaker(nanos);
-        this.unreachableUntilNanos = nanos.getAsLong();
-        this.nextProbeNanos = unreachableUntilNanos;
+        this.nextConnectNanos = nanos.getAsLong();
+        this.probedNanos = nextConnectNanos;
     }
 
+    /** Returns whether the host takes requests without a scheduled probe. */
     boolean isAvailable() {
-        return isReachable() && breaker.admits();
+        return isReachable() && !breaker.isFailing() && breaker.admits();
     }
 
-    /** Also starts a probe if one is due. */
+    /** Also tries a bare connection if one is due. */
     boolean isReachable() {
-        if (unreachableUntilNanos - nanos.getAsLong() <= 0) {
-            return true;
+        if (isUnreachable) {
+            connectIfDue();
         }
-        probeIfDue();
-        return false;
+        return !isUnreachable;
     }
 
-    private synchronized void probeIfDue() {
+    /** Returns whether a request should find out if the host has recovered. */
+    boolean needsProbe() {
+        return isUnreachable
+                ? nanos.getAsLong() - unreachableSinceNanos >= UNREACHABLE_MAX.toNanos()
+                : breaker.isFailing() && breaker.admits();
+    }
+
+    long probedNanos() {
+        return probedNanos;
+    }
+
+    /** Makes the host's next request a probe, unless its provider has to wait. */
+    synchronized boolean tryReserveProbe(String provider) {
+        Optional<ProbeSchedule.Probe> probe = probes.tryStart(provider, this, Prospect.FAILING);
+        if (probe.isPresent()) {
+            reserved = probe;
+            probedNanos = nanos.getAsLong();
+        }
+        return probe.isPresent();
+    }
+
+    private synchronized void connectIfDue() {
         long now = nanos.getAsLong();
-        if (now - nextProbeNanos >= 0) {
-            nextProbeNanos = now + PROBE_INTERVAL.toNanos();
-            Schedulers.boundedElastic().schedule(this::probe);
+        if (now - nextConnectNanos >= 0) {
+            nextConnectNanos = now + CONNECT_INTERVAL.toNanos();
+            Schedulers.boundedElastic().schedule(() -> recordConnection(canConnect()));
         }
     }
 
-    private void probe() {
+    private boolean canConnect() {
         try (Socket socket = new Socket()) {
-            socket.connect(
-                    new InetSocketAddress(address.host().toString(), address.port()), (int) PROBE_INTERVAL.toMillis());
-            unreachableUntilNanos = nanos.getAsLong();
+            socket.connect(new InetSocketAddress(address.host().toString(), address.port()), (int)
+                    CONNECT_INTERVAL.toMillis());
+            return true;
         } catch (IOException e) {
             log.debug("{} is still unreachable", address, e);
+            return false;
         }
     }
 
-    void started() {
-        breaker.started();
+    private synchronized void recordConnection(boolean isConnected) {
+        if (isConnected) {
+            if (isDown) { // it has probably restarted, and so counts as a new host
+                breaker = new HostBreaker(nanos);
+                probes.forget(this);
+            }
+            isUnreachable = false;
+        }
+        isDown = !isConnected;
     }
 
-    void ended(FailureKind outcome) {
-        breaker.ended(outcome);
+    /**
+     * Records the start of a request.
+     *
+     * @param usesBreaker whether other failures than those to connect count against the host
+     */
+    synchronized Attempt start(String provider, boolean usesBreaker) {
+        Attempt attempt = new Attempt(provider, usesBreaker, reserved);
+        reserved = Optional.empty();
+        return attempt;
+    }
+
+    /** A request in flight. */
+    final class Attempt {
+        private final long startNanos = nanos.getAsLong();
+        private final HostBreaker.Call call = breaker.start();
+        private final String provider;
+        private final boolean usesBreaker;
+        private final Optional<ProbeSchedule.Probe> probe;
+        private volatile boolean isOverdue;
+
+        private Attempt(String provider, boolean usesBreaker, Optional<ProbeSchedule.Probe> scheduled) {
+            this.provider = provider;
+            this.usesBreaker = usesBreaker;
+            this.probe = scheduled.or(() -> call.isProbe()
+                    ? probes.tryStart(provider, HostHealth.this, Prospect.RECOVERING)
+                    : Optional.empty());
+        }
+
+        /** Counts the request as abandoned if it is overdue. The schedule has its own timeout for probes. */
+        void checkOverdue() {
+            if (usesBreaker
+                    && probe.isEmpty()
+                    && !isOverdue
+                    && nanos.getAsLong() - startNanos >= OVERDUE_AFTER.toNanos()) {
+                isOverdue = true;
+                call.ended(FailureKind.CALLER_FAILED);
+            }
+        }
+
+        void ended(FailureKind outcome) {
+            if (usesBreaker && (!isOverdue || outcome == FailureKind.ANSWERED)) {
+                call.ended(outcome);
+            }
+            recordReachability(outcome, startNanos);
+            if (probe.isPresent() && outcome == FailureKind.ANSWERED) {
+                probes.succeeded(provider);
+            } else {
+                probe.ifPresent(lost -> lost.end(true));
+            }
+        }
+    }
+
+    private synchronized void recordReachability(FailureKind outcome, long startNanos) {
         if (outcome == FailureKind.NOT_SENT) {
-            unreachableUntilNanos = nanos.getAsLong() + UNREACHABLE_MAX.toNanos();
+            unreachableSinceNanos = nanos.getAsLong();
+            isUnreachable = true;
+        } else if (outcome == FailureKind.ANSWERED && startNanos - unreachableSinceNanos > 0) {
+            isUnreachable = false;
         }
     }
 }

@@ -97,6 +97,8 @@ final class Shop {
     private static SpringApplicationBuilder application(Class<?> application, WebApplicationType type) {
         return new SpringApplicationBuilder(application)
                 .web(type)
+                .properties(
+                        "spring.cloud.gateway.server.webmvc.enabled=false", "spring.cloud.gateway.mvc.enabled=false")
                 .properties("spring.cloud.gateway.server.webflux.enabled=" + (type == WebApplicationType.REACTIVE));
     }
 

@@ -5,8 +5,7 @@ import io.tagbahn.annotation.Internal;
 import java.util.function.LongSupplier;
 
 /**
- * The default circuit breaker of one host, for a load balancer that cannot keep a permit with each call. An outcome counts for the
- * call that was admitted last. Thread-safe.
+ * The default circuit breaker of one host, for a load balancer that neither makes nor repeats the calls itself. Thread-safe.
  *
  * @hidden
  */
@@ -15,30 +14,57 @@ public final class HostBreaker {
 
     private final LongSupplier nanos;
     private final CircuitBreaker breaker;
-    private volatile long permit = CircuitBreaker.BYPASS;
+    private volatile long answeredNanos;
 
     public HostBreaker(LongSupplier nanos) {
         this.nanos = nanos;
         this.breaker = new CircuitBreaker(BreakerConfig.defaults(), nanos, (from, to) -> {});
+        this.answeredNanos = nanos.getAsLong();
     }
 
     public boolean admits() {
         return breaker.admits(nanos.getAsLong());
     }
 
-    public void started() {
-        long acquired = breaker.acquire();
-        if (acquired != CircuitBreaker.REFUSED) {
-            permit = acquired;
-        }
+    /** Returns whether the breaker has opened, and no probe has succeeded since. */
+    public boolean isFailing() {
+        return breaker.state() != CircuitBreaker.State.CLOSED && !breaker.isRecovering();
     }
 
-    /** Records an outcome. A rejection counts as a failure, because nothing else would move the next calls. */
-    public void ended(FailureKind outcome) {
-        switch (outcome) {
-            case ANSWERED -> breaker.succeeded(permit);
-            case CALLER_FAILED -> breaker.released(permit);
-            case NOT_SENT, REJECTED, HOST_FAILED -> breaker.failed(permit);
+    /** Records the start of a call. Its outcome is ignored if the breaker would have refused it. */
+    public Call start() {
+        return new Call();
+    }
+
+    /** A call that has started. */
+    public final class Call {
+        private final long permit = breaker.acquire();
+        private final long startNanos = nanos.getAsLong();
+
+        private Call() {}
+
+        public boolean isProbe() {
+            return CircuitBreaker.isProbe(permit);
+        }
+
+        /** Records the outcome. A rejection counts as a failure, because nothing else would move the next calls. */
+        public void ended(FailureKind outcome) {
+            switch (outcome) {
+                case ANSWERED -> {
+                    answeredNanos = nanos.getAsLong();
+                    breaker.succeeded(permit);
+                }
+                case CALLER_FAILED -> {
+                    boolean timedOut = nanos.getAsLong() - startNanos >= HostFeedback.SILENCE_MIN.toNanos()
+                            && answeredNanos - startNanos <= 0;
+                    if (timedOut) {
+                        breaker.failed(permit);
+                    } else {
+                        breaker.released(permit);
+                    }
+                }
+                case NOT_SENT, REJECTED, HOST_FAILED -> breaker.failed(permit);
+            }
         }
     }
 }
