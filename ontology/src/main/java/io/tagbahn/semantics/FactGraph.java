@@ -7,6 +7,7 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.semantics.local.DescriptionGraph;
+import io.tagbahn.semantics.local.TripleCounts;
 import io.tagbahn.semantics.sparql.Budget;
 import io.tagbahn.semantics.sparql.FollowedLink;
 import io.tagbahn.text.TermWarnings;
@@ -48,6 +49,7 @@ public final class FactGraph {
     private static final int INHERITED_LINKS_MAX = 1_000;
 
     private final Graph graph;
+    private final TripleCounts counts;
     private final Closure closure;
     private final List<Ontology> ontologies;
     private final ReasoningLimits limits;
@@ -63,6 +65,7 @@ public final class FactGraph {
 
     FactGraph(Graph graph, Closure closure, List<Ontology> ontologies, Reasoning reasoning) {
         this.graph = graph;
+        this.counts = TripleCounts.of(graph);
         this.closure = closure;
         this.ontologies = ontologies;
         this.limits = reasoning.limits();
@@ -149,7 +152,7 @@ public final class FactGraph {
         List<String> diagnostics = new ArrayList<>();
         Map<Node, Integer> found = budget.enforceIsolatingRows(() -> {
             budget.checkDeadline();
-            return selector.query().run(graph, values, budget, diagnostics::add);
+            return selector.query().run(graph, counts, values, budget, diagnostics::add);
         });
         Map<String, String> unknownTerms = new TreeMap<>();
         Set<String> terms = selector.terms();

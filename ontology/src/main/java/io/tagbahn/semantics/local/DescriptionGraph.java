@@ -23,12 +23,14 @@ import org.apache.jena.util.iterator.WrappedIterator;
  * @hidden
  */
 @Internal
-public final class DescriptionGraph extends GraphBase {
+public final class DescriptionGraph extends GraphBase implements TripleCounts {
 
     /** A subject with more triples than this is not scanned if the index of objects has fewer candidates. */
     private static final int SCANNED_MAX = 32;
 
     private final Graph shared;
+    private final TripleCounts sharedCounts;
+    private final PersistentMap<Node, Integer> countsByPredicate;
     private final PersistentMap<Node, List<Triple>> bySubject;
 
     /** Sets of triples, by predicate and then by the value of the object. */
@@ -36,14 +38,18 @@ public final class DescriptionGraph extends GraphBase {
 
     /** @param shared must not change, and has no subject in common with the descriptions */
     public DescriptionGraph(Graph shared) {
-        this(shared, PersistentMap.empty(), PersistentMap.empty());
+        this(shared, new ScannedCounts(shared), PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty());
     }
 
     private DescriptionGraph(
             Graph shared,
+            TripleCounts sharedCounts,
+            PersistentMap<Node, Integer> countsByPredicate,
             PersistentMap<Node, List<Triple>> bySubject,
             PersistentMap<Node, PersistentMap<Object, PersistentMap<Triple, Triple>>> byPredicate) {
         this.shared = shared;
+        this.sharedCounts = sharedCounts;
+        this.countsByPredicate = countsByPredicate;
         this.bySubject = bySubject;
         this.byPredicate = byPredicate;
     }
@@ -72,12 +78,39 @@ public final class DescriptionGraph extends GraphBase {
             }
         });
         var predicates = byPredicate.edit();
+        var counts = countsByPredicate.edit();
         sets.forEach((predicate, changed) -> {
-            var objects = objectsOf(predicate).edit();
-            changed.forEach((value, set) -> putUnlessEmpty(objects, value, set.build()));
+            var before = objectsOf(predicate);
+            var objects = before.edit();
+            int count = countsByPredicate.getOrDefault(predicate, 0);
+            for (var set : changed.entrySet()) {
+                PersistentMap<Triple, Triple> triples = set.getValue().build();
+                count += triples.size()
+                        - before.getOrDefault(set.getKey(), PersistentMap.empty())
+                                .size();
+                putUnlessEmpty(objects, set.getKey(), triples);
+            }
             putUnlessEmpty(predicates, predicate, objects.build());
+            if (count == 0) {
+                counts.remove(predicate);
+            } else {
+                counts.put(predicate, count);
+            }
         });
-        return new DescriptionGraph(shared, subjects.build(), predicates.build());
+        return new DescriptionGraph(shared, sharedCounts, counts.build(), subjects.build(), predicates.build());
+    }
+
+    @Override
+    public long triples(Node predicate, Node object) {
+        int described = object.isConcrete()
+                ? triplesWith(objectsOf(predicate), object).size()
+                : countsByPredicate.getOrDefault(predicate, 0);
+        return described + sharedCounts.triples(predicate, object);
+    }
+
+    @Override
+    public long objects(Node predicate) {
+        return objectsOf(predicate).size() + sharedCounts.objects(predicate);
     }
 
     private static <K, V extends PersistentMap<?, ?>> void putUnlessEmpty(

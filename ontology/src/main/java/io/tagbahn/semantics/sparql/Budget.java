@@ -89,6 +89,10 @@ public final class Budget {
 
     /** Creates an execution context that disables all external access and enforces the budget. */
     public Context newContext() {
+        return newContext(Optimize.stdOptimizationFactory);
+    }
+
+    Context newContext(RewriteFactory optimizers) {
         Context context = ARQ.getContext().copy();
         context.set(ARQ.httpServiceAllowed, false);
         context.set(ARQ.propertyFunctions, false);
@@ -97,8 +101,8 @@ public final class Budget {
         QC.setFactory(context, execution -> new BoundedExecutor(execution, this));
         BoundedFunctions functions = new BoundedFunctions(this);
         MeteredValues values = new MeteredValues(this);
-        RewriteFactory optimizer = where -> operation ->
-                values.metered(Optimize.stdOptimizationFactory.create(where).rewrite(functions.bound(operation)));
+        RewriteFactory optimizer =
+                where -> operation -> values.metered(optimizers.create(where).rewrite(functions.bound(operation)));
         context.set(ARQConstants.sysOptimizerFactory, optimizer);
         return context;
     }

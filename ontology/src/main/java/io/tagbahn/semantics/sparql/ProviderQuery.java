@@ -4,6 +4,7 @@ package io.tagbahn.semantics.sparql;
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Term;
+import io.tagbahn.semantics.local.TripleCounts;
 import io.tagbahn.semantics.rules.PredicateSet;
 import io.tagbahn.text.Suggestions;
 import io.tagbahn.text.TermWarnings;
@@ -24,6 +25,7 @@ import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.graph.impl.GraphBase;
+import org.apache.jena.query.ARQ;
 import org.apache.jena.query.Query;
 import org.apache.jena.query.SortCondition;
 import org.apache.jena.shared.PrefixMapping;
@@ -52,6 +54,7 @@ import org.apache.jena.sparql.expr.ExprTransformCopy;
 import org.apache.jena.sparql.expr.ExprVar;
 import org.apache.jena.sparql.expr.NodeValue;
 import org.apache.jena.sparql.expr.nodevalue.XSDFuncOp;
+import org.apache.jena.sparql.util.Context;
 import org.apache.jena.sparql.util.ExprUtils;
 import org.apache.jena.sparql.util.FmtUtils;
 import org.apache.jena.util.iterator.ExtendedIterator;
@@ -202,19 +205,23 @@ public final class ProviderQuery {
      *
      * @param warnings receives the reasons why the order may not be what the query's author meant
      */
-    public Map<Node, Integer> run(Graph graph, Binding values, Budget budget, Consumer<String> warnings) {
+    public Map<Node, Integer> run(
+            Graph graph, TripleCounts counts, Binding values, Budget budget, Consumer<String> warnings) {
         terms.randomFunctions.forEach(
                 function -> warnings.accept(
                         TermWarnings.about(
                                 function,
                                 "is not evaluated for each call, but only when the facts change; to spread calls, remove LIMIT or ask for ties")));
         Map<List<@Nullable Node>, List<Node>> byKey = new HashMap<>();
+        PatternOrder patternOrder = new PatternOrder(counts);
+        Context context = budget.newContext(patternOrder::optimizer);
+        context.set(ARQ.stageGenerator, patternOrder.stages());
         QueryIterator rows = QueryEngineMain.getFactory()
                 .create(
                         substitute(values),
                         DatasetGraphFactory.wrap(metered(graph, budget)),
                         BindingFactory.root(),
-                        budget.newContext())
+                        context)
                 .iterator();
         try {
             rows.forEachRemaining(row -> {
