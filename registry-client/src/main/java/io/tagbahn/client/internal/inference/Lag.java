@@ -21,7 +21,7 @@ public final class Lag {
 
     private OptionalLong sinceNanos = OptionalLong.empty();
     private Optional<InvalidArgument> failure = Optional.empty();
-    private volatile List<Candidates> candidates = List.of();
+    private volatile List<Consulted> consulted = List.of();
 
     /** Notes that the answer lacks a change of which the client learned at this time. */
     void lacksChange(long learnedNanos) {
@@ -35,14 +35,14 @@ public final class Lag {
     }
 
     /** Notes the last search in a namespace. */
-    void consulted(Candidates latest) {
-        candidates = Stream.concat(
-                        candidates.stream().filter(each -> !each.source().equals(latest.source())), Stream.of(latest))
+    void consulted(Consulted latest) {
+        consulted = Stream.concat(
+                        consulted.stream().filter(each -> !each.source().equals(latest.source())), Stream.of(latest))
                 .toList();
     }
 
-    List<Candidates> candidates() {
-        return candidates;
+    List<Consulted> consulted() {
+        return consulted;
     }
 
     void reasoningFailed(InvalidArgument reason) {

@@ -126,7 +126,7 @@ final class NamespaceIndex {
             tags.runs().failure().ifPresent(lag::reasoningFailed);
             Matches matches = Matches.of(index, query, providers, tagsMax);
             examined = matches.examined();
-            lag.consulted(new Candidates(tags, matches));
+            lag.consulted(new Consulted(tags, matches));
             List<String> unknown = Stream.concat(matches.tags().stream(), explainedFacts(matches))
                     .filter(fetched::add)
                     .toList();

@@ -261,7 +261,7 @@ public final class QueryReports {
                         || !(report.query() instanceof SparqlSelector selector
                                 && repeated.isRedundant(selector, selected, nowNanos)))
                 .map(selected -> writer.write(
-                        report.query(), selected.matches(), selected.lag().candidates()));
+                        report.query(), selected.matches(), selected.lag().consulted()));
         if (content.isEmpty() || content.equals(usage.sent)) {
             return CompletableFuture.completedFuture(null);
         }
@@ -285,7 +285,7 @@ public final class QueryReports {
     CompletableFuture<Void> resend(SparqlSelector selector, Selected selected, Duration idle) {
         Usage usage = usages.getOrDefault(selector, new Usage());
         Content content =
-                writer.write(selector, selected.matches(), selected.lag().candidates());
+                writer.write(selector, selected.matches(), selected.lag().consulted());
         usage.sent = Optional.of(content);
         usage.wasEverSent = true;
         return deliver(

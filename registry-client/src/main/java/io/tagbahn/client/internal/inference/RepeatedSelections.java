@@ -43,7 +43,7 @@ final class RepeatedSelections {
                 selector.text(),
                 selector.hasTies(),
                 selected.matches().hashCode(),
-                selected.lag().candidates().stream()
+                selected.lag().consulted().stream()
                         .map(found -> Objects.hash(found.providers(), found.judged()))
                         .toList());
         Long sentNanos = sent.get(key);

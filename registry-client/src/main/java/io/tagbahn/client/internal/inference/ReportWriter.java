@@ -42,7 +42,7 @@ final class ReportWriter {
         this.ontologies = ontologies;
     }
 
-    Content write(HostQuery asked, List<SemanticMatch> matches, List<Candidates> candidates) {
+    Content write(HostQuery asked, List<SemanticMatch> matches, List<Consulted> consulted) {
         HostQuery query = asked instanceof MatchQuery match
                 ? new MatchQuery(match.pattern(), match.mode(), match.subjects(), false, MatchQuery.LIMIT_DEFAULT)
                 : asked;
@@ -53,8 +53,8 @@ final class ReportWriter {
                 .map(SemanticMatch::tag)
                 .forEachOrdered(tags::add);
         // A later namespace is consulted only if the earlier ones have no host to call.
-        for (int i = candidates.size() - 1; i >= 0 && tags.size() < SelectionReport.ENTRIES_MAX; i--) {
-            tags.addAll(candidates.get(i).tags(query, tags));
+        for (int i = consulted.size() - 1; i >= 0 && tags.size() < SelectionReport.ENTRIES_MAX; i--) {
+            tags.addAll(consulted.get(i).tags(query, tags));
         }
         List<ServiceName> services = matches.stream()
                 .flatMap(match -> match.instances().stream())
@@ -65,7 +65,7 @@ final class ReportWriter {
                 .toList();
         return new Content(
                 new SelectionReport(
-                        question(query), SelectionReport.cut(List.copyOf(tags)), terms(query), judged(candidates)),
+                        question(query), SelectionReport.cut(List.copyOf(tags)), terms(query), judged(consulted)),
                 services);
     }
 
@@ -122,9 +122,9 @@ final class ReportWriter {
         return listed.size() < terms.size() ? SelectionReport.ALL_TERMS : listed;
     }
 
-    private JudgedDescriptions judged(List<Candidates> candidates) {
+    private JudgedDescriptions judged(List<Consulted> consulted) {
         return ontologies.readsTags()
-                ? judged.update(candidates.stream().map(Candidates::judged).toList())
+                ? judged.update(consulted.stream().map(Consulted::judged).toList())
                 : JudgedDescriptions.NOT_READ;
     }
 }

@@ -103,7 +103,7 @@ final class Selection implements HostWatches.Subscriber {
         }
         providers = latest.get();
         Matches matches = currentMatches(index);
-        lag.consulted(new Candidates(tags, matches));
+        lag.consulted(new Consulted(tags, matches));
         DegradedReason reason = catalogReason.worst(reasonOfWatches());
         borrowed.release();
         pendingSinceNanos.values().stream().findFirst().ifPresent(lag::lacksChange);

@@ -17,10 +17,10 @@ import java.util.stream.IntStream;
  * @param tagsMax how many of the best tags the answer has examined
  * @param judged the descriptions that the reasoner had read
  */
-record Candidates(NamespaceTags source, Providers providers, int tagsMax, PersistentMap<String, String> judged) {
+record Consulted(NamespaceTags source, Providers providers, int tagsMax, PersistentMap<String, String> judged) {
 
     /** Call on the tags' thread. */
-    Candidates(NamespaceTags source, Matches matches) {
+    Consulted(NamespaceTags source, Matches matches) {
         this(source, matches.providers(), matches.tagsMax(), source.runs().descriptions());
     }
 
