@@ -13,6 +13,7 @@ import io.tagbahn.semantics.sparql.FollowedLink;
 import io.tagbahn.text.TermWarnings;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -193,6 +194,11 @@ public final class FactGraph {
                 List.copyOf(found.values()),
                 unknownTerms,
                 diagnostics);
+    }
+
+    /** Returns the providers that some values of a selector could select, or empty if there are more than the maximum. */
+    public Optional<Set<String>> candidates(SparqlSelector selector, Iterator<String> described, int max) {
+        return selector.query().required().find(graph, counts, described, max);
     }
 
     private boolean knows(String iri) {

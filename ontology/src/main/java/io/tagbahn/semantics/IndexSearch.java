@@ -74,32 +74,36 @@ final class IndexSearch {
         return result(query, bestFirst(query, patterns, Integer.MAX_VALUE), List.of(), List.of());
     }
 
-    MatchResult select(Providers providers, int tagsMax, Predicate<String> isTag) {
+    MatchResult select(List<String> providers, int tagsMax) {
         Map<String, Match> matches = new LinkedHashMap<>();
         Set<String> serviceNames = new HashSet<>();
-        for (int i = 0; i < providers.iris().size() && matches.size() < tagsMax; i++) {
-            List<String> standing = Standing.of(providers, i).toExplanation();
-            for (Scored each : selectedBy(providers.iris().get(i))) {
+        for (int i = 0; i < providers.size() && matches.size() < tagsMax; i++) {
+
+            for (Scored each : selectedBy(providers.get(i))) {
                 String tag = each.match().tag();
-                if (matches.putIfAbsent(tag, new Match(tag, Degree.EXACT, i + 1, standing)) == null
+                if (matches.putIfAbsent(tag, new Match(tag, Degree.EXACT, i + 1, List.of())) == null
                         && each.isService()) {
                     serviceNames.add(tag);
                 }
             }
         }
+        return new MatchResult(
+                matches.values().stream().sorted(Match.BEST_FIRST).toList(), List.of(), List.of(), serviceNames);
+    }
+
+    List<String> diagnose(Providers providers, boolean hasTags, Predicate<String> isTag) {
         List<String> diagnostics = new ArrayList<>(providers.diagnostics());
         providers.unknownTerms().forEach((term, warning) -> {
             if (!isTag.test(term)) {
                 diagnostics.add(warning);
             }
         });
-        if (matches.isEmpty() && !providers.iris().isEmpty()) {
+        if (!hasTags && !providers.iris().isEmpty()) {
             diagnostics.add("no host offers any value of ?provider, such as "
                     + DescriptionText.withOriginalNames("<" + providers.iris().get(0) + ">"));
         }
         addReasonerDiagnostics(diagnostics);
-        return new MatchResult(
-                matches.values().stream().sorted(Match.BEST_FIRST).toList(), diagnostics, List.of(), serviceNames);
+        return diagnostics;
     }
 
     private List<Scored> selectedBy(String provider) {

@@ -180,13 +180,24 @@ public final class TagIndex {
     }
 
     /**
-     * Returns the tags that providers select. The distance of a match is the position of its provider, starting at 1,
-     * and its explanation is a {@link Standing}.
+     * Returns the tags that providers select. The distance of a match is the position of its provider, starting at 1.
      *
      * @param tagsMax no further provider is examined once there are this many tags
      */
     public MatchResult select(Providers providers, int tagsMax) {
-        return search(WorkLimit.NONE).select(providers, tagsMax, this::holds);
+        MatchResult tags = search(WorkLimit.NONE).select(providers.iris(), tagsMax);
+        return new MatchResult(
+                tags.matches(), diagnose(providers, !tags.matches().isEmpty()), List.of(), tags.serviceNames());
+    }
+
+    /** Returns the tags that one provider selects, without diagnostics. */
+    public MatchResult tagsOf(String provider) {
+        return search(WorkLimit.NONE).select(List.of(provider), Integer.MAX_VALUE);
+    }
+
+    /** Returns the diagnostics of a selector's result, given whether any of its providers selects a tag. */
+    public List<String> diagnose(Providers providers, boolean hasTags) {
+        return search(WorkLimit.NONE).diagnose(providers, hasTags, this::holds);
     }
 
     /** Returns whether any tag matches. An unknown or ambiguous short name matches nothing. */

@@ -2,8 +2,10 @@
 package io.tagbahn.client;
 
 import io.tagbahn.client.internal.cache.DiscoveryCache;
+import io.tagbahn.client.internal.cache.Displacement;
 import io.tagbahn.client.internal.inference.LiveQuery;
 import io.tagbahn.client.internal.inference.NamespaceTags;
+import io.tagbahn.client.internal.inference.NewValues;
 import io.tagbahn.client.internal.inference.OntologyMirror;
 import io.tagbahn.client.internal.inference.OntologySource;
 import io.tagbahn.client.internal.inference.OwnerThread;
@@ -102,6 +104,8 @@ public final class SemanticCopy implements AutoCloseable {
 
     private final QueryReports reports;
     private final RecentValues recentValues;
+    private final NewValues newValues;
+    private final Displacement displacement = new Displacement(LIVE_SELECTORS_MAX);
     private final NamespaceTags tags;
     private final RegistryCopy data;
     private final DiscoveryCache cache;
@@ -127,6 +131,7 @@ public final class SemanticCopy implements AutoCloseable {
                 this::refresh,
                 () -> liveQueries.values().forEach(LiveQuery::refreshSoon),
                 this::logFailure);
+        this.newValues = new NewValues(runtime, ontologies, data, reports, recentValues);
         this.cache = runtime.newCache();
         this.direct = new RegistryIndex(reports.reader(), ontologies, tags, cache);
         this.ready = data.start();
@@ -205,20 +210,21 @@ public final class SemanticCopy implements AutoCloseable {
     }
 
     /**
-     * Finds the live instances of the providers that a SPARQL query selects, in the query's order. The query runs again only
-     * after the facts or the conclusions have changed. The first selector makes the reasoner keep its graph in memory.
+     * Finds the live instances of the providers that a SPARQL query selects, in the query's order. From the second use of a set of
+     * values, its query runs again only after the facts or the conclusions have changed.
+     * The first selector makes the reasoner keep its graph in memory.
      *
      * @throws InvalidArgument if the reasoner does not {@linkplain Reasoning#withTags read the tags}, a variable lacks a value, or
      *     the query exceeds the reasoner's limits and has no earlier result
      * @throws RegistryException as {@link #discover(MatchQuery)} does
      */
     public SemanticAnswer select(SparqlSelector selector) {
-        return runtime.awaitQuery(resolve(ontologies.requireRunnable(selector)));
+        return runtime.awaitQuery(resolveValues(selector));
     }
 
     /** The asynchronous form of {@link #select}. It throws at once if the selector cannot run. */
     public CompletionStage<SemanticAnswer> selectAsync(SparqlSelector selector) {
-        return runtime.callbacks().on(resolve(ontologies.requireRunnable(selector)));
+        return runtime.callbacks().on(resolveValues(selector));
     }
 
     /**
@@ -229,6 +235,39 @@ public final class SemanticCopy implements AutoCloseable {
      */
     public Optional<InvalidArgument> reasoningFailure() {
         return tags.reasoningFailure();
+    }
+
+    private CompletableFuture<SemanticAnswer> resolveValues(SparqlSelector selector) {
+        requireRunnable(selector);
+        return isFirstUse(selector)
+                ? newValues
+                        .select(selector)
+                        .thenCompose(once -> once.map(found -> CompletableFuture.completedFuture(found.answer()))
+                                .orElseGet(() -> resolve(selector)))
+                : resolve(selector);
+    }
+
+    boolean isFirstUse(SparqlSelector selector) {
+        if (closed || liveQueries.containsKey(selector)) {
+            return false;
+        }
+        displacement.count(runtime.nanos().getAsLong()).ifPresent(this::evictSelectorsUnusedSince);
+        return newValues.isFirstUse(selector);
+    }
+
+    private void evictSelectorsUnusedSince(long sinceNanos) {
+        synchronized (liveQueries) {
+            liveQueries.values().stream()
+                    .filter(live -> live.query() instanceof SparqlSelector
+                            && !live.hasFollowers()
+                            && live.loaded().isDone()
+                            && live.usedNanos() - sinceNanos < 0)
+                    .forEach(this::evict);
+        }
+    }
+
+    NewValues newValues() {
+        return newValues;
     }
 
     private CompletableFuture<SemanticAnswer> resolve(HostQuery query) {
@@ -277,10 +316,11 @@ public final class SemanticCopy implements AutoCloseable {
         ontologies.requireRunnable(query);
     }
 
-    /** Builds the graph for a selector whose values will follow, so that its first call does not wait for the reasoner. */
-    void prepareForValues(SparqlSelector selector) {
+    /** Follows the candidates of a selector until the watch is closed, so that no value waits for the reasoner or the registry. */
+    Watch prepare(RegistryCopy.Preparation preparation) {
         ontologies.requireFacts();
-        runOnThread(() -> data.keepGraph(selector));
+        runOnThread(() -> data.prepare(preparation));
+        return new Watch(() -> runOnThread(() -> data.endPreparation(preparation)));
     }
 
     ClientRuntime runtime() {
@@ -396,19 +436,26 @@ public final class SemanticCopy implements AutoCloseable {
             for (LiveQuery live : liveQueries.values()) {
                 if (live.query() instanceof SparqlSelector && live.isAbandonedFor(REVIEW_PAUSE)) {
                     evict(live);
-                } else {
-                    recentValues.remember(live);
                 }
             }
         }
         // Without a selector, judging the values would keep the graph alive for nobody.
-        return liveQueries.keySet().stream().anyMatch(SparqlSelector.class::isInstance)
-                ? recentValues.review(data.graphChanges())
+        return data.hasPreparations() || liveQueries.keySet().stream().anyMatch(SparqlSelector.class::isInstance)
+                ? recentValues.review(data.graphChanges(), liveQueries.values())
                 : CompletableFuture.completedFuture(null);
     }
 
     /** Finds the selection of a remembered value, without displacing a query that is in use. */
     private CompletableFuture<QueryReports.Selected> judge(SparqlSelector selector) {
+        return liveQueries.containsKey(selector)
+                ? judgeByFollowing(selector)
+                : newValues
+                        .judge(selector)
+                        .thenCompose(once -> once.map(CompletableFuture::completedFuture)
+                                .orElseGet(() -> judgeByFollowing(selector)));
+    }
+
+    private CompletableFuture<QueryReports.Selected> judgeByFollowing(SparqlSelector selector) {
         if (closed) {
             return CompletableFuture.failedFuture(closedFailure());
         }

@@ -3,6 +3,7 @@ package io.tagbahn.client;
 
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.client.internal.inference.LiveQuery;
+import io.tagbahn.client.internal.inference.RegistryCopy;
 import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.WatchUpdate;
 import io.tagbahn.client.internal.transport.WatchedTarget;
@@ -10,6 +11,7 @@ import io.tagbahn.client.internal.watches.RetainingObserver;
 import io.tagbahn.client.internal.watches.SavingObserver;
 import io.tagbahn.client.internal.watches.WatchDelivery;
 import io.tagbahn.client.internal.watches.WatchLoop;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Locality;
@@ -22,13 +24,16 @@ import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Starts the watches of a client.
@@ -99,9 +104,28 @@ public final class Watches {
         copy.requireRunnable(query);
     }
 
-    /** Like {@link #requireRunnable}, for a selector that gets its values with each call. */
-    public static void prepareForValues(SemanticCopy copy, SparqlSelector selector) {
-        copy.prepareForValues(selector);
+    /** The hosts that a set of values selects. */
+    public record Selection(SemanticAnswer answer, Ranking ranking) {}
+
+    /**
+     * Follows the hosts that any values of a selector could select.
+     *
+     * @param ready is completed when no value would wait for the registry
+     */
+    public static Watch followCandidates(SemanticCopy copy, SparqlSelector selector, CompletableFuture<Void> ready) {
+        return copy.prepare(new RegistryCopy.Preparation(selector, ready));
+    }
+
+    /** Notes a use of a set of values, and returns false if the values are worth a watch. */
+    public static boolean isFirstUse(SemanticCopy copy, SparqlSelector selector) {
+        return copy.isFirstUse(selector);
+    }
+
+    /** Answers a selector from memory, on a thread that must not block. The result is empty if only a watch can answer it. */
+    public static CompletableFuture<Optional<Selection>> selectOnce(SemanticCopy copy, SparqlSelector selector) {
+        return copy.newValues()
+                .select(selector)
+                .thenApply(once -> once.map(found -> new Selection(found.answer(), found.ranking())));
     }
 
     /**
@@ -121,12 +145,28 @@ public final class Watches {
             Consumer<Ranking> onRanking,
             Consumer<Set<InstanceId>> onRejected) {
         WatchListener<LiveQuery.Update> updates = new WatchListener<>() {
+            private Set<InstanceId> selected = Set.of();
+
             @Override
             public void changed(LiveQuery.Update update) {
                 onRanking.accept(update.ranking());
                 listener.changed(update.answer());
                 if (!update.rejected().isEmpty()) {
                     onRejected.accept(update.rejected());
+                }
+                if (query instanceof SparqlSelector
+                        && !update.answer().matches().isEmpty()) {
+                    rejectAllBut(update.answer());
+                }
+            }
+
+            /** The copy retains the hosts of a selector itself. A listener that did so too would keep calling a former best provider. */
+            private void rejectAllBut(SemanticAnswer answer) {
+                Set<InstanceId> former = new HashSet<>(selected);
+                selected = answer.instances().stream().map(Instance::id).collect(Collectors.toSet());
+                former.removeAll(selected);
+                if (!former.isEmpty()) {
+                    onRejected.accept(former);
                 }
             }
 

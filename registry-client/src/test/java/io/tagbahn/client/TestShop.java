@@ -70,7 +70,8 @@ public final class TestShop {
                 .collect(Collectors.joining(", ", ":" + name + " a :price-list ; :price ", " .")));
     }
 
-    private static String[] describe(String turtle) {
+    /** Returns the tags of a description in Turtle. */
+    public static String[] describe(String turtle) {
         return Description.read("offer.ttl", utf8(turtle)).tags().stream()
                 .map(tag -> tag.spelling())
                 .toArray(String[]::new);

@@ -21,6 +21,8 @@ import io.tagbahn.model.CallersQuery;
 import io.tagbahn.model.ChangeOptions;
 import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.SparqlSelector;
 import java.io.IOException;
@@ -148,6 +150,46 @@ class ValuesPerCallTest {
         connect();
         assertThat(call(0, 1)).isEqualTo(2);
         assertThat(ports(copy.select(AT_LEAST.with("min", 0)))).containsExactly(1);
+    }
+
+    @Tag("slow")
+    @Test
+    void readyCallerAnswersAnyValueInAnOutageEvenFromItsFallback() throws InterruptedException {
+        IntStream.rangeClosed(1, 30).forEach(port -> deploy(port, "p" + port, 10 * port));
+        providers.namespaces().put(new NamespaceInfo(new Namespace("dev"), List.of(Namespace.DEFAULT)));
+        providers.inNamespace("dev").register("local", "10.0.0.1:99", offer("local", 50));
+        config = config.withNamespace("dev");
+        connect();
+        assertThat(caller.awaitReady(PATIENCE)).isTrue();
+
+        cluster.link(0).cut();
+        await().until(() -> copy.select(AT_LEAST.with("min", 0)).freshness().stale());
+
+        for (int use = 0; use < 3; use++) {
+            assertThat(List.of(call(5, 0), call(285, 0), call(286, 29))).containsExactly(99, 29, 30);
+            // A call that had waited for the registry would say so.
+            assertThatThrownBy(() -> call(301, 0)).isInstanceOf(NoHosts.class).hasMessageStartingWith("no host of");
+        }
+    }
+
+    @Test
+    void retryOfANewValueFindsAReplicaThatHasStartedMeanwhile() throws InterruptedException {
+        Registration former = deploy(1, "acme", 500);
+        connect();
+        assertThat(caller.awaitReady(PATIENCE)).isTrue();
+
+        int called = caller.call(AT_LEAST.with("min", 7), PATIENCE.multipliedBy(3), Idempotency.IDEMPOTENT, host -> {
+            if (host.instance().port() == 1) {
+                deploy(2, "acme", 500);
+                former.close();
+                await().during(Duration.ofMillis(200))
+                        .until(() -> ports(copy.select(AT_LEAST.with("min", 0))).equals(List.of(2)));
+                throw new NotSent("refused");
+            }
+            return host.instance().port();
+        });
+
+        assertThat(called).isEqualTo(2);
     }
 
     @Tag("slow")

@@ -76,6 +76,7 @@ public final class ProviderQuery {
     private final PrefixMapping prefixes;
     private final QueryTerms terms;
     private final List<FollowedLink> links;
+    private final RequiredPatterns required;
     private final int limit;
     private final Op algebra;
 
@@ -102,6 +103,7 @@ public final class ProviderQuery {
                 query.getProjectVars().contains(PROVIDER),
                 "must select the variable ?provider, which names the hosts to call");
         require(isSetByQuery(PROVIDER.getName()), "selects ?provider, but no pattern has that variable");
+        this.required = new RequiredPatterns(whole, PROVIDER);
         this.prefixes = query.getPrefixMapping();
         this.limit = query.hasLimit() ? (int) Math.min(query.getLimit(), Integer.MAX_VALUE) : Integer.MAX_VALUE;
         if (query.hasOrderBy()) {
@@ -150,6 +152,10 @@ public final class ProviderQuery {
 
     public PredicateSet predicates(Map<String, Term> values) {
         return terms.predicates.with(values);
+    }
+
+    public RequiredPatterns required() {
+        return required;
     }
 
     public List<FollowedLink> links() {

@@ -466,7 +466,7 @@ public final class Caller implements AutoCloseable {
     /** Returns a snapshot of the known hosts and their state. It has those that recent values select, but no backups. */
     public List<HostView> hosts() {
         long now = context.nanos().getAsLong();
-        return rosters()
+        return Stream.concat(Stream.of(context.roster()), values.recentRosters())
                 .flatMap(roster -> roster.members().stream())
                 .distinct()
                 .map(host -> host.view(now))

@@ -5,8 +5,10 @@ import io.tagbahn.client.resilience.AdaptiveThrottle;
 import io.tagbahn.client.resilience.RetryBudget;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Backoff;
+import io.tagbahn.model.RegistryException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -42,8 +44,13 @@ record CallerContext(
         implements Destination {
 
     @Override
-    public HostRoster rosterUntil(long deadlineNanos) {
-        return roster;
+    public CompletableFuture<HostRoster> rosterUntil(long deadlineNanos) {
+        return roster.first();
+    }
+
+    @Override
+    public Optional<RegistryException> lastFailure() {
+        return roster.lastFailure();
     }
 
     static CallerContext of(

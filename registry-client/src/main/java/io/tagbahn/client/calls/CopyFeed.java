@@ -2,32 +2,55 @@
 package io.tagbahn.client.calls;
 
 import io.tagbahn.client.SemanticCopy;
+import io.tagbahn.client.Watch;
 import io.tagbahn.client.Watches;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
-/** The feed of a caller over a copy. It follows the caller's own query, unless that gets its values with each call. */
+/** The feed of a caller over a copy. It follows the caller's own query if that is complete, and the candidates of a selector. */
 final class CopyFeed implements HostFeed {
 
     private final SemanticCopy copy;
     private final Duration gracePeriod;
-    private final Set<String> loggedWarnings = ConcurrentHashMap.newKeySet();
+    private final TermWarningLog warningLog;
+    private final CompletableFuture<Void> ready = new CompletableFuture<>();
+    private final Optional<Watch> candidates;
     private final Optional<HostFeed> own;
 
     CopyFeed(SemanticCopy copy, HostQuery query, Duration gracePeriod) {
         this.copy = copy;
         this.gracePeriod = gracePeriod;
-        if (query instanceof SparqlSelector selector && !selector.isComplete()) {
-            Watches.prepareForValues(copy, selector);
-            this.own = Optional.empty();
+        if (query instanceof SparqlSelector selector) {
+            this.warningLog = new TermWarningLog(selector.terms());
+            this.candidates = Optional.of(Watches.followCandidates(copy, selector, ready));
         } else {
-            this.own = Optional.of(new RegistryFeed(copy, query, gracePeriod, () -> true, loggedWarnings));
+            this.warningLog = new TermWarningLog(Set.of());
+            this.candidates = Optional.empty();
+            ready.complete(null);
         }
+        this.own = query instanceof SparqlSelector selector && !selector.isComplete()
+                ? Optional.empty()
+                : Optional.of(new RegistryFeed(copy, query, gracePeriod, () -> true, warningLog));
+    }
+
+    @Override
+    public CompletableFuture<Optional<Watches.Selection>> selectOnce(SparqlSelector selector, boolean isRetry) {
+        if (!isRetry && !Watches.isFirstUse(copy, selector)) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return Watches.selectOnce(copy, selector).thenApply(once -> {
+            once.ifPresent(found -> warningLog.report(
+                    new CallTarget.Selected(selector), found.answer().diagnostics()));
+            return once;
+        });
     }
 
     @Override
@@ -37,12 +60,27 @@ final class CopyFeed implements HostFeed {
 
     @Override
     public HostFeed forSelector(SparqlSelector selector, BooleanSupplier isInUse) {
-        return new RegistryFeed(copy, selector, gracePeriod, isInUse, loggedWarnings);
+        return new RegistryFeed(copy, selector, gracePeriod, isInUse, warningLog);
     }
 
     @Override
     public boolean awaitReady(Duration timeout) throws InterruptedException {
-        return copy.awaitReady(timeout);
+        if (!copy.awaitReady(timeout)) {
+            return false;
+        }
+        try {
+            ready.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("the ready future never fails", e);
+        }
+    }
+
+    @Override
+    public boolean isReady() {
+        return ready.isDone();
     }
 
     @Override
@@ -53,5 +91,6 @@ final class CopyFeed implements HostFeed {
     @Override
     public void close() {
         own.ifPresent(HostFeed::close);
+        candidates.ifPresent(Watch::close);
     }
 }

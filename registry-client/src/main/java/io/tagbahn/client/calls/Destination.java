@@ -1,11 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.model.RegistryException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
 /** Where a call goes: to the caller's own target, or to the hosts that the values of the call select. */
 interface Destination {
 
     CallTarget target();
 
-    /** Returns the hosts. A call asks only once it has passed the bulkhead, because new values start a query. */
-    HostRoster rosterUntil(long deadlineNanos);
+    /**
+     * Returns the hosts once they are known, or fails if waiting would not help. A call asks only once it has passed the bulkhead,
+     * because new values start a query.
+     */
+    CompletableFuture<HostRoster> rosterUntil(long deadlineNanos);
+
+    /** Returns the last error of the registry, which explains why the hosts are not known yet. */
+    Optional<RegistryException> lastFailure();
+
+    /** Returns the hosts for a further attempt, in a new future that never fails. */
+    default CompletableFuture<HostRoster> rosterForRetry(HostRoster used) {
+        return CompletableFuture.completedFuture(used);
+    }
 }

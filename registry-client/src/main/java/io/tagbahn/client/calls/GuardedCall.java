@@ -5,7 +5,6 @@ import io.tagbahn.client.calls.CallerCounters.Count;
 import io.tagbahn.client.resilience.AdaptiveThrottle;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
-import io.tagbahn.model.RegistryException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,30 +149,47 @@ final class GuardedCall<T> {
     // ------------------------------------------------------------ host selection
 
     private void awaitHosts() {
-        try {
-            roster = destination.rosterUntil(deadlineNanos);
-        } catch (RegistryException e) {
-            result.completeExceptionally(
-                    new NoHosts("cannot select the hosts of " + destination.target() + ": " + e.getMessage()));
-            return;
+        CompletableFuture<HostRoster> known = destination.rosterUntil(deadlineNanos);
+        if (context.isClosed().getAsBoolean()) {
+            next();
+        } else {
+            continueWith(known, () -> result.completeExceptionally(noFirstList()));
         }
-        if (roster.hosts().known() || context.isClosed().getAsBoolean()) {
+    }
+
+    private void retry() {
+        HostRoster used = roster;
+        CompletableFuture<HostRoster> current = destination.rosterForRetry(used);
+        continueWith(current, () -> current.complete(used));
+    }
+
+    private void continueWith(CompletableFuture<HostRoster> known, Runnable atDeadline) {
+        if (known.isDone() && !known.isCompletedExceptionally()) {
+            roster = known.join();
             next();
             return;
         }
-        Scheduler.Scheduled over = timer.after(left(), () -> result.completeExceptionally(noFirstList()));
-        CompletionStage<HostSet> first = roster.first();
-        first.thenRunAsync(
-                () -> {
+        Scheduler.Scheduled over = timer.after(left(), atDeadline);
+        CompletionStage<HostRoster> pending = known;
+        pending.whenCompleteAsync(
+                (found, error) -> {
                     over.cancel();
-                    next();
+                    if (error == null) {
+                        roster = found;
+                        next();
+                    } else {
+                        result.completeExceptionally(new NoHosts("cannot select the hosts of " + destination.target()
+                                + ": " + Futures.cause(error).getMessage()));
+                    }
                 },
                 executor);
     }
 
     private NoHosts noFirstList() {
-        String cause =
-                roster.lastFailure().map(failure -> ": " + failure.getMessage()).orElse("");
+        String cause = destination
+                .lastFailure()
+                .map(failure -> ": " + failure.getMessage())
+                .orElse("");
         return new NoHosts("the registry has not returned the hosts of " + destination.target() + " yet" + cause);
     }
 
@@ -362,9 +378,9 @@ final class GuardedCall<T> {
         }
         context.counters().publish(new CallEvent.Retried(host.instance(), kind, made));
         if (pause.isZero()) {
-            executor.execute(this::next);
+            executor.execute(this::retry);
         } else {
-            timer.after(pause, () -> executor.execute(this::next));
+            timer.after(pause, () -> executor.execute(this::retry));
         }
     }
 

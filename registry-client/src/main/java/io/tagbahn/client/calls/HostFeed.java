@@ -2,6 +2,7 @@
 package io.tagbahn.client.calls;
 
 import io.tagbahn.client.Ranking;
+import io.tagbahn.client.Watches;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
@@ -11,7 +12,9 @@ import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /** Supplies the current host list and every change, until it is closed. */
@@ -55,6 +58,20 @@ interface HostFeed extends AutoCloseable {
         throw new InvalidArgument(
                 "selector",
                 "this caller cannot run a selector; create it with Caller.of(registry, selector) or Caller.of(copy, selector)");
+    }
+
+    /**
+     * Selects the hosts for the values of one call, without following them. The result is empty if they need {@link #forSelector}.
+     *
+     * @param isRetry whether the same call has asked before, which is no further use of the values
+     */
+    default CompletableFuture<Optional<Watches.Selection>> selectOnce(SparqlSelector selector, boolean isRetry) {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    /** Returns whether what {@link #awaitReady} waits for has arrived. */
+    default boolean isReady() {
+        return true;
     }
 
     /** Returns a new feed for the selector of a call, which {@link #requireRunnable} has accepted. */

@@ -47,7 +47,7 @@ final class HostRoster {
     private final LongSupplier nanos;
     private final CallerCounters counters;
     private final HostPool pool;
-    private final CompletableFuture<HostSet> first = new CompletableFuture<>();
+    private final CompletableFuture<HostRoster> first = new CompletableFuture<>();
     private volatile HostSet hosts = HostSet.UNKNOWN;
     private volatile Optional<RegistryException> lastFailure = Optional.empty();
 
@@ -102,8 +102,8 @@ final class HostRoster {
         return hosts;
     }
 
-    /** Returns a future for the first host list. */
-    CompletableFuture<HostSet> first() {
+    /** Returns a future that completes with this roster once it has its first host list. */
+    CompletableFuture<HostRoster> first() {
         return first;
     }
 
@@ -375,7 +375,7 @@ final class HostRoster {
         }
         HostSet now = groups.snapshot(pool::turnOf, pool.turnOfAll()).withBackups(backupSets, ranking);
         hosts = now;
-        first.complete(now);
+        first.complete(this);
     }
 
     /** Returns the hosts to the pool, and ignores all further changes. Calls in flight keep the last snapshot. */

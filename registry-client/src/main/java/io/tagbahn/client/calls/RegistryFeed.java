@@ -22,7 +22,6 @@ import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.text.TermWarnings;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -31,7 +30,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -46,7 +44,6 @@ import org.slf4j.LoggerFactory;
 final class RegistryFeed implements HostFeed {
 
     private static final Logger log = LoggerFactory.getLogger(RegistryFeed.class);
-    private static final int WARNINGS_REMEMBERED_MAX = 100;
 
     /** @param gracePeriod how long the sink retains hosts after an empty list or an outage */
     private record CopySource(SemanticCopy copy, HostQuery query, Duration gracePeriod, BooleanSupplier isInUse) {}
@@ -59,8 +56,8 @@ final class RegistryFeed implements HostFeed {
 
     private final WatchFailureLog failureLog = new WatchFailureLog();
 
-    /** The warnings that have been logged. The feeds of one caller share them. */
-    private final Set<String> logged;
+    /** The feeds of one caller share it. */
+    private final TermWarningLog warningLog;
 
     private volatile boolean received;
     private @Nullable Watch watch;
@@ -68,7 +65,7 @@ final class RegistryFeed implements HostFeed {
     private @Nullable ServiceFilter filter;
 
     RegistryFeed(RegistryClient registry, CallTarget target) {
-        this(registry, target, Optional.empty(), ConcurrentHashMap.newKeySet());
+        this(registry, target, Optional.empty(), new TermWarningLog());
         if (this.target instanceof CallTarget.Selected) {
             throw new InvalidArgument(
                     "target", "the registry cannot run a SPARQL selector; pass a SemanticCopy and the selector");
@@ -76,21 +73,26 @@ final class RegistryFeed implements HostFeed {
     }
 
     RegistryFeed(SemanticCopy copy, HostQuery query, Duration gracePeriod) {
-        this(copy, query, gracePeriod, () -> true, ConcurrentHashMap.newKeySet());
+        this(copy, query, gracePeriod, () -> true, new TermWarningLog());
     }
 
     RegistryFeed(
-            SemanticCopy copy, HostQuery query, Duration gracePeriod, BooleanSupplier isInUse, Set<String> logged) {
+            SemanticCopy copy,
+            HostQuery query,
+            Duration gracePeriod,
+            BooleanSupplier isInUse,
+            TermWarningLog warningLog) {
         this(
                 Watches.clientOf(copy),
                 targetOf(query),
                 Optional.of(new CopySource(copy, query, gracePeriod, isInUse)),
-                logged);
+                warningLog);
         Watches.requireRunnable(copy, query);
     }
 
-    private RegistryFeed(RegistryClient registry, CallTarget target, Optional<CopySource> source, Set<String> logged) {
-        this.logged = logged;
+    private RegistryFeed(
+            RegistryClient registry, CallTarget target, Optional<CopySource> source, TermWarningLog warningLog) {
+        this.warningLog = warningLog;
         this.source = source;
         RegistryClient serial = registry.withCallbackExecutor(new SerialExecutor(Runnable::run));
         if (target instanceof CallTarget.Namespaced namespaced) {
@@ -239,18 +241,8 @@ final class RegistryFeed implements HostFeed {
                                 () -> registry.queryAsync(query)));
     }
 
-    /** Logs each warning once, even if it comes and goes with the instances that have a tag. */
     private void report(List<String> diagnostics, Sink sink) {
-        List<String> warnings = TermWarnings.among(diagnostics);
-        if (logged.size() >= WARNINGS_REMEMBERED_MAX) {
-            logged.retainAll(warnings);
-        }
-        for (String warning : warnings) {
-            if (logged.add(warning)) {
-                log.warn("watching the hosts of {}: {}", target, warning);
-            }
-        }
-        sink.warned(warnings);
+        sink.warned(warningLog.report(target, diagnostics));
     }
 
     /** @param deliver passes a result, and whether it is complete, to the sink */

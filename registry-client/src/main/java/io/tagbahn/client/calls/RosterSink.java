@@ -14,7 +14,14 @@ import java.util.List;
 import java.util.Set;
 
 /** Forwards a feed's updates to a roster. */
-record RosterSink(HostRoster roster) implements HostFeed.Sink {
+class RosterSink implements HostFeed.Sink {
+
+    private final HostRoster roster;
+
+    RosterSink(HostRoster roster) {
+        this.roster = roster;
+    }
+
     @Override
     public void listed(Collection<Instance> instances, boolean complete) {
         roster.listed(instances, complete);

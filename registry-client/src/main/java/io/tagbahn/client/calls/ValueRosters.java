@@ -1,16 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.client.internal.cache.Displacement;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** Keeps a roster for each set of values that the calls of one caller have recently brought. They share its {@link HostPool}. Thread-safe. */
+/**
+ * Finds the hosts for the values that the calls of one caller bring. New values are answered once, and values that come again are
+ * followed. All rosters share the caller's {@link HostPool}. Thread-safe.
+ */
 final class ValueRosters {
 
     /** Beyond either limit, the least recently used values are dropped, unless a call is waiting for their first list. */
@@ -21,54 +31,84 @@ final class ValueRosters {
     /** How long after a call its values count as asked in the record of callers. The copy checks more often than this. */
     private static final Duration IN_USE_FOR = Duration.ofSeconds(15);
 
+    /** A retry selects again if its hosts are not followed and are older than this. */
+    private static final Duration FIXED_AGE_MAX = Duration.ofMillis(100);
+
     private final CallerContext context;
     private final HostFeed source;
+    private final FixedRosters fixed;
+    private final Displacement displacement = new Displacement(VALUES_MAX);
 
     /** Changed only under this object's lock. */
-    private final Map<SparqlSelector, Values> bySelector = new ConcurrentHashMap<>();
+    private final Map<SparqlSelector, Followed> bySelector = new ConcurrentHashMap<>();
 
     ValueRosters(CallerContext context, HostFeed source) {
         this.context = context;
         this.source = source;
+        this.fixed = new FixedRosters(context);
     }
 
     /** @throws InvalidArgument if the selector cannot run */
     Destination destination(SparqlSelector selector) {
-        Values known = bySelector.get(Objects.requireNonNull(selector, "selector"));
+        Followed known = bySelector.get(Objects.requireNonNull(selector, "selector"));
         if (known != null) {
             return known;
         }
         source.requireRunnable(selector);
-        return new Values(selector);
+        displacement.count(context.nanos().getAsLong()).ifPresent(this::dropUnusedSince);
+        return new Unfollowed(selector);
+    }
+
+    private synchronized void dropUnusedSince(long sinceNanos) {
+        bySelector.values().stream()
+                .filter(values -> values.outcome.isDone() && values.usedNanos - sinceNanos < 0)
+                .forEach(Followed::drop);
     }
 
     Stream<HostRoster> rosters() {
+        return Stream.concat(followedRosters(), fixed.all().stream());
+    }
+
+    /** Leaves out the old answers to values that are not followed, because their hosts may have gone. */
+    Stream<HostRoster> recentRosters() {
+        return Stream.concat(followedRosters(), fixed.usedWithin(IN_USE_FOR).stream());
+    }
+
+    private Stream<HostRoster> followedRosters() {
         return bySelector.values().stream().map(values -> values.roster);
     }
 
-    private synchronized HostRoster follow(Values wanted, long deadlineNanos) {
+    static boolean isFull(List<HostRoster> rosters) {
+        return rosters.size() >= VALUES_MAX
+                || rosters.stream().mapToInt(roster -> roster.hosts().size()).sum() > HOSTS_MAX;
+    }
+
+    private synchronized CompletableFuture<HostRoster> follow(SparqlSelector selector, long deadlineNanos) {
         if (context.isClosed().getAsBoolean()) {
-            return wanted.roster;
+            return CompletableFuture.completedFuture(context.roster());
         }
-        Values values = bySelector.get(wanted.selector);
+        Followed values = bySelector.get(selector);
         if (values == null) {
-            values = wanted.isDropped ? new Values(wanted.selector) : wanted;
-            values.start();
+            values = new Followed(selector);
+            try {
+                values.start();
+            } catch (RegistryException e) {
+                return CompletableFuture.failedFuture(e);
+            }
             makeRoom();
-            bySelector.put(values.selector, values);
+            bySelector.put(selector, values);
         }
         if (deadlineNanos - values.awaitedUntilNanos > 0) {
             values.awaitedUntilNanos = deadlineNanos;
         }
-        return values.roster;
+        return values.roster.hosts().known() ? values.roster.first() : values.outcome;
     }
 
     private void makeRoom() {
         long nowNanos = context.nanos().getAsLong();
-        while (bySelector.size() >= VALUES_MAX
-                || rosters().mapToInt(roster -> roster.hosts().size()).sum() > HOSTS_MAX) {
-            Optional<Values> oldest = bySelector.values().stream()
-                    .filter(values -> values.roster.hosts().known() || nowNanos - values.awaitedUntilNanos > 0)
+        while (isFull(followedRosters().toList())) {
+            Optional<Followed> oldest = bySelector.values().stream()
+                    .filter(values -> values.outcome.isDone() || nowNanos - values.awaitedUntilNanos > 0)
                     .max(Comparator.comparingLong(values -> nowNanos - values.usedNanos));
             if (oldest.isEmpty()) {
                 return;
@@ -78,19 +118,17 @@ final class ValueRosters {
     }
 
     synchronized void close() {
-        bySelector.values().forEach(Values::drop);
+        bySelector.values().forEach(Followed::drop);
+        fixed.close();
     }
 
-    /** One set of values and its hosts. */
-    private final class Values implements Destination {
-        final SparqlSelector selector;
-        final HostRoster roster = new HostRoster(context.config(), context.nanos(), context.counters(), context.pool());
-        volatile long usedNanos = context.nanos().getAsLong();
-        volatile boolean isDropped;
-        long awaitedUntilNanos = usedNanos;
-        Optional<HostFeed> feed = Optional.empty();
+    /** The values of one call, which were not followed when it began. */
+    private final class Unfollowed implements Destination {
 
-        Values(SparqlSelector selector) {
+        private final SparqlSelector selector;
+        private volatile long selectedNanos;
+
+        Unfollowed(SparqlSelector selector) {
             this.selector = selector;
         }
 
@@ -100,15 +138,90 @@ final class ValueRosters {
         }
 
         @Override
-        public HostRoster rosterUntil(long deadlineNanos) {
-            usedNanos = context.nanos().getAsLong();
-            return roster.hosts().known() && !isDropped ? roster : follow(this, deadlineNanos);
+        public CompletableFuture<HostRoster> rosterUntil(long deadlineNanos) {
+            return select(/* isRetry= */ false)
+                    .thenCompose(once -> once.map(HostRoster::first).orElseGet(() -> follow(selector, deadlineNanos)));
         }
 
+        private CompletableFuture<Optional<HostRoster>> select(boolean isRetry) {
+            return source.selectOnce(selector, isRetry).thenApply(once -> {
+                selectedNanos = context.nanos().getAsLong();
+                return once.map(fixed::of);
+            });
+        }
+
+        @Override
+        public CompletableFuture<HostRoster> rosterForRetry(HostRoster used) {
+            Followed followed = bySelector.get(selector);
+            if (followed != null && followed.roster.hosts().known()) {
+                return CompletableFuture.completedFuture(followed.roster);
+            }
+            return context.nanos().getAsLong() - selectedNanos < FIXED_AGE_MAX.toNanos()
+                    ? CompletableFuture.completedFuture(used)
+                    : select(/* isRetry= */ true).handle((once, error) -> error == null ? once.orElse(used) : used);
+        }
+
+        @Override
+        public Optional<RegistryException> lastFailure() {
+            return Optional.ofNullable(bySelector.get(selector)).flatMap(Followed::lastFailure);
+        }
+    }
+
+    /** One set of values and its hosts. */
+    private final class Followed implements Destination {
+
+        final SparqlSelector selector;
+        final HostRoster roster = new HostRoster(context.config(), context.nanos(), context.counters(), context.pool());
+
+        /** Completes with the first list, or fails if calls should not wait for it. */
+        final CompletableFuture<HostRoster> outcome = roster.first().copy();
+
+        volatile long usedNanos = context.nanos().getAsLong();
+        volatile boolean isDropped;
+        long awaitedUntilNanos = usedNanos;
+        Optional<HostFeed> feed = Optional.empty();
+
+        Followed(SparqlSelector selector) {
+            this.selector = selector;
+        }
+
+        @Override
+        public CallTarget target() {
+            return new CallTarget.Selected(selector);
+        }
+
+        @Override
+        public CompletableFuture<HostRoster> rosterUntil(long deadlineNanos) {
+            usedNanos = context.nanos().getAsLong();
+            return roster.hosts().known() && !isDropped ? roster.first() : follow(selector, deadlineNanos);
+        }
+
+        @Override
+        public Optional<RegistryException> lastFailure() {
+            return roster.lastFailure();
+        }
+
+        /** Calls that wait for hosts fill the bulkhead, so they wait for the registry only while no other call can succeed. */
         void start() {
             feed = Optional.of(
                     source.forSelector(selector, () -> context.nanos().getAsLong() - usedNanos < IN_USE_FOR.toNanos()));
-            feed.get().start(new RosterSink(roster));
+            feed.get().start(new RosterSink(roster) {
+                @Override
+                public void listed(Collection<Instance> instances, boolean complete) {
+                    super.listed(instances, complete || !roster.hosts().known());
+                }
+
+                @Override
+                public void unavailable(RegistryException why) {
+                    super.unavailable(why);
+                    if (why instanceof InvalidArgument
+                            || source.isReady()
+                            || context.roster().hosts().known()
+                            || followedRosters().anyMatch(other -> other.hosts().known())) {
+                        outcome.completeExceptionally(why);
+                    }
+                }
+            });
         }
 
         void drop() {

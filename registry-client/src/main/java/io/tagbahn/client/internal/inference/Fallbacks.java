@@ -73,19 +73,20 @@ public final class Fallbacks {
     }
 
     /** Returns true if a lookup goes on to the next namespace, because it has found no confirmed instance that can take calls. */
-    public static boolean continues(SemanticAnswer answer) {
-        return availability(answer) != Availability.CONFIRMED;
+    static boolean continues(Inferred found) {
+        return availability(found) != Availability.CONFIRMED;
     }
 
-    private static Availability availability(SemanticAnswer answer) {
-        return Availability.ofBest(answer.matches().stream().flatMap(match -> match.instances().stream()));
+    private static Availability availability(Inferred found) {
+        return Availability.ofBest(found.examined().matches().stream().flatMap(match -> match.instances().stream()));
     }
 
     /** Returns the result of a lookup that {@linkplain #continues continued} in the next namespace. */
-    public static SemanticAnswer combine(SemanticAnswer before, SemanticAnswer next) {
-        SemanticAnswer result = Availability.firstBest(List.of(before, next), Fallbacks::availability);
-        return before.mayBeIncomplete() || next.mayBeIncomplete()
-                ? SemanticAnswers.marked(result, DegradedReason.INCOMPLETE, Freshness.NOW)
+    static Inferred combine(Inferred before, Inferred next) {
+        Inferred result = Availability.firstBest(List.of(before, next), Fallbacks::availability);
+        return before.examined().mayBeIncomplete() || next.examined().mayBeIncomplete()
+                ? result.withMarksOf(
+                        SemanticAnswers.marked(result.examined(), DegradedReason.INCOMPLETE, Freshness.NOW))
                 : result;
     }
 
@@ -94,19 +95,17 @@ public final class Fallbacks {
      *
      * @throws io.tagbahn.model.InvalidArgument if nothing matched an ambiguous prefix, not even a tag of that spelling
      */
-    public static SemanticAnswer checkUnambiguous(SemanticAnswer answer, HostQuery query, Closure closure) {
-        if (answer.matches().isEmpty() && query instanceof MatchQuery match) {
+    static Inferred checkUnambiguous(Inferred found, HostQuery query, Closure closure) {
+        if (found.examined().matches().isEmpty() && query instanceof MatchQuery match) {
             closure.concepts().find(match.pattern().spelling());
         }
-        return answer;
+        return found;
     }
 
     /** Notes that a selector, which the registry cannot run, has not searched the fallbacks that the token may not list. */
-    static SemanticAnswer unsearched(SemanticAnswer answer) {
-        return SemanticAnswers.withDiagnostic(
-                answer,
-                "a selector searches only the fallback namespaces whose tags it can list;"
-                        + " name the client's namespace and let its token read the fallbacks");
+    static Inferred unsearched(Inferred found) {
+        return found.withDiagnostic("a selector searches only the fallback namespaces whose tags it can list;"
+                + " name the client's namespace and let its token read the fallbacks");
     }
 
     /** Returns the query with its names resolved, because the registry's ontologies may not define them. */
@@ -118,14 +117,14 @@ public final class Fallbacks {
      * Applies the client's own ontologies to the tags that the registry found. A diagnostic tells the caller that no
      * other tags were examined.
      */
-    public static SemanticAnswer rematch(
-            SemanticAnswer empty, SemanticAnswer found, MatchQuery query, Closure closure) {
+    static Inferred rematch(Inferred empty, Inferred found, MatchQuery query, Closure closure) {
         Map<String, List<Instance>> hosts = new HashMap<>();
-        found.matches().forEach(match -> hosts.put(match.tag(), match.instances()));
-        SemanticAnswer own = Matches.among(hosts, query, Providers.NONE, closure, found.degradedReason());
-        return SemanticAnswers.withDiagnostic(
-                combine(empty, own),
-                "in fallback namespaces, only the tags that the registry's own inference finds were"
-                        + " examined; to examine all, name the client's namespace and let its token read the fallbacks");
+        found.examined().matches().forEach(match -> hosts.put(match.tag(), match.instances()));
+        SemanticAnswer own = Matches.among(
+                hosts, query, Providers.NONE, closure, found.examined().degradedReason());
+        return combine(empty, new Inferred(own))
+                .withDiagnostic(
+                        "in fallback namespaces, only the tags that the registry's own inference finds were"
+                                + " examined; to examine all, name the client's namespace and let its token read the fallbacks");
     }
 }

@@ -42,7 +42,10 @@ final class HostWatches {
      *
      * @param failure why its watch is failing; the instances are then the last known ones
      */
-    record Hosts(List<Instance> instances, DegradedReason reason, Optional<RegistryException> failure) {}
+    record Hosts(List<Instance> instances, DegradedReason reason, Optional<RegistryException> failure) {
+
+        static final Hosts NONE = new Hosts(List.of(), DegradedReason.NONE, Optional.empty());
+    }
 
     /** Receives the hosts of the tags that it watches. */
     interface Subscriber {
@@ -105,12 +108,6 @@ final class HostWatches {
             openTask.request();
         }
         return Optional.ofNullable(tag.hosts);
-    }
-
-    /** Returns the last known instances of a tag, without starting to watch it. */
-    List<Instance> known(String spelling) {
-        WatchedTag tag = tags.get(spelling);
-        return tag == null || tag.hosts == null ? List.of() : tag.hosts.instances();
     }
 
     void unsubscribe(String spelling, Subscriber subscriber) {

@@ -2,11 +2,13 @@
 package io.tagbahn.client.internal.inference;
 
 import io.tagbahn.client.SemanticAnswer;
+import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.RegistryException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +22,9 @@ public final class Lag {
     static final Duration PATIENCE = Duration.ofMillis(500);
 
     private OptionalLong sinceNanos = OptionalLong.empty();
+    private boolean isStale;
     private Optional<InvalidArgument> failure = Optional.empty();
+    private Optional<RegistryException> registryFailure = Optional.empty();
     private volatile List<Consulted> consulted = List.of();
 
     /** Notes that the answer lacks a change of which the client learned at this time. */
@@ -28,6 +32,42 @@ public final class Lag {
         if (sinceNanos.isEmpty() || learnedNanos - sinceNanos.getAsLong() < 0) {
             sinceNanos = OptionalLong.of(learnedNanos);
         }
+    }
+
+    /** Notes that the registry has not confirmed the answer since this time, which makes it stale at once. */
+    void isStaleSince(long confirmedNanos) {
+        lacksChange(confirmedNanos);
+        isStale = true;
+    }
+
+    /** Notes that a selector's answer cannot be kept current. A refusal takes precedence over an outage. */
+    void registryFailed(RegistryException reason) {
+        if (registryFailure.isEmpty() || !Failures.isOutage(reason)) {
+            registryFailure = Optional.of(reason);
+        }
+    }
+
+    Optional<RegistryException> registryFailure() {
+        return registryFailure;
+    }
+
+    /** Adds the marks of another lag. */
+    void add(Lag other) {
+        other.sinceNanos.ifPresent(this::lacksChange);
+        isStale |= other.isStale;
+        failure = failure.or(() -> other.failure);
+        other.registryFailure.ifPresent(this::registryFailed);
+    }
+
+    boolean marksLike(Lag other) {
+        return sinceNanos.equals(other.sinceNanos)
+                && isStale == other.isStale
+                && failure.equals(other.failure)
+                && registryFailure.equals(other.registryFailure);
+    }
+
+    long ageNanos(ClientContext client) {
+        return sinceNanos.isEmpty() ? 0 : Math.max(0, client.nanos().getAsLong() - sinceNanos.getAsLong());
     }
 
     boolean lacksAnyChange() {
@@ -56,9 +96,9 @@ public final class Lag {
      * @param otherFailure a failure of inference that has not been noted here
      */
     SemanticAnswer mark(SemanticAnswer answer, Optional<InvalidArgument> otherFailure, ClientContext client) {
-        long ageNanos = sinceNanos.isEmpty() ? 0 : client.nanos().getAsLong() - sinceNanos.getAsLong();
+        long ageNanos = ageNanos(client);
         SemanticAnswer marked = answer;
-        if (ageNanos >= PATIENCE.toNanos() && !answer.freshness().stale()) {
+        if ((isStale || ageNanos >= PATIENCE.toNanos()) && !answer.freshness().stale()) {
             marked = SemanticAnswers.marked(
                     answer, DegradedReason.INCOMPLETE, new Freshness(Duration.ofNanos(ageNanos), true));
             client.calls().counters().servedStale(marked.freshness().age());

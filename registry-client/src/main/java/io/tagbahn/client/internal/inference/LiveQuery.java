@@ -4,21 +4,22 @@ package io.tagbahn.client.internal.inference;
 import io.tagbahn.client.Ranking;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticCopy;
-import io.tagbahn.client.SemanticMatch;
 import io.tagbahn.client.internal.cache.DiscoveryCache;
 import io.tagbahn.client.internal.inference.QueryReports.Selected;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.LookupQuery;
-import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.client.internal.watches.FollowedResult;
 import io.tagbahn.client.internal.watches.WatchDelivery;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.HostQuery;
+import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -59,11 +60,9 @@ public final class LiveQuery {
     private final HostQuery query;
     private final RegistryCopy data;
     private final QueryReports reports;
-    private final Result selection;
-
-    /** For a selector with a limit: the selected hosts and their backups, as {@link RankedAnswers} writes them. */
-    private final Optional<Result> ranked;
-
+    private final LookupQuery.Semantic cacheKey;
+    private final FollowedResult<SemanticAnswer> followed;
+    private final RetainedHosts retained;
     private final DiscoveryCache outages;
 
     private final CoalescingTask refreshTask;
@@ -79,6 +78,12 @@ public final class LiveQuery {
 
     private volatile Lag lag = new Lag();
     private volatile Optional<Selected> selected = Optional.empty();
+
+    private Ranking ranking = Ranking.NONE;
+    private Set<InstanceId> rejected = Set.of();
+
+    /** Whether the result has hosts from the cache file, which the state of the selectors does not know. */
+    private boolean hasSavedHosts;
 
     /** Since when the previous result has been served because data is on its way. */
     private OptionalLong waitingSinceNanos = OptionalLong.empty();
@@ -104,10 +109,9 @@ public final class LiveQuery {
         this.reports = reports;
         this.refreshTask = new CoalescingTask(thread, runtime.timer(), this::refresh);
         this.outages = outages;
-        this.selection = new Result(lookup, thread);
-        this.ranked = ProviderLimit.appliesTo(query)
-                ? Optional.of(new Result(RankedAnswers.keyBeside(lookup), thread))
-                : Optional.empty();
+        this.cacheKey = lookup;
+        this.followed = new FollowedResult<>(runtime, lookup, outages, refreshTask::request);
+        this.retained = new RetainedHosts(runtime, query, data, thread, refreshTask::request);
         this.usedNanos = runtime.nanos().getAsLong();
     }
 
@@ -117,11 +121,7 @@ public final class LiveQuery {
 
     /** Returns the number of tags in the result. */
     public int size() {
-        return selection
-                .followed
-                .result()
-                .map(answer -> answer.matches().size())
-                .orElse(0);
+        return followed.result().map(answer -> answer.matches().size()).orElse(0);
     }
 
     /** Returns when the result was last read. */
@@ -139,7 +139,7 @@ public final class LiveQuery {
         usedNanos = runtime.nanos().getAsLong();
         wasRead = true;
         Lag known = lag; // read first, so that an old result never loses its marks
-        Optional<SemanticAnswer> answer = state == State.SERVING ? selection.followed.result() : Optional.empty();
+        Optional<SemanticAnswer> answer = state == State.SERVING ? followed.result() : Optional.empty();
         if (answer.isPresent() && answer.get().freshness().stale()) {
             runtime.calls().counters().servedStale(answer.get().freshness().age());
         }
@@ -169,7 +169,7 @@ public final class LiveQuery {
         OptionalLong left = leftNanos;
         return left.isPresent()
                 && !hasFollowers()
-                && !selection.followed.isStale()
+                && !followed.isStale()
                 && usedNanos - left.getAsLong() <= 0
                 && runtime.nanos().getAsLong() - left.getAsLong() >= time.toNanos();
     }
@@ -187,9 +187,16 @@ public final class LiveQuery {
     private void refresh() {
         try {
             Lag next = new Lag();
-            Optional<SemanticAnswer> answer = data.answer(query(), next);
-            answer.map(found -> new Selected(found.matches(), next)).ifPresent(this::report);
-            answer.ifPresent(this::publish);
+            Optional<Inferred> answer = data.answer(query(), next);
+            if (answer.isPresent() && next.registryFailure().isPresent()) {
+                publishStale(
+                        answer.get(),
+                        Duration.ofNanos(next.ageNanos(runtime)),
+                        next.registryFailure().get());
+            } else if (answer.isPresent()) {
+                report(new Selected(answer.get().examined().matches(), next));
+                publish(answer.get());
+            }
             waitingSinceNanos = answer.isPresent() || state == State.LOADING
                     ? OptionalLong.empty()
                     : OptionalLong.of(waitingSinceNanos.orElseGet(runtime.nanos()));
@@ -197,45 +204,41 @@ public final class LiveQuery {
             lag = next;
         } catch (RuntimeException e) {
             log.debug("cannot update the result of a semantic query", e);
-            if (state == State.LOADING
-                    && query instanceof SparqlSelector selector
-                    && Failures.isOutage(Failures.of(e))
-                    && !startFromMemory(selector)) {
-                return;
-            }
             Selected.after(e).ifPresent(this::report);
-            failedNanos = OptionalLong.of(runtime.nanos().getAsLong());
-            ranked.ifPresent(result -> result.followed.failed(Failures.of(e)));
-            state = selection.followed.failed(Failures.of(e)) && selection.followed.isStale()
-                    ? State.SERVING
-                    : State.FAILED;
-            followers.replaceAll((follower, isCurrent) -> {
-                follower.delivery()
-                        .deliver(state == State.SERVING ? update() : Optional.empty(), Optional.of(Failures.of(e)));
-                return false;
-            });
+            fail(Failures.of(e), /* hasNewResult= */ false);
         }
         if (state != State.LOADING) {
             loaded.complete(null);
         }
     }
 
-    /** Gives new values a first result during an outage, if any host in memory matches. Returns false while the query runs. */
-    private boolean startFromMemory(SparqlSelector selector) {
-        try {
-            Optional<SemanticAnswer> candidates = data.answerFromMemory(selector);
-            candidates
-                    .filter(found -> found.matches().stream().anyMatch(SemanticAnswers::canTakeCalls))
-                    .ifPresent(found -> {
-                        Duration age = found.freshness().age();
-                        selection.followed.startFrom(ProviderLimit.apply(selector, found), age);
-                        ranked.ifPresent(result -> result.followed.startFrom(RankedAnswers.of(selector, found), age));
-                    });
-            return candidates.isPresent();
-        } catch (InvalidArgument e) {
-            log.debug("cannot answer {} from memory", selector, e); // the cache file may still have a result
-            return true;
+    /** A selector has an answer even while the registry fails. */
+    private void publishStale(Inferred found, Duration age, RegistryException failure) {
+        if (!hasSavedHosts) {
+            Duration oldest = Collections.max(List.of(
+                    age, followed.result().map(last -> last.freshness().age()).orElse(age)));
+            followed.startFrom(found.answer(), oldest);
+            ranking = found.ranking().orElseThrow().forCalls((SparqlSelector) query);
+            rejected = Set.of();
         }
+        fail(failure, /* hasNewResult= */ true);
+    }
+
+    private void fail(RegistryException failure, boolean hasNewResult) {
+        failedNanos = OptionalLong.of(runtime.nanos().getAsLong());
+        boolean hadResult = followed.result().isPresent();
+        state = followed.failed(failure) && followed.isStale() ? State.SERVING : State.FAILED;
+        if (!hadResult && state == State.SERVING && query instanceof SparqlSelector selector) {
+            hasSavedHosts = true;
+            ranking = SavedRankings.load(
+                    runtime, cacheKey, selector, followed.result().orElseThrow());
+        }
+        followers.replaceAll((follower, isCurrent) -> {
+            follower.delivery()
+                    .deliver(
+                            state == State.SERVING || hasNewResult ? update() : Optional.empty(), Optional.of(failure));
+            return false;
+        });
     }
 
     private void report(Selected latest) {
@@ -248,10 +251,14 @@ public final class LiveQuery {
         return selected;
     }
 
-    private void publish(SemanticAnswer candidates) {
-        boolean hasNewRanking = ranked.isPresent()
-                && ranked.get().update(RankedAnswers.of((SparqlSelector) query, candidates), candidates);
-        boolean hasChanged = selection.update(ProviderLimit.apply(query, candidates), candidates) || hasNewRanking;
+    private void publish(Inferred found) {
+        SemanticAnswer fresh = found.answer();
+        Set<InstanceId> rejectedBefore = rejected;
+        rejected = findRejected(fresh, found.examined());
+        boolean hasNewResult = query instanceof SparqlSelector selector
+                ? applySelection(selector, found, fresh)
+                : followed.answered(fresh, rejected);
+        boolean hasChanged = hasNewResult || !rejectedBefore.containsAll(rejected);
         state = State.SERVING;
         followers.replaceAll((follower, isCurrent) -> {
             if (hasChanged || !isCurrent) {
@@ -261,59 +268,45 @@ public final class LiveQuery {
         });
     }
 
-    private Optional<Update> update() {
-        return selection.followed.result().map(answer -> new Update(answer, ranking(answer), selection.rejected));
+    /** The state retains the hosts of selectors, so the result retains only those from the cache file. Returns whether anything has changed. */
+    private boolean applySelection(SparqlSelector selector, Inferred found, SemanticAnswer fresh) {
+        Optional<SemanticAnswer> before = followed.result();
+        followed.answered(
+                fresh, hasSavedHosts ? rejected : before.map(HostRecords::idsOf).orElse(Set.of()));
+        hasSavedHosts &= followed.isStale();
+        Ranking rankingBefore = ranking;
+        if (!hasSavedHosts || !fresh.matches().isEmpty()) {
+            ranking = found.ranking().orElseThrow().forCalls(selector);
+            SavedRankings.save(runtime, cacheKey, selector, found);
+        }
+        return !followed.result().equals(before) || !ranking.equals(rankingBefore);
     }
 
-    private Ranking ranking(SemanticAnswer answer) {
-        if (ranked.isEmpty()) {
-            return Ranking.NONE;
+    /** Returns the rejected hosts. Their records are read only while the result or a follower may be retaining them. */
+    private Set<InstanceId> findRejected(SemanticAnswer fresh, SemanticAnswer examined) {
+        boolean isRecovering = outages.isInGracePeriod() || fresh.mayBeIncomplete();
+        Duration gracePeriod = followers.keySet().stream()
+                .map(Follower::gracePeriod)
+                .reduce(runtime.config().kept().refillTime(), BinaryOperator.maxBy(Comparator.naturalOrder()));
+        boolean followsFailure = failedNanos.isPresent()
+                && runtime.nanos().getAsLong() - failedNanos.getAsLong() < gracePeriod.toNanos();
+        boolean mayLackHosts =
+                (query instanceof MatchQuery || hasSavedHosts) && (isRecovering || (hasFollowers() && followsFailure));
+        if (mayLackHosts || (hasFollowers() && fresh.matches().isEmpty())) {
+            followed.result().ifPresent(earlier -> retained.retain(earlier, gracePeriod));
+        } else {
+            retained.clear();
         }
-        List<SemanticMatch> matches =
-                ranked.get().followed.result().map(SemanticAnswer::matches).orElse(List.of());
-        return RankedAnswers.toRanking(((SparqlSelector) query).limit(), matches, answer);
+        return retained.update(fresh, examined, isRecovering);
+    }
+
+    private Optional<Update> update() {
+        return followed.result().map(answer -> new Update(answer, ranking, rejected));
     }
 
     public void close() {
-        selection.retained.close();
-        ranked.ifPresent(result -> result.retained.close());
+        retained.close();
         refreshTask.end();
         loaded.complete(null);
-    }
-
-    /** A result that keeps the hosts that the registry may merely have lost. */
-    private final class Result {
-        final FollowedResult<SemanticAnswer> followed;
-        final RetainedHosts retained;
-        Set<InstanceId> rejected = Set.of();
-
-        Result(LookupQuery.Semantic key, OwnerThread thread) {
-            this.followed = new FollowedResult<>(runtime, key, outages, refreshTask::request);
-            this.retained = new RetainedHosts(runtime, query, data, thread, refreshTask::request);
-        }
-
-        /** Applies a fresh answer, and returns whether the followers need to hear of it. */
-        boolean update(SemanticAnswer fresh, SemanticAnswer candidates) {
-            Set<InstanceId> rejectedBefore = rejected;
-            rejected = findRejected(fresh, candidates);
-            return followed.answered(fresh, rejected) || !rejectedBefore.containsAll(rejected);
-        }
-
-        /** Returns the rejected hosts. Their records are read only while the result or a follower may be retaining them. */
-        private Set<InstanceId> findRejected(SemanticAnswer fresh, SemanticAnswer candidates) {
-            boolean isRecovering = outages.isInGracePeriod() || fresh.mayBeIncomplete();
-            Duration gracePeriod = followers.keySet().stream()
-                    .map(Follower::gracePeriod)
-                    .reduce(runtime.config().kept().refillTime(), BinaryOperator.maxBy(Comparator.naturalOrder()));
-            boolean followsFailure = failedNanos.isPresent()
-                    && runtime.nanos().getAsLong() - failedNanos.getAsLong() < gracePeriod.toNanos();
-            if (isRecovering
-                    || (hasFollowers() && (followsFailure || fresh.matches().isEmpty()))) {
-                followed.result().ifPresent(earlier -> retained.retain(earlier, gracePeriod));
-            } else {
-                retained.clear();
-            }
-            return retained.update(fresh, candidates, isRecovering);
-        }
     }
 }

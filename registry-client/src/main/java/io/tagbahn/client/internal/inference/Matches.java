@@ -47,10 +47,10 @@ record Matches(HostQuery query, Providers providers, MatchResult result, String 
 
     /** Returns how many tags to request first. */
     static int firstTagsMax(HostQuery query) {
-        return query instanceof SparqlSelector selector ? ProviderLimit.firstTagsMax(selector) : tagLimit(query);
+        return query instanceof SparqlSelector selector ? ProviderRanking.examinedFirst(selector) : tagLimit(query);
     }
 
-    /** Returns the most tags in an answer. A selector has a {@link ProviderLimit} instead. */
+    /** Returns the most tags in an answer. A selector has a {@link ProviderRanking} instead. */
     static int tagLimit(HostQuery query) {
         return query instanceof MatchQuery match ? match.limit() : Integer.MAX_VALUE;
     }
@@ -131,7 +131,9 @@ record Matches(HostQuery query, Providers providers, MatchResult result, String 
     /** Returns whether an answer needs tags that were not examined, because it has room or no confirmed host that can take calls. */
     boolean isTooNarrowFor(SemanticAnswer answer) {
         if (query instanceof SparqlSelector selector) {
-            return result.matches().size() >= tagsMax && !ProviderLimit.isFilled(selector, answer.matches());
+            return result.matches().size() >= tagsMax
+                    && !ProviderRanking.of(selector, providers, answer.matches())
+                            .isFilled();
         }
         return result.matches().size() == tagsMax
                 && (answer.matches().size() < tagLimit(query)

@@ -9,6 +9,8 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.HostQuery;
+import io.tagbahn.semantics.MatchQuery;
+import io.tagbahn.semantics.Providers;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.TagIndex;
 import java.time.Duration;
@@ -44,6 +46,10 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     private final CoalescingTask departureCheck;
     private final CoalescingTask graphRelease;
     private final Map<HostQuery, Selection> selections = new HashMap<>();
+    private final Map<HostQuery, FollowedSelector> selectors = new HashMap<>();
+
+    /** Present while the copy has selectors. */
+    private volatile Optional<ProviderStates> states = Optional.empty();
 
     /** Whether records are being read, or the pause after that is running. */
     private volatile boolean isChecking;
@@ -52,7 +58,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
 
     /**
      * @param listener called with each query whose result may have changed
-     * @param statusListener called if the failure of the catalog may have changed
+     * @param statusListener called if the failure of the catalog or the state of the selectors may have changed
      * @param graphChanges counts the runs of the reasoner that replace a graph
      */
     NamespaceCopy(NamespaceTags tags, Consumer<HostQuery> listener, Runnable statusListener, AtomicLong graphChanges) {
@@ -81,23 +87,36 @@ final class NamespaceCopy implements NamespaceTags.Listener {
         return tags.entries().failure().filter(Failures::isNotAllowed).isPresent();
     }
 
+    /** Returns whether the registry refuses the namespace's tags for any reason. Thread-safe. */
+    boolean isRefused() {
+        return tags.entries()
+                .failure()
+                .filter(error -> !Failures.isOutage(error))
+                .isPresent();
+    }
+
     /**
      * Returns the result of a query, or empty if data is still on its way. The listener hears of every change to it until
      * the query is {@linkplain #release released}.
      *
      * @throws RegistryException if the data cannot be kept current
      */
-    Optional<SemanticAnswer> answer(HostQuery query, Lag lag) {
+    Optional<Inferred> answer(HostQuery query, Lag lag) {
         tags.thread().assertCurrent();
-        Selection selection = selectionOf(query);
+        return query instanceof SparqlSelector selector
+                ? select(selector, lag)
+                : match((MatchQuery) query, lag).map(Inferred::new);
+    }
+
+    private Optional<SemanticAnswer> match(MatchQuery query, Lag lag) {
+        Selection selection = selections.computeIfAbsent(
+                query, first -> new Selection(query, tags, watches, () -> listener.accept(query)));
         Optional<RegistryException> failure = tags.entries().failure();
         if (failure.isPresent()) {
             throw failure.get();
         }
         tags.applyOntologies();
-        tags.runs().failure().ifPresent(lag::reasoningFailed);
-        tags.entries().behindSinceNanos().ifPresent(lag::lacksChange);
-        tags.runs().backlog().map(Backlog::sinceNanos).ifPresent(lag::lacksChange);
+        tags.noteLag(lag);
         Optional<SemanticAnswer> answer = tags.index()
                 .flatMap(index -> selection.answer(index, tags.entries().degradedReason(), lag));
         if (!selection.departed().isEmpty()) {
@@ -106,37 +125,113 @@ final class NamespaceCopy implements NamespaceTags.Listener {
         return answer;
     }
 
-    private Selection selectionOf(HostQuery query) {
-        return selections.computeIfAbsent(
-                query, first -> new Selection(query, tags, watches, () -> listener.accept(query)));
+    /** Once the tags are loaded, a failure of the registry is only noted in the lag. */
+    private Optional<Inferred> select(SparqlSelector selector, Lag lag) {
+        FollowedSelector followed = selectors.computeIfAbsent(
+                selector,
+                first -> new FollowedSelector(selector, tags, startStates(), () -> listener.accept(selector)));
+        tags.applyOntologies();
+        if (tags.index().isPresent()) {
+            return followed.answer(lag);
+        }
+        tags.entries().failure().ifPresent(failure -> {
+            throw failure;
+        });
+        return Optional.empty();
     }
 
-    /** See {@link Selection#answerFromMemory}. The tags must have been loaded. */
-    Optional<SemanticAnswer> answerFromMemory(SparqlSelector selector) {
-        tags.thread().assertCurrent();
-        return selectionOf(selector).answerFromMemory(tags.index().orElseThrow());
+    /** Answers a selector on a query's thread, or returns empty if the state lacks its facts or hosts. Thread-safe. */
+    Optional<Inferred> selectOnce(SparqlSelector selector, long askedNanos, Lag lag) {
+        return state().filter(read -> read.covers(selector)).flatMap(read -> {
+            Providers providers = tags.selectors().select(selector, read.graph().facts(), askedNanos);
+            // Hosts may have gone during a slow query.
+            ProviderState state = state().filter(
+                            latest -> latest.graph().run() == read.graph().run())
+                    .orElse(read);
+            lag.add(state.lag());
+            ProviderScan scan = new ProviderScan(selector, providers, tags, state.tags(), state::hostsOf, lag);
+            return scan.lacksHosts() ? Optional.empty() : Optional.of(scan.result(state.catalogReason()));
+        });
+    }
+
+    private ProviderStates startStates() {
+        if (states.isEmpty()) {
+            states = Optional.of(new ProviderStates(tags, watches, this::stateChanged));
+        }
+        return states.get();
+    }
+
+    private void stateChanged() {
+        Optional<Long> run = state().map(state -> state.graph().run());
+        if (run.isPresent() && !run.equals(graphRun)) {
+            graphChanges.addAndGet(graphRun.isPresent() ? 1 : 0);
+            graphRun = run;
+        }
+        statusListener.run();
+        selectors.keySet().forEach(listener);
+    }
+
+    /** Returns the state that the selectors read, if there is one. Thread-safe. */
+    Optional<ProviderState> state() {
+        return states.flatMap(ProviderStates::state);
+    }
+
+    /** Follows the hosts that any values of a selector could select, until {@link #releaseCandidates}. */
+    void followCandidates(SparqlSelector selector) {
+        startStates().follow(selector);
+    }
+
+    void releaseCandidates(SparqlSelector selector) {
+        states.orElseThrow().release(selector);
+        lingerIfUnused();
+    }
+
+    /** Returns whether no value of a selector would wait for the registry. A selector whose facts cannot be read fails at once. */
+    boolean isReadyFor(SparqlSelector selector) {
+        return states.filter(known -> known.isReadyFor(selector)).isPresent()
+                || tags.runs()
+                        .refusal(selector.predicates())
+                        .or(tags.runs()::failure)
+                        .isPresent();
     }
 
     /** Stops following a query. */
     void release(HostQuery query) {
         tags.thread().assertCurrent();
-        Selection selection = selections.remove(query);
-        if (selection != null) {
-            selection.close();
-            if (query instanceof SparqlSelector && !hasSelectors()) {
-                tags.client().polling().after(GRAPH_LINGER, graphRelease::request);
-            }
+        Optional.ofNullable(selections.remove(query)).ifPresent(Selection::close);
+        FollowedSelector followed = selectors.remove(query);
+        if (followed != null) {
+            followed.close();
+            lingerIfUnused();
         }
     }
 
-    private boolean hasSelectors() {
-        return selections.keySet().stream().anyMatch(SparqlSelector.class::isInstance);
-    }
-
-    private void releaseGraph() {
-        if (!hasSelectors() && !tags.selectors().release()) {
+    private void lingerIfUnused() {
+        if (states.filter(ProviderStates::isUnused).isPresent()) {
             tags.client().polling().after(GRAPH_LINGER, graphRelease::request);
         }
+    }
+
+    /** In an outage, the hosts could not be fetched again. */
+    private void releaseGraph() {
+        Optional<ProviderStates> unused = states.filter(ProviderStates::isUnused);
+        if (unused.isPresent()
+                && tags.entries().failure().isEmpty()
+                && tags.selectors().release()) {
+            states = Optional.empty();
+            unused.get().close();
+        }
+        lingerIfUnused();
+    }
+
+    @Override
+    public List<String> withhold(List<String> added, List<String> removed) {
+        return states.map(known -> known.changes().withhold(added, removed)).orElse(removed);
+    }
+
+    @Override
+    public boolean expectsRemovals() {
+        return states.filter(known -> known.changes().expectsRemovals()).isPresent();
     }
 
     @Override
@@ -156,11 +251,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     @Override
     public void statusChanged() {
         tags.thread().assertCurrent();
-        Optional<Long> run = tags.runs().graph().map(ReasonerRuns.Graph::run);
-        if (run.isPresent() && !run.equals(graphRun)) {
-            graphChanges.addAndGet(graphRun.isPresent() ? 1 : 0);
-            graphRun = run;
-        }
+        states.ifPresent(ProviderStates::statusChanged);
         statusListener.run();
         selections.keySet().forEach(listener);
     }
@@ -208,5 +299,6 @@ final class NamespaceCopy implements NamespaceTags.Listener {
         graphRelease.end();
         tags.close();
         watches.close();
+        states.ifPresent(ProviderStates::close);
     }
 }

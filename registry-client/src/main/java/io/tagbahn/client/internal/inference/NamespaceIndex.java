@@ -14,6 +14,7 @@ import io.tagbahn.model.TagPeers;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.Providers;
+import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.TagIndex;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -64,12 +65,13 @@ final class NamespaceIndex {
     }
 
     /** @param tagsRead a {@linkplain CatalogMirror#refresh refresh} that began after the lookup did */
-    CompletableFuture<SemanticAnswer> answer(
+    CompletableFuture<Inferred> answer(
             HostQuery query, CompletableFuture<Void> tagsRead, QueryDeadline deadline, Lag lag) {
         Search search = new Search(query, deadline, lag);
         return awaitIndex(tagsRead, lag)
                 .thenComposeAsync(done -> search.start(), tags.thread())
-                .thenCompose(search::checkDepartures);
+                .thenCompose(search::checkDepartures)
+                .thenApply(search::rank);
     }
 
     private synchronized Set<InstanceId> lastHosts(HostQuery query) {
@@ -198,6 +200,12 @@ final class NamespaceIndex {
             return HostRecords.read(tags.client(), departed)
                     .thenApplyAsync(records -> correct(answer, records), tags.thread())
                     .exceptionally(error -> markIncomplete(answer));
+        }
+
+        Inferred rank(SemanticAnswer answer) {
+            return query instanceof SparqlSelector selector
+                    ? new Inferred(answer, Optional.of(ProviderRanking.of(selector, providers, answer.matches())))
+                    : new Inferred(answer);
         }
 
         private SemanticAnswer correct(SemanticAnswer answer, HostRecords records) {

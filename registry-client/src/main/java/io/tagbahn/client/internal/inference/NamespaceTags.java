@@ -36,6 +36,12 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
     /** Follows the changes, on the tags' thread. */
     interface Listener {
 
+        /** Called before a change. Returns the entries to remove now, and must {@linkplain NamespaceTags#remove remove} the others later. */
+        List<String> withhold(List<String> added, List<String> removed);
+
+        /** See {@link ReasonerRuns.Target#expectsRemovals}. */
+        boolean expectsRemovals();
+
         /** Called after entries have been added to the index or removed from it. */
         void tagsChanged(Closure closure, List<String> added, List<String> removed);
 
@@ -59,6 +65,7 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
 
     private volatile Optional<Listener> listener = Optional.empty();
     private volatile TagIndex index;
+    private TagIndex indexOfGraph;
     private boolean isListed;
 
     /** Whether the index has a closure that may answer queries. */
@@ -73,7 +80,7 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
                 ontologies,
                 thread,
                 ReasonerRuns.newWorker(),
-                SelectorRuns.newWorkers(),
+                QueryQueue.newWorkers(),
                 new ReasonerPace(client.nanos().getAsLong()));
     }
 
@@ -102,6 +109,7 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
         this.records = new SharedReads<>(this.client.polling(), this::readRecords);
         this.notifyTask = new CoalescingTask(thread, client.timer(), () -> listener.ifPresent(Listener::statusChanged));
         this.index = TagIndex.empty(Closure.empty()).withNames(entries::contains);
+        this.indexOfGraph = index;
     }
 
     /** Returns the tags of another namespace, which has its own facts and conclusions. Thread-safe. */
@@ -111,7 +119,7 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
                 ontologies,
                 thread,
                 ReasonerRuns.newWorker(),
-                SelectorRuns.newWorkers(),
+                QueryQueue.newWorkers(),
                 pace);
     }
 
@@ -167,6 +175,29 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
     Optional<TagIndex> index() {
         requireConclusions();
         return hasClosure ? Optional.of(index) : Optional.empty();
+    }
+
+    /** Returns the index with all tags that have arrived, even if it cannot answer queries. */
+    TagIndex latestIndex() {
+        return index;
+    }
+
+    /** Returns the newest index that has the same facts as the reasoner's graph. */
+    TagIndex indexOfGraph() {
+        return indexOfGraph;
+    }
+
+    private void noteIfConcluded() {
+        if (runs.backlog().isEmpty() && runs.failure().isEmpty()) {
+            indexOfGraph = index;
+        }
+    }
+
+    /** Notes why the conclusions of a copy may be out of date. */
+    void noteLag(Lag lag) {
+        runs.failure().ifPresent(lag::reasoningFailed);
+        entries.behindSinceNanos().ifPresent(lag::lacksChange);
+        runs.backlog().map(Backlog::sinceNanos).ifPresent(lag::lacksChange);
     }
 
     /** Throws the reasoner's failure if every run over the tags has failed. Thread-safe. */
@@ -239,7 +270,22 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
 
     @Override
     public CompletionStage<Void> changed(List<String> added, List<String> removed) {
-        return CompletableFuture.runAsync(() -> apply(added, removed), thread);
+        return CompletableFuture.runAsync(
+                () -> apply(
+                        added, isListed && listener.isPresent() ? listener.get().withhold(added, removed) : removed),
+                thread);
+    }
+
+    /** Removes entries that the listener has withheld. */
+    void remove(List<String> withheld) {
+        if (!withheld.isEmpty()) {
+            apply(List.of(), withheld);
+        }
+    }
+
+    @Override
+    public boolean expectsRemovals() {
+        return listener.filter(Listener::expectsRemovals).isPresent();
     }
 
     private void apply(List<String> added, List<String> removed) {
@@ -262,6 +308,7 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
             tags.forEach(entry -> changes.put(entry, true));
         }
         runs.change(facts, removed);
+        noteIfConcluded();
         if (isListed) {
             listener.ifPresent(follower -> follower.tagsChanged(index.closure(), added, removed));
         } else {
@@ -292,7 +339,9 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
         Objects.requireNonNull(changedDuringRun).forEach((tag, exists) -> (exists ? added : removed).add(tag));
         changedDuringRun = null;
         if (concluded.isPresent()) {
-            index = update(concluded.get(), added, removed);
+            indexOfGraph = concluded.get();
+            index = update(indexOfGraph, added, removed);
+            noteIfConcluded();
             hasClosure = true;
         }
         loaded.complete(null);

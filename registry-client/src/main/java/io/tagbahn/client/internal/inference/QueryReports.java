@@ -141,6 +141,19 @@ public final class QueryReports {
         }
     }
 
+    /** Notes the answer to values that are not followed. Most of them repeat a selection that the registry already has. */
+    void usedOnce(SparqlSelector selector, Selected selected) {
+        if (usages.containsKey(selector)
+                || !repeated.isRedundant(selector, selected, runtime.nanos().getAsLong())) {
+            Source source = () -> Optional.of(selected);
+            synchronized (this) {
+                used(selector, source);
+                Optional.ofNullable(usages.get(selector)).ifPresent(usage -> usage.wasEverSent = true);
+                answered(selector, source);
+            }
+        }
+    }
+
     private synchronized void renew(HostQuery query, Source source, long nowNanos) {
         if (usages.size() >= QUERIES_MAX) {
             usages.keySet().retainAll(pending.keySet());

@@ -17,6 +17,7 @@ import io.tagbahn.semantics.local.PersistentMap;
 import io.tagbahn.semantics.rules.PredicateSet;
 import io.tagbahn.text.Causes;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -43,6 +44,9 @@ final class ReasonerRuns {
 
     private static final Logger log = LoggerFactory.getLogger(ReasonerRuns.class);
 
+    /** How long a run waits for {@linkplain Target#expectsRemovals removals}, so that a changed description needs only one run. */
+    private static final Duration REMOVAL_WAIT = Duration.ofMillis(100);
+
     /** The index to which the conclusions apply. */
     interface Target {
 
@@ -54,6 +58,9 @@ final class ReasonerRuns {
 
         /** Asks for a call of {@link ReasonerRuns#use}, if anybody follows the conclusions. */
         void statusChanged();
+
+        /** Returns whether facts will probably be removed in a moment. */
+        boolean expectsRemovals();
     }
 
     /** @param done completes when the run has ended, even if it has failed */
@@ -165,6 +172,7 @@ final class ReasonerRuns {
         applyDemand();
         if (hasChanged && reasoner != null) {
             enqueue();
+            startTask.request();
         }
     }
 
@@ -177,8 +185,13 @@ final class ReasonerRuns {
     }
 
     /** Returns whether a fact can affect the conclusions. The others are kept too, because new ontologies or selectors may make them matter. */
-    private boolean matters(String fact) {
+    boolean matters(String fact) {
         return reasoner == null || reasoner.reads(fact);
+    }
+
+    /** Returns whether an entry is a fact that exists and {@link #matters}. */
+    boolean reads(String entry) {
+        return facts.contains(entry) && matters(entry);
     }
 
     /** Makes each run keep a graph with these predicates, and starts one if they did not so far. */
@@ -215,11 +228,6 @@ final class ReasonerRuns {
         graph = Optional.empty();
         demand.forgetSelectors(Duration.ZERO);
         applyDemand();
-    }
-
-    /** Returns the graph if it has all statements with these predicates. */
-    Optional<Graph> graphWith(PredicateSet predicates) {
-        return graph().filter(built -> built.queried().containsAll(predicates));
     }
 
     /** Returns the graph of the last successful run, if it was kept. */
@@ -306,6 +314,10 @@ final class ReasonerRuns {
         }
         long beganNanos = client.nanos().getAsLong();
         Duration delay = pace.delay(beganNanos);
+        if (target.expectsRemovals()) {
+            delay = Collections.max(List.of(
+                    delay, REMOVAL_WAIT.minusNanos(beganNanos - run.backlog().sinceNanos())));
+        }
         if (isPaced(current) && !delay.isZero()) {
             client.polling().after(delay, startTask::request);
             return;

@@ -7,7 +7,7 @@ import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -29,15 +29,18 @@ public final class RecentValues {
 
     private static final int VALUES_MAX = 1_000;
 
+    /** Old values are forgotten in batches of this size, because that takes a sort. */
+    private static final int SURPLUS_MAX = 250;
+
     private record Use(SparqlSelector selector, long nanos) {}
 
     private final ClientContext runtime;
     private final QueryReports reports;
     private final Function<SparqlSelector, CompletableFuture<QueryReports.Selected>> judge;
 
-    /** When each selector was last used, in the order of the calls of {@link #remember}. */
+    /** When each selector was last used. */
     @GuardedBy("this")
-    private final Map<SparqlSelector, Long> usedNanos = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<SparqlSelector, Long> usedNanos = new HashMap<>();
 
     private volatile long reviewedChanges;
     private volatile OptionalLong cutoffMillis = OptionalLong.empty();
@@ -52,18 +55,40 @@ public final class RecentValues {
         this.judge = judge;
     }
 
-    /** Call it for a query that is evicted, and for all others before a review. */
-    public synchronized void remember(LiveQuery live) {
+    /** Call it for a query that is evicted. */
+    public void remember(LiveQuery live) {
         if (live.query() instanceof SparqlSelector selector) {
-            usedNanos.put(selector, live.usedNanos());
-            if (usedNanos.size() > VALUES_MAX) {
-                usedNanos.remove(usedNanos.keySet().iterator().next());
-            }
+            remember(selector, live.usedNanos());
         }
     }
 
-    private synchronized List<Use> lastUsedFirst() {
-        return usedNanos.entrySet().stream()
+    synchronized void remember(SparqlSelector selector, long nanos) {
+        usedNanos.merge(selector, nanos, Math::max);
+        if (usedNanos.size() > VALUES_MAX + SURPLUS_MAX) {
+            forgetOldest();
+        }
+    }
+
+    @GuardedBy("this")
+    private void forgetOldest() {
+        if (usedNanos.size() > VALUES_MAX) {
+            long[] times = usedNanos.values().stream()
+                    .mapToLong(Long::longValue)
+                    .sorted()
+                    .toArray();
+            usedNanos.values().removeIf(nanos -> nanos < times[times.length - VALUES_MAX]);
+        }
+    }
+
+    private synchronized List<Use> lastUsedFirst(Collection<LiveQuery> followed) {
+        forgetOldest();
+        Map<SparqlSelector, Long> all = new HashMap<>(usedNanos);
+        for (LiveQuery live : followed) {
+            if (live.query() instanceof SparqlSelector selector) {
+                all.put(selector, live.usedNanos());
+            }
+        }
+        return all.entrySet().stream()
                 .filter(use -> !use.getKey().values().isEmpty())
                 .map(use -> new Use(use.getKey(), use.getValue()))
                 .sorted(Comparator.comparingLong(Use::nanos).reversed())
@@ -74,14 +99,15 @@ public final class RecentValues {
      * Reports the values again if that is due, one at a time. If a review fails, the next one repeats it.
      *
      * @param changes how often the facts have changed so far
+     * @param followed count besides the remembered values
      */
-    public CompletableFuture<Void> review(long changes) {
+    public CompletableFuture<Void> review(long changes, Collection<LiveQuery> followed) {
         boolean hasChanged = changes != reviewedChanges;
         CompletableFuture<Void> steps = CompletableFuture.completedFuture(null);
         if (!hasChanged && cutoffMillis.isEmpty()) {
             return steps;
         }
-        List<Use> uses = lastUsedFirst();
+        List<Use> uses = lastUsedFirst(followed);
         RepeatedSelections repeated = new RepeatedSelections();
         AtomicBoolean isCurrent = new AtomicBoolean(true);
         for (Use use : uses) {

@@ -3,45 +3,48 @@ package io.tagbahn.client.internal.inference;
 
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticCopy;
+import io.tagbahn.client.internal.inference.QueryQueue.Urgency;
 import io.tagbahn.client.internal.transport.Failures;
-import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.client.internal.transport.WatchUpdate;
 import io.tagbahn.client.internal.transport.WatchedTarget;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.client.internal.watches.LatestResponse;
 import io.tagbahn.client.internal.watches.Poll;
-import io.tagbahn.model.DegradedReason;
-import io.tagbahn.model.Freshness;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The data from which a {@link SemanticCopy} answers: the ontologies, the client's namespace and its fallbacks. Confined to
  * the copy's thread, except where noted.
  *
- * <p>The fallback list is fetched, and a fallback is copied, only once a query has found nothing before it. If the token
+ * <p>The fallback list is fetched, and a fallback is copied, only once a query has found nothing before it,
+ * or a caller has {@linkplain #prepare prepared} a selector. If the token
  * may not list a fallback, or the ontologies do not fit the heap, the registry runs the query, and its result is watched instead.
  */
 public final class RegistryCopy {
 
     /** How often the registry's ontology version and the fallback list are polled. */
     private static final Duration POLL_EVERY = Duration.ofSeconds(2);
+
+    /** @param ready completes when no value of the selector would wait for the registry */
+    public record Preparation(SparqlSelector selector, CompletableFuture<Void> ready) {}
 
     /** A query that the registry runs. */
     private record Delegation(MatchQuery sent, LatestResponse<SemanticAnswer> response) {}
@@ -54,13 +57,14 @@ public final class RegistryCopy {
     private final NamespaceCopy own;
     private final Poll<OntologySource.Compiled> ontologies;
     private final Poll<Optional<List<Namespace>>> fallbackList;
-    private final Map<Namespace, NamespaceCopy> fallbacks = new HashMap<>();
+    private final Map<Namespace, NamespaceCopy> fallbacks = new ConcurrentHashMap<>();
     private final Map<HostQuery, Delegation> delegations = new HashMap<>();
+    private final List<Preparation> preparations = new CopyOnWriteArrayList<>();
     private final CopyFailures failures;
     private final AtomicLong graphChanges = new AtomicLong();
 
     /** Since when the tags or the ontologies have been unreadable. */
-    private OptionalLong failingSinceNanos = OptionalLong.empty();
+    private volatile OptionalLong failingSinceNanos = OptionalLong.empty();
 
     /**
      * @param listener called with each query whose result may have changed
@@ -80,14 +84,23 @@ public final class RegistryCopy {
         this.tags = tags;
         this.thread = tags.thread();
         this.listener = listener;
-        this.own = new NamespaceCopy(tags, listener, this::logInputFailures, graphChanges);
+        this.own = new NamespaceCopy(
+                tags,
+                listener,
+                () -> {
+                    logInputFailures();
+                    completePreparations();
+                },
+                graphChanges);
         this.ontologies = new Poll<>(runtime.polling(), POLL_EVERY, source::current, thread, () -> {
             logInputFailures();
             tags.applyOntologies();
+            fallbacks.values().forEach(copy -> copy.tags().applyOntologies());
             allChanged.run();
         });
         this.fallbackList = new Poll<>(runtime.polling(), POLL_EVERY, () -> Fallbacks.fetch(runtime), thread, () -> {
             dropFormerFallbacks();
+            prepareFallbacks();
             allChanged.run();
         });
     }
@@ -136,11 +149,12 @@ public final class RegistryCopy {
      *
      * @throws RegistryException if the query is invalid, or if the data cannot be kept current
      */
-    Optional<SemanticAnswer> answer(HostQuery query, Lag lag) {
+    Optional<Inferred> answer(HostQuery query, Lag lag) {
         thread.assertCurrent();
         try {
-            Optional<SemanticAnswer> answer = search(query, lag);
-            failures.update(query, Optional.empty());
+            Optional<Inferred> answer = search(query, lag);
+            noteAge(lag);
+            failures.update(query, lag.registryFailure());
             return answer;
         } catch (RuntimeException e) {
             // An invalid query is reported to whoever asked it, and the reasoner logs its own failures.
@@ -149,39 +163,74 @@ public final class RegistryCopy {
         }
     }
 
-    /**
-     * Answers a selector during an outage, from the facts and the hosts in memory. Returns empty while its query runs.
-     *
-     * @throws InvalidArgument if the query or the reasoner fails
-     */
-    Optional<SemanticAnswer> answerFromMemory(SparqlSelector selector) {
-        thread.assertCurrent();
-        List<@Nullable NamespaceCopy> copies = new ArrayList<>(List.of(own));
-        fallbackList.last().flatMap(list -> list).orElse(List.of()).forEach(name -> copies.add(fallbacks.get(name)));
-        SemanticAnswer answer = new SemanticAnswer(List.of(), "", true, List.of());
-        for (NamespaceCopy copy : copies) {
-            if (copy == null
-                    || !Fallbacks.continues(answer)
-                    || copy.isNotAllowed()
-                    || copy.tags().index().isEmpty()) {
-                break;
+    /** Marks an answer that comes from the state while the registry fails. Nothing is left of a deleted namespace. Thread-safe. */
+    private void noteAge(Lag lag) {
+        lag.registryFailure().ifPresent(failure -> {
+            if (failure instanceof NotFound) {
+                throw failure;
             }
-            Optional<SemanticAnswer> next = copy.answerFromMemory(selector);
-            if (next.isEmpty()) {
-                return next;
-            }
-            answer = Fallbacks.combine(answer, next.get());
-        }
-        long nowNanos = runtime.nanos().getAsLong();
-        Duration age = Duration.ofNanos(nowNanos - failingSinceNanos.orElse(nowNanos));
-        return Optional.of(SemanticAnswers.marked(answer, DegradedReason.INCOMPLETE, new Freshness(age, true)));
+            lag.isStaleSince(failingSinceNanos.orElseGet(runtime.nanos()));
+        });
     }
 
-    private Optional<SemanticAnswer> search(HostQuery query, Lag lag) {
-        if (query instanceof SparqlSelector selector) {
-            keepGraph(selector); // before the first run, so that it needs no second one
+    /** Returns the value of a poll. If the poll fails, a selector goes on with the last one. Thread-safe. */
+    private static <T> Optional<T> valueOf(Poll<T> poll, HostQuery query, Lag lag) {
+        if (query instanceof SparqlSelector && poll.last().isPresent()) {
+            poll.failure().ifPresent(lag::registryFailed);
+            return poll.last();
         }
-        return ontologies.value().flatMap(compiled -> {
+        return poll.value();
+    }
+
+    /**
+     * Answers a selector from the present states, without following it. The result is empty if the states lack something that
+     * it needs, and completes on a query's thread. Thread-safe.
+     */
+    CompletableFuture<Optional<Inferred>> selectOnce(SparqlSelector selector, Urgency urgency, Lag lag) {
+        if (own.state().filter(state -> state.covers(selector)).isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        long askedNanos = runtime.nanos().getAsLong();
+        return tags.selectors().queue().submit(selector.text(), urgency, () -> {
+            ontologies.failure().ifPresent(lag::registryFailed);
+            Optional<Inferred> answer = own.selectOnce(selector, askedNanos, lag)
+                    .flatMap(found -> needsFallback(found)
+                            ? selectInFallbacks(selector, found, askedNanos, lag)
+                            : Optional.of(found));
+            noteAge(lag);
+            return answer;
+        });
+    }
+
+    private boolean needsFallback(Inferred found) {
+        return runtime.config().fallback() && Fallbacks.continues(found);
+    }
+
+    private Optional<Inferred> selectInFallbacks(SparqlSelector selector, Inferred empty, long askedNanos, Lag lag) {
+        return valueOf(fallbackList, selector, lag).flatMap(list -> {
+            Optional<Inferred> answer = Optional.of(list.isPresent() ? empty : Fallbacks.unsearched(empty));
+            for (Namespace name : list.orElse(List.of())) {
+                if (answer.filter(Fallbacks::continues).isEmpty()) {
+                    break;
+                }
+                Inferred before = answer.get();
+                Optional<NamespaceCopy> copy = Optional.ofNullable(fallbacks.get(name));
+                if (copy.filter(NamespaceCopy::isNotAllowed).isPresent()) {
+                    return Optional.of(Fallbacks.unsearched(before));
+                }
+                answer = copy.flatMap(next -> next.selectOnce(selector, askedNanos, lag))
+                        .map(next -> Fallbacks.combine(before, next));
+            }
+            return answer;
+        });
+    }
+
+    private Optional<Inferred> search(HostQuery query, Lag lag) {
+        if (query instanceof SparqlSelector selector) {
+            // Before the first run, so that it needs no second one.
+            tags.runs().keepGraph(selector.predicates());
+        }
+        return valueOf(ontologies, query, lag).flatMap(compiled -> {
             if (compiled.isDelegated() && query instanceof MatchQuery match) {
                 own.release(query);
                 return watchInRegistry(query, match);
@@ -195,37 +244,32 @@ public final class RegistryCopy {
         });
     }
 
-    private Optional<SemanticAnswer> searchNamespaces(HostQuery query, Closure closure, Lag lag) {
-        Optional<SemanticAnswer> answer = own.answer(query, lag);
+    private Optional<Inferred> searchNamespaces(HostQuery query, Closure closure, Lag lag) {
+        Optional<Inferred> answer = own.answer(query, lag);
         if (answer.isEmpty()) {
             return answer;
         }
-        if (!Fallbacks.continues(answer.get()) || !runtime.config().fallback()) {
+        if (!needsFallback(answer.get())) {
             releaseFallbacks(query, List.of());
             return answer;
         }
         fallbackList.start();
-        return fallbackList
-                .value()
+        return valueOf(fallbackList, query, lag)
                 .flatMap(list -> list.isPresent()
                         ? searchFallbacks(query, closure, answer.get(), list.get(), lag)
                         : delegate(query, closure, answer.get()));
     }
 
-    private Optional<SemanticAnswer> searchFallbacks(
-            HostQuery query, Closure closure, SemanticAnswer empty, List<Namespace> list, Lag lag) {
-        SemanticAnswer answer = empty;
+    private Optional<Inferred> searchFallbacks(
+            HostQuery query, Closure closure, Inferred empty, List<Namespace> list, Lag lag) {
+        Inferred answer = empty;
         int tried = 0;
         while (tried < list.size() && Fallbacks.continues(answer)) {
-            NamespaceCopy copy = fallbacks.computeIfAbsent(
-                    list.get(tried++),
-                    name -> new NamespaceCopy(
-                                    tags.inNamespace(name), listener, () -> logFallbackFailure(name), graphChanges)
-                            .start());
+            NamespaceCopy copy = fallbacks.computeIfAbsent(list.get(tried++), this::startFallback);
             if (copy.isNotAllowed()) {
                 return delegate(query, closure, answer);
             }
-            Optional<SemanticAnswer> next = copy.answer(query, lag);
+            Optional<Inferred> next = copy.answer(query, lag);
             if (next.isEmpty()) {
                 return next;
             }
@@ -235,7 +279,17 @@ public final class RegistryCopy {
         return Optional.of(answer);
     }
 
-    private Optional<SemanticAnswer> delegate(HostQuery query, Closure closure, SemanticAnswer empty) {
+    private NamespaceCopy startFallback(Namespace name) {
+        Runnable statusListener = () -> {
+            logFallbackFailure(name);
+            completePreparations();
+        };
+        NamespaceCopy copy = new NamespaceCopy(tags.inNamespace(name), listener, statusListener, graphChanges).start();
+        preparations.forEach(prepared -> copy.followCandidates(prepared.selector()));
+        return copy;
+    }
+
+    private Optional<Inferred> delegate(HostQuery query, Closure closure, Inferred empty) {
         if (!(query instanceof MatchQuery match)) {
             return Optional.of(Fallbacks.unsearched(empty));
         }
@@ -245,7 +299,7 @@ public final class RegistryCopy {
                         .map(found -> Fallbacks.rematch(empty, found, match, closure));
     }
 
-    private Optional<SemanticAnswer> watchInRegistry(HostQuery query, MatchQuery sent) {
+    private Optional<Inferred> watchInRegistry(HostQuery query, MatchQuery sent) {
         Delegation delegation = delegations.get(query);
         if (delegation == null || !delegation.sent().equals(sent)) {
             endDelegation(query);
@@ -259,7 +313,7 @@ public final class RegistryCopy {
         if (failure.isPresent()) {
             throw failure.get();
         }
-        return delegation.response().result();
+        return delegation.response().result().map(Inferred::new);
     }
 
     private void endDelegation(HostQuery query) {
@@ -280,7 +334,7 @@ public final class RegistryCopy {
 
     private void dropFormerFallbacks() {
         thread.assertCurrent();
-        List<Namespace> current = fallbackList.last().flatMap(list -> list).orElse(List.of());
+        List<Namespace> current = fallbackNames();
         fallbacks.forEach((name, copy) -> {
             if (!current.contains(name)) {
                 copy.close();
@@ -296,8 +350,57 @@ public final class RegistryCopy {
         return fallbacks.getOrDefault(namespace, own).tags();
     }
 
-    public void keepGraph(SparqlSelector selector) {
-        tags.runs().keepGraph(selector.predicates());
+    private List<Namespace> fallbackNames() {
+        return fallbackList.last().flatMap(list -> list).orElse(List.of());
+    }
+
+    private Stream<NamespaceCopy> copies() {
+        return Stream.concat(Stream.of(own), fallbacks.values().stream());
+    }
+
+    /** Follows the candidates of a selector in the namespace and in its fallbacks, because any call may bring a value that needs them. */
+    public void prepare(Preparation preparation) {
+        thread.assertCurrent();
+        preparations.add(preparation);
+        copies().forEach(copy -> copy.followCandidates(preparation.selector()));
+        if (runtime.config().fallback()) {
+            fallbackList.start();
+        }
+        prepareFallbacks();
+    }
+
+    public void endPreparation(Preparation preparation) {
+        thread.assertCurrent();
+        if (preparations.remove(preparation)) {
+            copies().forEach(copy -> copy.releaseCandidates(preparation.selector()));
+        }
+    }
+
+    /** Thread-safe. */
+    public boolean hasPreparations() {
+        return !preparations.isEmpty();
+    }
+
+    private void prepareFallbacks() {
+        if (hasPreparations()) {
+            fallbackNames().forEach(name -> fallbacks.computeIfAbsent(name, this::startFallback));
+            completePreparations();
+        }
+    }
+
+    /** A fallback that the registry refuses is not worth a wait. */
+    private void completePreparations() {
+        boolean hasFallbacks = !runtime.config().fallback()
+                || (fallbackList.last().isPresent() && fallbacks.keySet().containsAll(fallbackNames()));
+        for (Preparation each : preparations) {
+            if (!each.ready().isDone()
+                    && hasFallbacks
+                    && own.isReadyFor(each.selector())
+                    && fallbacks.values().stream()
+                            .allMatch(copy -> copy.isRefused() || copy.isReadyFor(each.selector()))) {
+                each.ready().complete(null);
+            }
+        }
     }
 
     /** Stops following a query. */

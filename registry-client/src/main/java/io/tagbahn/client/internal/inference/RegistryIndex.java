@@ -16,7 +16,6 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
-import io.tagbahn.semantics.SparqlSelector;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,10 +59,7 @@ public final class RegistryIndex {
         runtime.cached(key)
                 .ifPresent(saved ->
                         cache.restore(List.of(new DiscoveryCache.CachedResult<>(key, saved.result(), saved.age()))));
-        return cache.lookup(
-                        key,
-                        RegistryNode::status,
-                        () -> infer(query, lag).thenApply(found -> ProviderLimit.apply(query, found)))
+        return cache.lookup(key, RegistryNode::status, () -> infer(query, lag).thenApply(Inferred::answer))
                 .thenApply(answer -> {
                     runtime.save(key, answer, answer.freshness().age());
                     return lag.mark(answer, Optional.empty(), runtime);
@@ -77,25 +73,24 @@ public final class RegistryIndex {
         return CompletableFuture.runAsync(
                         () -> SelectionExplanation.requestFacts(tags.runs(), query, hosts), tags.thread())
                 .thenComposeAsync(done -> tags.runs().awaitAll(), tags.thread())
-                .thenCompose(done -> limitOf(query))
+                .thenCompose(done -> rankingOf(query))
                 .thenApplyAsync(
-                        limit -> {
+                        ranking -> {
                             tags.runs().failure().ifPresent(failure -> {
                                 throw failure;
                             });
-                            return new SelectionExplanation(tags, query, selected, limit).of(hosts);
+                            return new SelectionExplanation(tags, query, selected, ranking).of(hosts);
                         },
                         tags.thread());
     }
 
-    private CompletableFuture<ProviderLimit> limitOf(HostQuery query) {
-        return ProviderLimit.appliesTo(query)
-                ? infer(query, new Lag()).thenApply(found -> ProviderLimit.of((SparqlSelector) query, found))
-                : CompletableFuture.completedFuture(new ProviderLimit(List.of(), List.of()));
+    private CompletableFuture<ProviderRanking> rankingOf(HostQuery query) {
+        return ProviderRanking.hasLimit(query)
+                ? infer(query, new Lag()).thenApply(found -> found.ranking().orElseThrow())
+                : CompletableFuture.completedFuture(ProviderRanking.NONE);
     }
 
-    /** Returns the answer before a selector's limit. */
-    private CompletableFuture<SemanticAnswer> infer(HostQuery query, Lag lag) {
+    private CompletableFuture<Inferred> infer(HostQuery query, Lag lag) {
         QueryDeadline deadline =
                 new QueryDeadline(runtime.nanos(), runtime.config().inference());
         OntologySource.Compiled last = ontologies.latest();
@@ -105,7 +100,7 @@ public final class RegistryIndex {
         CatalogMirror entries = own.tags().entries();
         Optional<CompletableFuture<Void>> tagsRead =
                 last.isDelegated() ? Optional.empty() : Optional.of(entries.refresh());
-        CompletableFuture<SemanticAnswer> answer = compiled.thenCompose(known -> {
+        CompletableFuture<Inferred> answer = compiled.thenCompose(known -> {
             if (known.isDelegated() && query instanceof MatchQuery match) {
                 return askRegistry(match, deadline);
             }
@@ -120,15 +115,15 @@ public final class RegistryIndex {
                 runtime.timer());
     }
 
-    private CompletableFuture<SemanticAnswer> orFallback(
-            SemanticAnswer found, HostQuery query, Closure closure, QueryDeadline deadline, Lag lag) {
+    private CompletableFuture<Inferred> orFallback(
+            Inferred found, HostQuery query, Closure closure, QueryDeadline deadline, Lag lag) {
         if (!Fallbacks.continues(found) || !runtime.config().fallback()) {
             return CompletableFuture.completedFuture(found);
         }
         if (ontologies.infersLikeTheRegistry() && query instanceof MatchQuery match) {
             return askRegistry(match, deadline); // one call, and it needs no permission in the fallbacks
         }
-        Supplier<CompletableFuture<SemanticAnswer>> delegated = () -> query instanceof MatchQuery match
+        Supplier<CompletableFuture<Inferred>> delegated = () -> query instanceof MatchQuery match
                 ? askRegistry(Fallbacks.forRegistry(match, closure), deadline)
                         .thenApplyAsync(other -> Fallbacks.rematch(found, other, match, closure), runtime.inference())
                 : CompletableFuture.completedFuture(Fallbacks.unsearched(found));
@@ -141,10 +136,10 @@ public final class RegistryIndex {
                                         : CompletableFuture.failedFuture(error)));
     }
 
-    private CompletableFuture<SemanticAnswer> searchFallbacks(
-            SemanticAnswer empty, List<Namespace> list, HostQuery query, QueryDeadline deadline, Lag lag) {
+    private CompletableFuture<Inferred> searchFallbacks(
+            Inferred empty, List<Namespace> list, HostQuery query, QueryDeadline deadline, Lag lag) {
         fallbacks.keySet().retainAll(list);
-        CompletableFuture<SemanticAnswer> answer = CompletableFuture.completedFuture(empty);
+        CompletableFuture<Inferred> answer = CompletableFuture.completedFuture(empty);
         for (Namespace namespace : list) {
             answer = answer.thenCompose(before -> Fallbacks.continues(before)
                     ? searchFallback(namespace, query, deadline, lag).thenApply(next -> Fallbacks.combine(before, next))
@@ -153,15 +148,16 @@ public final class RegistryIndex {
         return answer;
     }
 
-    private CompletableFuture<SemanticAnswer> searchFallback(
+    private CompletableFuture<Inferred> searchFallback(
             Namespace namespace, HostQuery query, QueryDeadline deadline, Lag lag) {
         NamespaceIndex index = fallbacks.computeIfAbsent(
                 namespace, name -> new NamespaceIndex(own.tags().inNamespace(name)));
         return index.answer(query, index.tags().entries().refresh(), deadline, lag);
     }
 
-    private CompletableFuture<SemanticAnswer> askRegistry(MatchQuery query, QueryDeadline deadline) {
+    private CompletableFuture<Inferred> askRegistry(MatchQuery query, QueryDeadline deadline) {
         return runtime.calls()
-                .call(deadline.ofCall(), Criticality.NORMAL, new LookupQuery.Semantic(query, Optional.empty())::send);
+                .call(deadline.ofCall(), Criticality.NORMAL, new LookupQuery.Semantic(query, Optional.empty())::send)
+                .thenApply(Inferred::new);
     }
 }

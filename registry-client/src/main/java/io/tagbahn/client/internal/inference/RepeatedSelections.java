@@ -10,7 +10,7 @@ import java.util.Objects;
 
 /**
  * Finds the reports that add nothing to the record of callers. Beyond the first values of a query, the registry keeps only one row
- * for each selection, and sending a report costs more than running the query. Used by one thread at a time.
+ * for each selection, and sending a report costs more than running the query. Thread-safe.
  */
 final class RepeatedSelections {
 
@@ -30,7 +30,7 @@ final class RepeatedSelections {
     private final Map<Key, Long> sent = new HashMap<>();
 
     /** Returns whether another value has just reported the same selection. If not, the caller must send this one. */
-    boolean isRedundant(SparqlSelector selector, QueryReports.Selected selected, long nowNanos) {
+    synchronized boolean isRedundant(SparqlSelector selector, QueryReports.Selected selected, long nowNanos) {
         if (valuesByText.size() >= ENTRIES_MAX) {
             valuesByText.clear();
         }

@@ -8,7 +8,6 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Match;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -78,10 +77,6 @@ final class SelectedHosts {
     /** Returns the number of tags that have hosts. */
     int tags() {
         return byMatch.size();
-    }
-
-    Collection<SemanticMatch> matches() {
-        return byMatch.values();
     }
 
     boolean canTakeCalls() {

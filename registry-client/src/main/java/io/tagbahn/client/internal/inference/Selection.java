@@ -10,14 +10,12 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
-import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.Closure;
-import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.MatchResult;
 import io.tagbahn.semantics.Providers;
-import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.semantics.rules.PredicateSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -30,8 +28,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tags of one namespace that match one query of a copy, and their hosts. Only new tags are matched and explained, unless the closure has
- * changed or more tags match than the query's limit. A selector's providers are matched again after each change. Confined to the copy's thread.
+ * The tags of one namespace that match one query by concept, and their hosts. Only new tags are matched and explained, unless the closure has
+ * changed or more tags match than the query's limit.  Confined to the copy's thread.
  */
 final class Selection implements HostWatches.Subscriber {
 
@@ -46,8 +44,7 @@ final class Selection implements HostWatches.Subscriber {
     /** The last search of the whole index. */
     private record Search(Matches matches, Closure closure) {}
 
-    private final HostQuery query;
-    private final Optional<SelectorRuns.Result> selectorResult;
+    private final MatchQuery query;
     private final NamespaceTags tags;
     private final OwnerThread thread;
     private final LongSupplier nanos;
@@ -66,18 +63,14 @@ final class Selection implements HostWatches.Subscriber {
     /** The tags whose watches are failing or marked. */
     private final Map<String, HostWatches.Hosts> degraded = new HashMap<>();
 
-    private final BorrowedTags borrowed = new BorrowedTags();
-
     private @Nullable Search search;
-    private Providers providers = Providers.NONE;
     private boolean needsSearch;
     private @Nullable SemanticAnswer lastAnswer;
     private boolean hasChanged;
 
     /** @param listener called if the answer may have changed */
-    Selection(HostQuery query, NamespaceTags tags, HostWatches watches, Runnable listener) {
+    Selection(MatchQuery query, NamespaceTags tags, HostWatches watches, Runnable listener) {
         this.query = query;
-        this.selectorResult = tags.selectors().follow(query);
         this.tags = tags;
         this.thread = tags.thread();
         this.nanos = tags.client().nanos();
@@ -87,6 +80,7 @@ final class Selection implements HostWatches.Subscriber {
         this.foreignFacts = tags.explainsFacts(query)
                 ? Optional.of(new ForeignFacts(tags.entries(), watches, this::answerChanged))
                 : Optional.empty();
+        tags.runs().request(PredicateSet.NONE);
     }
 
     /**
@@ -96,30 +90,15 @@ final class Selection implements HostWatches.Subscriber {
      */
     Optional<SemanticAnswer> answer(TagIndex index, DegradedReason catalogReason, Lag lag) {
         thread.assertCurrent();
-        Optional<Providers> latest =
-                selectorResult.isPresent() ? selectorResult.get().latest(lag) : Optional.of(providers);
-        if (latest.isEmpty()) {
-            return Optional.empty();
-        }
-        providers = latest.get();
         Matches matches = currentMatches(index);
         lag.consulted(new Consulted(tags, matches));
         DegradedReason reason = catalogReason.worst(reasonOfWatches());
-        borrowed.release();
         pendingSinceNanos.values().stream().findFirst().ifPresent(lag::lacksChange);
         if (!awaited.isEmpty() && (lastAnswer == null || (hosts.departed().isEmpty() && !hosts.canTakeCalls()))) {
             return Optional.empty();
         }
         if (lastAnswer == null || hasChanged || lastAnswer.degradedReason() != reason) {
-            if (ProviderLimit.appliesTo(query) && !hosts.departed().isEmpty()) {
-                // A host beyond the limit got no calls, and must not begin to get them after it has left.
-                hosts.departed()
-                        .retainAll(
-                                lastAnswer == null
-                                        ? Set.of()
-                                        : HostRecords.idsOf(ProviderLimit.apply(query, lastAnswer)));
-            }
-            List<SemanticMatch> best = hosts.best(Matches.tagLimit(query), this::currentRank);
+            List<SemanticMatch> best = hosts.best(query.limit(), this::currentRank);
             if (foreignFacts.isPresent()) {
                 best = foreignFacts.get().watchAndMark(best);
                 if (foreignFacts.get().isLoading()) {
@@ -133,27 +112,8 @@ final class Selection implements HostWatches.Subscriber {
         return Optional.of(lastAnswer);
     }
 
-    /** Answers a selector from the hosts that are watched already, or returns empty while its query runs. */
-    Optional<SemanticAnswer> answerFromMemory(TagIndex index) {
-        return selectorResult.orElseThrow().latest(new Lag()).map(found -> {
-            Matches all = Matches.of(index, query, found, Integer.MAX_VALUE);
-            Map<String, List<Instance>> known = new HashMap<>();
-            for (String tag : all.tags()) {
-                if (!watches.known(tag).isEmpty()) {
-                    known.put(tag, watches.known(tag));
-                    borrowed.add(tag);
-                }
-            }
-            return all.answer(new TagPeers(known, false), DegradedReason.INCOMPLETE);
-        });
-    }
-
     private Match currentRank(Match former) {
         Row row = rows.get(former.tag());
-        if (row == null && ProviderLimit.appliesTo(query)) {
-            // Another provider may have its former position, so it keeps its calls by preceding them all.
-            return new Match(former.tag(), former.degree(), 0, former.explanation());
-        }
         return row == null ? former : row.match();
     }
 
@@ -175,10 +135,8 @@ final class Selection implements HostWatches.Subscriber {
 
     private Matches currentMatches(TagIndex index) {
         Search last = search;
-        Matches matches = last == null ? searchAndAwait(index, Matches.firstTagsMax(query)) : last.matches();
-        boolean isOutdated = last != null
-                && !(last.closure().equals(index.closure())
-                        && matches.providers().equals(providers));
+        Matches matches = last == null ? searchAndAwait(index, query.limit()) : last.matches();
+        boolean isOutdated = last != null && !last.closure().equals(index.closure());
         if (needsSearch || isOutdated) {
             // New conclusions may replace all matches at once. New tags alone never delay an answer.
             boolean mayWait = isOutdated && lastAnswer != null && !hosts.isEmpty();
@@ -191,10 +149,7 @@ final class Selection implements HostWatches.Subscriber {
     }
 
     private boolean needsMoreTags() {
-        if (query instanceof SparqlSelector selector) {
-            return pendingSinceNanos.isEmpty() && !ProviderLimit.isFilled(selector, hosts.matches());
-        }
-        return hosts.tags() + pendingSinceNanos.size() < Matches.tagLimit(query)
+        return hosts.tags() + pendingSinceNanos.size() < query.limit()
                 || (pendingSinceNanos.isEmpty() && !hosts.hasConfirmedHost());
     }
 
@@ -205,7 +160,7 @@ final class Selection implements HostWatches.Subscriber {
     }
 
     private Matches search(TagIndex index, int tagsMax) {
-        Matches matches = Matches.of(index, query, providers, tagsMax);
+        Matches matches = Matches.of(index, query, Providers.NONE, tagsMax);
         add(matches.result());
         Set<String> matching = new HashSet<>(matches.tags());
         rows.keySet().stream().filter(tag -> !matching.contains(tag)).toList().forEach(this::remove);
@@ -220,20 +175,17 @@ final class Selection implements HostWatches.Subscriber {
         thread.assertCurrent();
         Search last = search;
         // The diagnostics of a query without matches name the tags that other modes would match.
-        if (!(query instanceof MatchQuery match)
-                || last == null
-                || rows.isEmpty()
-                || !last.closure().equals(added.closure())) {
+        if (last == null || rows.isEmpty() || !last.closure().equals(added.closure())) {
             searchAgain();
             return;
         }
         List<String> gone = removed.stream().filter(rows::containsKey).toList();
-        if (gone.isEmpty() && !added.hasMatch(match)) {
+        if (gone.isEmpty() && !added.hasMatch(query)) {
             return;
         }
         int room = last.matches().tagsMax() - rows.size();
         MatchResult fresh =
-                added.tryMatch(match, Math.max(1, room), Integer.MAX_VALUE).orElseThrow();
+                added.tryMatch(query, Math.max(1, room), Integer.MAX_VALUE).orElseThrow();
         if (fresh.matches().size() >= room || gone.size() == rows.size()) {
             searchAgain();
         } else {
@@ -266,9 +218,7 @@ final class Selection implements HostWatches.Subscriber {
     }
 
     private void remove(String tag) {
-        setHosts(
-                Objects.requireNonNull(rows.remove(tag)),
-                new HostWatches.Hosts(List.of(), DegradedReason.NONE, Optional.empty()));
+        setHosts(Objects.requireNonNull(rows.remove(tag)), HostWatches.Hosts.NONE);
         watches.unsubscribe(tag, this);
     }
 
@@ -301,16 +251,13 @@ final class Selection implements HostWatches.Subscriber {
     /** Judges the departed hosts by their records. See {@link SelectedHosts#settle}. */
     void settle(long askedNanos, HostRecords records, Set<InstanceId> undecided, Closure closure) {
         thread.assertCurrent();
-        Providers examined = Objects.requireNonNull(search).matches().examined();
         Set<InstanceId> matching;
         try {
-            matching = HostRecords.idsOf(records.answer(query, examined, closure));
+            matching = HostRecords.idsOf(records.answer(query, Providers.NONE, closure));
         } catch (InvalidArgument e) {
             matching = Set.of(); // the query's name no longer resolves
         }
-        boolean isCurrent =
-                selectorResult.isEmpty() || selectorResult.get().current().equals(Optional.of(providers));
-        if (hosts.settle(askedNanos, matching, isCurrent ? undecided : records.ids())) {
+        if (hosts.settle(askedNanos, matching, undecided)) {
             answerChanged();
         }
     }
@@ -323,27 +270,6 @@ final class Selection implements HostWatches.Subscriber {
     void close() {
         thread.assertCurrent();
         foreignFacts.ifPresent(ForeignFacts::close);
-        borrowed.release();
         rows.keySet().forEach(tag -> watches.unsubscribe(tag, this));
-    }
-
-    /** Keeps the hosts of an answer from memory known for later values, even if the queries that watched them are evicted. */
-    private final class BorrowedTags implements HostWatches.Subscriber {
-        private final Set<String> spellings = new HashSet<>();
-
-        void add(String tag) {
-            spellings.add(tag);
-            watches.subscribe(tag, this);
-        }
-
-        void release() {
-            spellings.forEach(tag -> watches.unsubscribe(tag, this));
-            spellings.clear();
-        }
-
-        @Override
-        public void hostsChanged(String tag, HostWatches.Hosts found) {
-            listener.run();
-        }
     }
 }

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import io.tagbahn.client.SemanticMatch;
-import io.tagbahn.client.internal.inference.ProviderLimit.Place;
+import io.tagbahn.client.internal.inference.ProviderRanking.Place;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
@@ -28,13 +27,13 @@ final class SelectionExplanation {
     private final NamespaceTags tags;
     private final HostQuery query;
     private final Set<InstanceId> selected;
-    private final ProviderLimit limit;
+    private final ProviderRanking ranking;
 
-    SelectionExplanation(NamespaceTags tags, HostQuery query, Set<InstanceId> selected, ProviderLimit limit) {
+    SelectionExplanation(NamespaceTags tags, HostQuery query, Set<InstanceId> selected, ProviderRanking ranking) {
         this.tags = tags;
         this.query = query;
         this.selected = selected;
-        this.limit = limit;
+        this.ranking = ranking;
     }
 
     /** Asks the reasoner for all facts, and for those with the hosts' own predicates in case that is too much. */
@@ -85,14 +84,14 @@ final class SelectionExplanation {
     private String verdict(Instance host, Set<InstanceId> matching) {
         if (selected.contains(host.id())) {
             return "is selected"
-                    + placeOf(host, limit.selected()).map(this::tiesOf).orElse("");
+                    + placeOf(host, ranking.selected()).map(this::tiesOf).orElse("");
         } else if (!host.canTakeCalls()) {
             return "is not selected, and cannot take calls: its "
                     + (host.status() == InstanceStatus.UP ? "weight is 0" : "status is " + host.status());
         }
         return matching.contains(host.id())
                 ? "matches, but other providers fill the limit"
-                        + placeOf(host, limit.backups()).map(this::asBackup).orElse("")
+                        + placeOf(host, ranking.backups()).map(this::asBackup).orElse("")
                 : "does not match";
     }
 
@@ -105,21 +104,20 @@ final class SelectionExplanation {
     }
 
     private String tiesOf(Place place) {
-        long versions =
-                place.matches().stream().map(SemanticMatch::distance).distinct().count();
+        int versions = place.versions();
         return selectedTie(place).map(other -> ", and ties with " + other).orElse("")
                 + (versions > 1 ? "; " + versions + " versions of its provider tie and share the calls" : "");
     }
 
     private String asBackup(Place place) {
-        return "; it is backup " + (limit.backups().indexOf(place) + 1)
+        return "; it is backup " + (ranking.backups().indexOf(place) + 1)
                 + selectedTie(place)
                         .map(other -> ", and ties with " + other + ", so --with-ties would select it")
                         .orElse("");
     }
 
     private Optional<String> selectedTie(Place place) {
-        return limit.selected().stream()
+        return ranking.selected().stream()
                 .filter(other -> other.rank() == place.rank() && !other.equals(place))
                 .map(Place::provider)
                 .findFirst();

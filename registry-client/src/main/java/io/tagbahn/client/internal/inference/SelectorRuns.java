@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import io.tagbahn.client.internal.inference.QueryQueue.Urgency;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.concurrent.Futures;
-import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.semantics.FactGraph;
 import io.tagbahn.semantics.HostQuery;
@@ -15,10 +15,7 @@ import io.tagbahn.semantics.rules.PredicateSet;
 import io.tagbahn.semantics.sparql.Budget;
 import io.tagbahn.text.Causes;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,47 +23,40 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the queries of selectors over the graph of one namespace, and keeps each result until the graph changes. Queries run in
- * the background and beside each other, so that a slow one delays no other. Confined to the thread of its {@link NamespaceTags}.
+ * Runs the queries of selectors over the graph of one namespace, and keeps each result until the graph changes.
+ * Confined to the thread of its {@link NamespaceTags}, except where noted.
  */
 final class SelectorRuns {
 
     private static final Logger log = LoggerFactory.getLogger(SelectorRuns.class);
 
-    /** Limits on the cached results. A result stays valid for a selection that still refers to it. */
+    /** Limits on the results that an index caches. */
     static final int RESULTS_MAX = 1_000;
 
     private static final int PROVIDERS_MAX = 1_000_000;
 
-    private static final int RUNNING_MAX = 32;
-
-    /** Keeps the many values of one slow query from taking all threads. */
-    static final int RUNNING_PER_TEXT_MAX = 4;
-
-    /** @param graph the one that the run is for; if the run has to wait, it may read a later one */
-    private record Run(Result result, Backlog backlog, ReasonerRuns.Graph graph, CompletableFuture<Void> done) {}
+    private record Run(
+            Backlog backlog,
+            ReasonerRuns.Graph graph,
+            CompletableFuture<Providers> work,
+            CompletableFuture<Void> done) {}
 
     private final ClientContext client;
     private final OwnerThread thread;
-    private final ExecutorService workers;
+    private final QueryQueue queue;
     private final ReasonerRuns reasoner;
     private final Consumer<SparqlSelector> listener;
-    private final Runnable closeAction = this::close;
 
     /** Least recently used first. */
     private final Map<SparqlSelector, Result> results = new LinkedHashMap<>(16, 0.75f, true);
-
-    private final Map<String, Deque<Run>> waitingByText = new LinkedHashMap<>();
-    private final List<String> runningTexts = new ArrayList<>();
 
     /** The size of the largest result so far, by which the memory of all is estimated. */
     private int largestResult = 1;
@@ -80,19 +70,9 @@ final class SelectorRuns {
             Consumer<SparqlSelector> listener) {
         this.client = client;
         this.thread = thread;
-        this.workers = workers;
+        this.queue = new QueryQueue(client, workers);
         this.reasoner = reasoner;
         this.listener = listener;
-    }
-
-    static ExecutorService newWorkers() {
-        return new ThreadPoolExecutor(
-                0,
-                Integer.MAX_VALUE,
-                1,
-                TimeUnit.SECONDS,
-                new SynchronousQueue<>(),
-                task -> Threads.daemon("tagbahn-client-sparql", FactGraph.STACK_BYTES, task));
     }
 
     /** Returns the result of a query if it is a selector, and makes the reasoner keep its graph from then on. */
@@ -102,7 +82,8 @@ final class SelectorRuns {
             reasoner.request(PredicateSet.NONE);
             return Optional.empty();
         }
-        Result result = results.computeIfAbsent(selector, Result::new);
+        Result result =
+                results.computeIfAbsent(selector, first -> new Result(selector, reasoner::graph, Urgency.AWAITED));
         reasoner.keepGraph(result.predicates);
         while (results.size() > Math.min(RESULTS_MAX, 1 + PROVIDERS_MAX / largestResult)) {
             results.remove(results.keySet().iterator().next());
@@ -110,12 +91,9 @@ final class SelectorRuns {
         return Optional.of(result);
     }
 
-    /** Like {@link #of}, for a new selection, whose first answer must not come from an earlier graph. */
-    Optional<Result> follow(HostQuery query) {
-        if (query instanceof SparqlSelector selector) {
-            results.computeIfPresent(selector, (same, result) -> result.graphRun == presentRun() ? result : null);
-        }
-        return of(query);
+    /** Returns a new result for a copy, whose graph may be older than the reasoner's. */
+    Result follow(SparqlSelector selector, Supplier<Optional<ReasonerRuns.Graph>> graphs) {
+        return new Result(selector, graphs, Urgency.REFRESH);
     }
 
     private long presentRun() {
@@ -124,65 +102,54 @@ final class SelectorRuns {
 
     /** Frees the graph and the results, unless a query is running. Returns whether it did. */
     boolean release() {
-        if (runningTexts.isEmpty()) {
+        boolean isIdle = queue.isIdle();
+        if (isIdle) {
             results.clear();
             reasoner.dropGraph();
         }
-        return runningTexts.isEmpty();
+        return isIdle;
     }
 
-    private void startWaiting() {
-        waitingByText.forEach((text, waiting) -> {
-            while (!waiting.isEmpty()
-                    && !workers.isShutdown()
-                    && runningTexts.size() < RUNNING_MAX
-                    && Collections.frequency(runningTexts, text) < RUNNING_PER_TEXT_MAX) {
-                start(waiting.remove());
-            }
-        });
-        waitingByText.values().removeIf(Deque::isEmpty);
-        if (runningTexts.isEmpty()) {
-            client.removeCloseAction(closeAction);
+    /** Thread-safe. */
+    QueryQueue queue() {
+        return queue;
+    }
+
+    /**
+     * Runs a query on the calling thread, which must be one of a {@link QueryQueue}. Thread-safe.
+     *
+     * @throws InvalidArgument if the query fails
+     */
+    Providers select(SparqlSelector selector, FactGraph graph, long askedNanos) {
+        try {
+            return graph.select(selector, budget(selector, askedNanos, graph.limits()), reasoner.factTerms());
+        } catch (RuntimeException | StackOverflowError e) {
+            throw asInvalidQuery(e);
         }
     }
 
-    private void start(Run run) {
-        SparqlSelector selector = run.result().selector;
-        ReasonerRuns.Graph graph = run.result().graph().orElse(run.graph());
-        Budget budget = budget(run, graph.facts().limits());
-        long beganNanos = client.nanos().getAsLong();
-        if (runningTexts.isEmpty()) {
-            client.addCloseAction(closeAction); // only during runs, because nobody closes an index
-        }
-        runningTexts.add(selector.text());
-        CompletionStage<Providers> work = CompletableFuture.supplyAsync(
-                () -> graph.facts().select(selector, budget, reasoner.factTerms()), workers);
-        work.whenComplete((providers, error) -> runOnThread(() -> {
-            runningTexts.remove(selector.text());
-            run.result().finish(graph.run(), beganNanos, providers, error);
-            startWaiting();
-            run.done().complete(null);
-            listener.accept(selector);
-        }));
+    private static InvalidArgument asInvalidQuery(Throwable cause) {
+        return cause instanceof InvalidArgument invalid
+                ? invalid
+                : new InvalidArgument("query", "Jena failed: " + Causes.describe(cause));
     }
 
     /**
      * The time includes the wait for a thread, which bounds the queues. It ends before a lookup would time out, because that
      * would hide the cause and look like an outage of the registry.
      */
-    private Budget budget(Run run, ReasoningLimits limits) {
+    private Budget budget(SparqlSelector selector, long askedNanos, ReasoningLimits limits) {
         Duration ofLookup = client.config().inference().timeout().dividedBy(2);
         Duration time = Collections.min(List.of(limits.time(), ofLookup));
-        Duration left =
-                time.minusNanos(client.nanos().getAsLong() - run.backlog().sinceNanos());
+        Duration left = time.minusNanos(client.nanos().getAsLong() - askedNanos);
         return new Budget(
                 limits.size(),
                 client.nanos(),
                 left,
                 () -> new InvalidArgument(
                         ReasoningLimits.TIME,
-                        "the query " + run.result().selector + " did not finish within " + time.toMillis()
-                                + " ms and was stopped; put its most selective pattern first, or raise "
+                        "the query " + selector + " did not finish within " + time.toMillis()
+                                + " ms and was stopped; make its patterns more selective, or raise "
                                 + (time.equals(ofLookup)
                                         ? "the lookup's timeout (inference.timeout), of which a query may take half"
                                         : "the limit")));
@@ -194,8 +161,7 @@ final class SelectorRuns {
 
     /** Cancels the running queries. Thread-safe. */
     void close() {
-        workers.shutdownNow();
-        client.removeCloseAction(closeAction);
+        queue.close();
     }
 
     /** The providers of one selector. Reading an outdated result starts the query again. */
@@ -204,6 +170,8 @@ final class SelectorRuns {
 
         private final SparqlSelector selector;
         private final PredicateSet predicates;
+        private final Supplier<Optional<ReasonerRuns.Graph>> graphs;
+        private final Urgency ofLaterRuns;
         private final ReasonerPace pace = new ReasonerPace(client.nanos().getAsLong());
         private Optional<Providers> providers = Optional.empty();
         private Optional<InvalidArgument> failure = Optional.empty();
@@ -211,15 +179,37 @@ final class SelectorRuns {
         /** The run of the reasoner on whose graph the query last ended. */
         private long graphRun = NO_RUN;
 
+        private long providersRun = NO_RUN;
         private @Nullable Run pending;
 
-        private Result(SparqlSelector selector) {
+        private Result(SparqlSelector selector, Supplier<Optional<ReasonerRuns.Graph>> graphs, Urgency ofLaterRuns) {
             this.selector = selector;
             this.predicates = selector.predicates();
+            this.graphs = graphs;
+            this.ofLaterRuns = ofLaterRuns;
         }
 
+        /** Returns the graph if it has all statements with the query's predicates. */
         private Optional<ReasonerRuns.Graph> graph() {
-            return reasoner.graphWith(predicates);
+            return graphs.get().filter(built -> built.queried().containsAll(predicates));
+        }
+
+        /** Returns the run of the reasoner in whose graph the last providers were found. */
+        long providersRun() {
+            return providersRun;
+        }
+
+        /** Returns whether the last providers or the next ones come from the graph of a run. */
+        boolean uses(long run) {
+            return run == providersRun
+                    || (pending != null && run == pending.graph().run());
+        }
+
+        /** Skips a run that has not started. */
+        void abandon() {
+            if (pending != null) {
+                pending.work().cancel(false);
+            }
         }
 
         /** Returns why no run has built a graph for this query, unless that is only a matter of time. */
@@ -292,12 +282,28 @@ final class SelectorRuns {
                     && graph != null
                     && graph.run() != graphRun
                     && pace.delay(client.nanos().getAsLong()).isZero()) {
-                pending = new Run(this, new Backlog(client.polling()), graph, new CompletableFuture<>());
-                waitingByText
-                        .computeIfAbsent(selector.text(), first -> new ArrayDeque<>())
-                        .add(pending);
-                startWaiting();
+                start(graph);
             }
+        }
+
+        private void start(ReasonerRuns.Graph graph) {
+            Backlog backlog = new Backlog(client.polling());
+            AtomicLong beganNanos = new AtomicLong(backlog.sinceNanos());
+            CompletableFuture<Providers> work =
+                    queue.submit(selector.text(), graphRun == NO_RUN ? Urgency.AWAITED : ofLaterRuns, () -> {
+                        beganNanos.set(client.nanos().getAsLong());
+                        return select(selector, graph.facts(), backlog.sinceNanos());
+                    });
+            Run run = new Run(backlog, graph, work, new CompletableFuture<>());
+            pending = run;
+            CompletionStage<Providers> ended = work;
+            ended.whenComplete((found, error) -> runOnThread(() -> {
+                if (!work.isCancelled()) {
+                    finish(graph.run(), beganNanos.get(), found, error);
+                    run.done().complete(null);
+                    listener.accept(selector);
+                }
+            }));
         }
 
         private void finish(long run, long beganNanos, @Nullable Providers found, @Nullable Throwable error) {
@@ -305,9 +311,10 @@ final class SelectorRuns {
             graphRun = run;
             if (found != null) {
                 providers = Optional.of(found);
+                providersRun = run;
                 failure = Optional.empty();
                 largestResult = Math.max(largestResult, found.iris().size());
-            } else if (error != null && !workers.isShutdown()) {
+            } else if (error != null && !queue.isClosed()) {
                 fail(Futures.cause(error), beganNanos);
             }
         }
@@ -321,9 +328,7 @@ final class SelectorRuns {
 
         /** A failing query pauses before it reads the next change. It is also repeated later, because the machine may have been busy. */
         private void fail(Throwable cause, long beganNanos) {
-            InvalidArgument reason = cause instanceof InvalidArgument invalid
-                    ? invalid
-                    : new InvalidArgument("query", "Jena failed: " + Causes.describe(cause));
+            InvalidArgument reason = asInvalidQuery(cause);
             setFailure(reason);
             long nowNanos = client.nanos().getAsLong();
             pace.charge(beganNanos, nowNanos);

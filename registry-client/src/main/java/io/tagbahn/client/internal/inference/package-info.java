@@ -14,8 +14,11 @@
  *   <li><b>Hosts, for an index.</b> For each lookup, {@link RegistryIndex} tries one namespace after another. In each,
  *       {@code NamespaceIndex} refreshes the mirror, finds the {@code Matches}, and lets {@code TagHosts} fetch their hosts.
  *   <li><b>Hosts, for a copy.</b> {@link RegistryCopy} has a {@code NamespaceCopy} for each namespace, with one
- *       {@code Selection} of tags for each query. {@code HostWatches} follows the hosts of those tags, and
+ *       {@code Selection} of tags for each query by concept. {@code HostWatches} follows the hosts of those tags, and
  *       {@code SelectedHosts} ranks them. {@link LiveQuery} publishes the result to lookups and callers.
+ *   <li><b>Hosts, for the selectors of a copy.</b> All selectors of a namespace read one immutable {@code ProviderState}, which
+ *       {@code ProviderStates} publishes. {@code ProviderScan} joins a query's providers with its hosts, and yields a
+ *       {@code ProviderRanking}. {@link NewValues} does that once, and a {@code FollowedSelector} does it for each new state.
  *   <li><b>Marks and reports.</b> {@link Lag} marks an answer that lacks a known change. {@link QueryReports} tells the
  *       registry what the client asks and selects.
  * </ol>
@@ -23,7 +26,8 @@
  * <p>The tags of one registration have different owners, so they arrive separately and in any order. A host that has left its
  * last matching tag may therefore be moving to another one. It stays selected until its entry in {@code HostRecords}, which
  * has all of its tags, shows that it no longer matches. If callers would keep it even then, as they do their last
- * host, {@code RetainedHosts} tells them to drop it.
+ * host, {@code RetainedHosts} tells them to drop it. For selectors, {@code ProviderChanges} also keeps the former description in
+ * the graph until the new one has arrived.
  *
  * <p>These threads do the work:
  *

@@ -48,6 +48,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node in virtual time that serves the tags, hosts and records of one namespace. A test can hold tags back, as a cluster does
@@ -68,6 +69,18 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
     /** While this is not done, every position of the catalog has expired, and readers wait for a new one. */
     CompletableFuture<Void> catalogReloaded = CompletableFuture.completedFuture(null);
 
+    /** Draws how long a change of one tag takes to reach the catalog, and again how long it takes to reach the tag's hosts. */
+    Supplier<Duration> tagDelays = () -> Duration.ZERO;
+
+    /** All tags whose hosts have been asked for. */
+    final Set<String> askedTags = new HashSet<>();
+
+    /** The ports of the hosts that were deregistered, as opposed to lost. */
+    final Set<Integer> withdrawn = new HashSet<>();
+
+    private final Map<String, Map<Integer, Instance>> inCatalog = new HashMap<>();
+    private final Map<String, Map<Integer, Instance>> postings = new HashMap<>();
+
     private final SteppedTimer timer;
     private final Map<Integer, ListedInstance> records = new TreeMap<>();
 
@@ -80,14 +93,44 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
     }
 
     void register(int port, String... tags) {
+        register("pay", port, tags);
+    }
+
+    void register(String service, int port, String... tags) {
         List<String> spellings =
                 Stream.of(tags).map(tag -> Tag.parse(tag).spelling()).toList();
-        records.put(
-                port, new ListedInstance(SimulatedClient.instance("pay", port), spellings, false, Optional.empty()));
+        ListedInstance host =
+                new ListedInstance(SimulatedClient.instance(service, port), spellings, false, Optional.empty());
+        spread(port, records.put(port, host));
+        spread(port, host);
     }
 
     void remove(int port) {
-        records.remove(port);
+        spread(port, records.remove(port));
+    }
+
+    private void spread(int port, @Nullable ListedInstance version) {
+        for (String tag : version == null ? List.<String>of() : version.tags()) {
+            for (var index : List.of(inCatalog, postings)) {
+                Duration delay = tagDelays.get();
+                if (delay.isZero()) {
+                    update(index, tag, port);
+                } else {
+                    timer.after(delay, () -> update(index, tag, port));
+                }
+            }
+        }
+    }
+
+    private void update(Map<String, Map<Integer, Instance>> index, String tag, int port) {
+        ListedInstance host = records.get(port);
+        Map<Integer, Instance> hosts = index.computeIfAbsent(tag, first -> new TreeMap<>());
+        if (host != null && host.tags().contains(tag)) {
+            hosts.put(port, host.instance());
+        } else {
+            hosts.remove(port);
+            index.remove(tag, Map.of());
+        }
     }
 
     private <T> CompletionStage<T> respond(Supplier<T> response) {
@@ -102,12 +145,9 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
     public CompletionStage<TagPeers> tagDiscover(List<String> tags, CallContext context) {
         return respond(() -> {
             Map<String, List<Instance>> found = new HashMap<>();
-            for (ListedInstance host : records.values()) {
-                host.tags().stream()
-                        .filter(tags::contains)
-                        .forEach(tag -> found.computeIfAbsent(tag, first -> new ArrayList<>())
-                                .add(host.instance()));
-            }
+            askedTags.addAll(tags);
+            tags.forEach(tag -> Optional.ofNullable(postings.get(tag))
+                    .ifPresent(hosts -> found.put(tag, List.copyOf(hosts.values()))));
             return new TagPeers(found, false);
         });
     }
@@ -142,11 +182,10 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
     /** @param accessToken may read only the entries that contain its text */
     private CatalogPage changesSince(Optional<String> position, String accessToken) {
         Set<String> before = position.map(Integer::parseInt).map(positions::get).orElse(Set.of());
-        Set<String> now = records.values().stream()
-                .flatMap(host -> host.tags().stream())
+        Set<String> now = inCatalog.keySet().stream()
                 .filter(tag -> !delayed.contains(tag))
                 .collect(Collectors.toSet());
-        positions.add(now);
+        positions.add(now.equals(before) ? before : now);
         return new CatalogPage(
                 now.stream()
                         .filter(tag -> tag.contains(accessToken) && !before.contains(tag))
@@ -178,7 +217,10 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
 
     @Override
     public CompletionStage<List<InstanceId>> withdrawn(List<InstanceId> ids, CallContext context) {
-        return respond(List::of);
+        return respond(() -> withdrawn.stream()
+                .map(port -> SimulatedClient.instance("pay", port).id())
+                .filter(ids::contains)
+                .toList());
     }
 
     @Override

@@ -65,7 +65,7 @@ class ManyValuesTest {
         client.node.register(3, offer("p3", 999));
         client.node.rejection = Optional.empty();
         client.timer.run(Duration.ofSeconds(15));
-        assertThat(backups()).containsExactly(2, 4, 5, 6, 7, 8, 9, 10, 11);
+        assertThat(backups()).containsExactly(2, 4, 5, 6, 7, 8, 9, 10, 11, 12);
 
         client.timer.run(Duration.ofSeconds(30));
         assertThat(backups()).isEmpty();

@@ -44,14 +44,34 @@ class SelectorTimingTest {
         client.timer.run(Duration.ofSeconds(10));
 
         assertThat(ports(answer(live))).containsExactly(1, 3);
-        assertThat(ports(client.await(client.newIndex().answer(cheapest(1))))).containsExactly(1, 3);
         assertThat(List.of(client.runsStarted, client.queriesStarted)).containsExactly(1, 1);
+        for (int lookup = 0; lookup < 2; lookup++) {
+            assertThat(ports(client.await(client.newIndex().answer(cheapest(1)))))
+                    .containsExactly(1, 3);
+            assertThat(client.queriesStarted)
+                    .as("the queries of the copy and the index")
+                    .isEqualTo(2);
+        }
 
         client.node.register(5, offer("wire", 5));
         client.timer.run(SECOND);
 
         assertThat(ports(answer(live))).containsExactly(5);
-        assertThat(client.queriesStarted).isEqualTo(2);
+        assertThat(client.queriesStarted).isEqualTo(3);
+    }
+
+    @Test
+    void newValueRunsBeforeTheFollowedOnesAreRefreshed() {
+        IntStream.range(0, 20).forEach(i -> client.follow(cheapest(1).with("max", 100 + i)));
+        client.queryTime = Duration.ofMillis(250);
+        client.node.register(3, offer("wire", 5));
+        client.timer.run(SECOND.dividedBy(2));
+
+        var once = client.selectOnce(cheapest(1).with("max", 7));
+        client.timer.run(client.queryTime.plusMillis(1));
+
+        assertThat(once).isDone();
+        assertThat(ports(once.join().orElseThrow().answer())).containsExactly(3);
     }
 
     @Test
@@ -123,7 +143,7 @@ class SelectorTimingTest {
                 .mapToObj(max -> index.answer(cheapest(1).with("max", max)))
                 .toList();
         client.timer.run(SECOND);
-        assertThat(client.queriesStarted).isEqualTo(SelectorRuns.RUNNING_PER_TEXT_MAX);
+        assertThat(client.queriesStarted).isEqualTo(QueryQueue.RUNNING_PER_TEXT_MAX);
         client.queryTime = Duration.ZERO;
 
         assertThat(ports(client.await(index.answer(cheapest(2))))).containsExactly(1, 2);

@@ -8,6 +8,7 @@ import io.tagbahn.client.SteppedTimer;
 import io.tagbahn.client.TokenSource;
 import io.tagbahn.client.internal.cache.DiscoveryCache;
 import io.tagbahn.client.internal.cache.Retainer;
+import io.tagbahn.client.internal.transport.Callbacks;
 import io.tagbahn.client.internal.transport.ClientCounters;
 import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.NodePicker;
@@ -15,14 +16,17 @@ import io.tagbahn.client.internal.transport.PollingContext;
 import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.client.internal.transport.RestartDetector;
 import io.tagbahn.client.internal.watches.ClientContext;
+import io.tagbahn.client.internal.watches.WatchDelivery;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.Reasoning;
+import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +36,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -118,6 +123,32 @@ final class SimulatedInference implements ClientContext {
         live.refreshSoon();
         await(CompletableFuture.allOf(started, live.loaded()));
         return live;
+    }
+
+    /** Follows a selector as a caller does, and returns its last update. */
+    AtomicReference<LiveQuery.Update> watch(SparqlSelector selector) {
+        AtomicReference<LiveQuery.Update> last = new AtomicReference<>();
+        WatchDelivery<LiveQuery.Update> delivery =
+                new WatchDelivery<>(new Callbacks(timer), timer, poll -> Optional.empty(), last::set);
+        follow(selector).addFollower(new LiveQuery.Follower(delivery, Duration.ofSeconds(30)));
+        timer.run(Duration.ofMillis(1));
+        return last;
+    }
+
+    /** Answers a selector from the state alone. Some query must be followed already. */
+    CompletableFuture<Optional<LiveQuery.Update>> selectOnce(SparqlSelector selector) {
+        QueryReports reports = new QueryReports(this, ontologies);
+        RecentValues recent = new RecentValues(this, reports, reviewed -> new CompletableFuture<>());
+        return new NewValues(this, ontologies, Objects.requireNonNull(data), reports, recent).select(selector);
+    }
+
+    /** Answers a selector by following it for a moment. The result is empty if it fails. */
+    Optional<LiveQuery.Update> followBriefly(SparqlSelector selector) {
+        Optional<LiveQuery.Update> first = Optional.ofNullable(watch(selector).get());
+        LiveQuery live = queries.remove(queries.size() - 1);
+        live.close();
+        tags.thread().execute(() -> Objects.requireNonNull(data).release(selector));
+        return first.map(update -> new LiveQuery.Update(answer(live), update.ranking(), update.rejected()));
     }
 
     RegistryIndex newIndex() {

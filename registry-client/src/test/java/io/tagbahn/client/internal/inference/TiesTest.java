@@ -5,11 +5,14 @@ import static io.tagbahn.client.TestShop.cheapest;
 import static io.tagbahn.client.TestShop.ports;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.client.Ranking;
 import io.tagbahn.client.TestShop;
 import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +47,22 @@ class TiesTest {
         assertThat(select(cheapest(3))).containsExactly(1, 2, 3, 4);
         assertThat(select(cheapest(3).withTies().with("max", 9))).containsExactly(1, 2, 3, 4, 5);
         assertThat(select(cheapest(0).withTies())).isEmpty();
+    }
+
+    @Test
+    void servicesWithEqualUnnamedDescriptionsAreDifferentProviders() {
+        String[] tags = TestShop.describe("<> a :payment ; :offers [ :fee 1 ] .");
+        client.node.register("giro", 1, tags);
+        client.node.register("acme", 2, tags);
+        client.node.register("acme", 3, tags);
+
+        Ranking ranking = Objects.requireNonNull(
+                        client.watch(cheapest(1).withTies()).get())
+                .ranking();
+
+        assertThat(Set.copyOf(ranking.providers().values())).hasSize(2);
+        assertThat(select(cheapest(1))).containsExactly(2, 3);
+        assertThat(select(cheapest(1).withTies())).containsExactly(1, 2, 3);
     }
 
     @Test

@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics.sparql;
+
+import io.tagbahn.annotation.Internal;
+import io.tagbahn.semantics.local.TripleCounts;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.apache.jena.graph.Graph;
+import org.apache.jena.graph.Node;
+import org.apache.jena.graph.Triple;
+import org.apache.jena.sparql.algebra.Op;
+import org.apache.jena.sparql.algebra.op.Op1;
+import org.apache.jena.sparql.algebra.op.Op2;
+import org.apache.jena.sparql.algebra.op.OpBGP;
+import org.apache.jena.sparql.algebra.op.OpJoin;
+import org.apache.jena.sparql.algebra.op.OpPath;
+import org.apache.jena.sparql.algebra.op.OpProject;
+import org.apache.jena.sparql.algebra.op.OpSequence;
+import org.apache.jena.sparql.algebra.op.OpUnion;
+import org.apache.jena.sparql.core.TriplePath;
+import org.apache.jena.sparql.core.Var;
+import org.apache.jena.sparql.path.P_Inverse;
+import org.apache.jena.sparql.path.P_Link;
+import org.apache.jena.sparql.path.P_Seq;
+import org.apache.jena.sparql.path.Path;
+
+/**
+ * The triple patterns about {@code ?provider} that every row of a query must match, whatever its values. The providers that match
+ * them are a superset of those that the query can select. Immutable.
+ *
+ * @hidden
+ */
+@Internal
+public final class RequiredPatterns {
+
+    /** Beyond this number, a further union in a join is ignored, which only widens the superset. */
+    private static final int ALTERNATIVES_MAX = 16;
+
+    private static final List<List<Triple>> NONE = List.of(List.of());
+
+    private final Var provider;
+
+    /** A row matches all patterns of at least one of these lists. Other variables are replaced by {@link Node#ANY}. */
+    private final List<List<Triple>> alternatives;
+
+    RequiredPatterns(Op algebra, Var provider) {
+        this.provider = provider;
+        this.alternatives = of(algebra);
+    }
+
+    private List<List<Triple>> of(Op operation) {
+        if (operation instanceof OpBGP block) {
+            return about(block.getPattern().getList().stream());
+        } else if (operation instanceof OpPath path) {
+            TriplePath pattern = path.getTriplePath();
+            return about(stepsOf(pattern.getSubject(), pattern.getPath(), pattern.getObject()));
+        } else if (operation instanceof OpSequence sequence) {
+            return sequence.getElements().stream().map(this::of).reduce(NONE, RequiredPatterns::join);
+        } else if (operation instanceof OpJoin join) {
+            return join(of(join.getLeft()), of(join.getRight()));
+        } else if (operation instanceof OpUnion union) {
+            return Stream.concat(of(union.getLeft()).stream(), of(union.getRight()).stream())
+                    .toList();
+        } else if (operation instanceof Op2 optionalOrMinus) {
+            return of(optionalOrMinus.getLeft());
+        } else if (operation instanceof OpProject subquery
+                && !subquery.getVars().contains(provider)) {
+            return NONE;
+        }
+        return operation instanceof Op1 unary ? of(unary.getSubOp()) : NONE;
+    }
+
+    private static Stream<Triple> stepsOf(Node from, Path path, Node to) {
+        if (path instanceof P_Link link) {
+            return Stream.of(Triple.create(from, link.getNode(), to));
+        } else if (path instanceof P_Inverse inverse) {
+            return stepsOf(/* from= */ to, inverse.getSubPath(), /* to= */ from);
+        } else if (path instanceof P_Seq sequence) {
+            return Stream.concat(
+                    stepsOf(from, sequence.getLeft(), Node.ANY), stepsOf(Node.ANY, sequence.getRight(), to));
+        }
+        return Stream.empty();
+    }
+
+    private List<List<Triple>> about(Stream<Triple> patterns) {
+        UnaryOperator<Node> widen = term -> term.isConcrete() || provider.equals(term) ? term : Node.ANY;
+        return List.of(patterns.filter(pattern -> pattern.getPredicate().isConcrete()
+                        && (provider.equals(pattern.getSubject()) || provider.equals(pattern.getObject())))
+                .map(pattern -> map(pattern, widen))
+                .toList());
+    }
+
+    private static Triple map(Triple pattern, UnaryOperator<Node> ends) {
+        return Triple.create(ends.apply(pattern.getSubject()), pattern.getPredicate(), ends.apply(pattern.getObject()));
+    }
+
+    private static List<List<Triple>> join(List<List<Triple>> left, List<List<Triple>> right) {
+        if (left.size() > 1 && right.size() > 1 && left.size() * right.size() > ALTERNATIVES_MAX) {
+            return left;
+        }
+        return left.stream()
+                .flatMap(one -> right.stream()
+                        .map(other ->
+                                Stream.concat(one.stream(), other.stream()).toList()))
+                .toList();
+    }
+
+    /**
+     * Returns the IRIs that match, or empty if there are more than the maximum.
+     *
+     * @param described stands in for the matches of a query that requires nothing of {@code ?provider}
+     */
+    public Optional<Set<String>> find(Graph graph, TripleCounts counts, Iterator<String> described, int max) {
+        Set<String> found = new HashSet<>();
+        for (List<Triple> patterns : alternatives) {
+            Iterator<String> matches = patterns.isEmpty() ? described : matchesOf(patterns, graph, counts);
+            while (found.size() <= max && matches.hasNext()) {
+                found.add(matches.next());
+            }
+        }
+        return found.size() <= max ? Optional.of(found) : Optional.empty();
+    }
+
+    private Iterator<String> matchesOf(List<Triple> patterns, Graph graph, TripleCounts counts) {
+        Triple rarest = Collections.min(
+                patterns,
+                Comparator.comparingLong(pattern -> counts.triples(
+                        pattern.getPredicate(), bind(pattern, Node.ANY).getObject())));
+        return graph.find(bind(rarest, Node.ANY))
+                .mapWith(triple -> provider.equals(rarest.getSubject()) ? triple.getSubject() : triple.getObject())
+                .filterKeep(term ->
+                        term.isURI() && patterns.stream().allMatch(pattern -> graph.contains(bind(pattern, term))))
+                .mapWith(Node::getURI);
+    }
+
+    private Triple bind(Triple pattern, Node value) {
+        return map(pattern, term -> provider.equals(term) ? value : term);
+    }
+}

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.calls;
+
+import io.tagbahn.text.TermWarnings;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs each warning about the terms of a target once, even if it comes and goes with the instances that have a tag. Thread-safe. */
+final class TermWarningLog {
+
+    private static final Logger log = LoggerFactory.getLogger(RegistryFeed.class);
+    private static final int REMEMBERED_MAX = 100;
+
+    private final Predicate<String> isAboutValue;
+    private final Set<String> logged = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean hasLoggedValue = new AtomicBoolean();
+
+    TermWarningLog() {
+        this.isAboutValue = warning -> false;
+    }
+
+    /** Logs only the first unknown term that is not among the caller's own, because the values of calls may come from end users. */
+    TermWarningLog(Set<String> ownTerms) {
+        List<String> starts =
+                ownTerms.stream().map(term -> TermWarnings.about(term, "")).toList();
+        this.isAboutValue =
+                warning -> TermWarnings.isUnknown(warning) && starts.stream().noneMatch(warning::startsWith);
+    }
+
+    /** Returns the warnings that are among the diagnostics. */
+    List<String> report(CallTarget target, List<String> diagnostics) {
+        List<String> warnings = TermWarnings.among(diagnostics);
+        if (logged.size() >= REMEMBERED_MAX) {
+            logged.retainAll(warnings);
+        }
+        for (String warning : warnings) {
+            if (isAboutValue.test(warning)) {
+                if (!hasLoggedValue.getAndSet(true)) {
+                    log.warn("selecting the hosts of {}: {} (further unknown values are not logged)", target, warning);
+                }
+            } else if (logged.add(warning)) {
+                log.warn("watching the hosts of {}: {}", target, warning);
+            }
+        }
+        return warnings;
+    }
+}

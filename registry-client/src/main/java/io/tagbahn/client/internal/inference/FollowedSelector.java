@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference;
+
+import io.tagbahn.client.internal.inference.ProviderState.Hosts;
+import io.tagbahn.client.internal.inference.ProviderState.Status;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.semantics.Providers;
+import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.semantics.local.PersistentMap;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * A selector whose query runs again for each new graph of one namespace. Until that run ends, it answers from the last state
+ * with the former graph, without the hosts that have gone since. Confined to the copy's thread.
+ */
+final class FollowedSelector {
+
+    /** A state without its graph, which a failing query would otherwise keep in memory. */
+    private record Listing(ProviderTags tags, PersistentMap<String, Hosts> hosts) {}
+
+    private final SparqlSelector selector;
+    private final NamespaceTags tags;
+    private final ProviderStates states;
+    private final SelectorRuns.Result result;
+    private final Runnable listener;
+
+    /** By the run of the reasoner, for the graphs that the query has read or is reading. */
+    private final Map<Long, Listing> listings = new HashMap<>();
+
+    private Set<String> pinned = Set.of();
+    private boolean hasAnswered;
+    private OptionalLong lacksHostsSinceNanos = OptionalLong.empty();
+    private volatile boolean isWakeUpScheduled;
+
+    /** @param listener called on any thread if the answer may have changed */
+    FollowedSelector(SparqlSelector selector, NamespaceTags tags, ProviderStates states, Runnable listener) {
+        this.selector = selector;
+        this.tags = tags;
+        this.states = states;
+        this.listener = listener;
+        this.result = tags.selectors().follow(selector, () -> states.state().map(ProviderState::graph));
+        states.follow(selector);
+    }
+
+    /**
+     * Returns the answer, or empty if data is still on its way.
+     *
+     * @throws RegistryException if the query fails, or if the registry fails and no host is known
+     */
+    Optional<Inferred> answer(Lag lag) {
+        Optional<Providers> providers = result.latest(lag);
+        ProviderState state = states.state().orElse(null);
+        if (state == null) {
+            return Optional.empty();
+        }
+        lag.add(state.lag());
+        listings.put(state.graph().run(), new Listing(state.tags(), state.hosts()));
+        listings.keySet().removeIf(run -> !result.uses(run));
+        if (providers.isEmpty()) {
+            return Optional.empty();
+        }
+        Listing listing = Objects.requireNonNull(listings.get(result.providersRun()));
+        Function<String, Hosts> hostsOf = result.providersRun() == state.graph().run()
+                ? state::hostsOf
+                : tag -> carryOver(listing.hosts().getOrDefault(tag, Hosts.UNKNOWN), state.hostsOf(tag));
+        ProviderScan scan = new ProviderScan(selector, providers.get(), tags, listing.tags(), hostsOf, lag);
+        states.repin(pinned, scan.examinedTags());
+        pinned = scan.examinedTags();
+        lacksHostsSinceNanos = scan.lacksHosts()
+                ? OptionalLong.of(lacksHostsSinceNanos.orElseGet(tags.client().nanos()))
+                : OptionalLong.empty();
+        lacksHostsSinceNanos.ifPresent(lag::lacksChange);
+        if (scan.lacksHosts()) {
+            wakeUpLater();
+        }
+        if (mustWait(scan)) {
+            return Optional.empty();
+        }
+        hasAnswered = true;
+        return Optional.of(scan.result(state.catalogReason()));
+    }
+
+    private Hosts carryOver(Hosts former, Hosts present) {
+        if (former.equals(present) || former.status() == Status.UNKNOWN) {
+            return present;
+        }
+        Map<InstanceId, Instance> hosts = new LinkedHashMap<>();
+        Stream.concat(
+                        former.found().instances().stream()
+                                .flatMap(host -> states.changes().watches().find(host.id()).stream()),
+                        present.found().instances().stream())
+                .forEach(host -> hosts.put(host.id(), host));
+        Hosts marks = present.status() == Status.UNKNOWN || present.status() == Status.VACANT ? former : present;
+        return marks.with(List.copyOf(hosts.values()), marks.status(), marks.sinceNanos());
+    }
+
+    /** A later answer does not wait for backups or for additional hosts, because it may have to remove others. */
+    private boolean mustWait(ProviderScan scan) {
+        return hasAnswered
+                ? scan.isUndecided() && (ProviderRanking.hasLimit(selector) || !scan.canTakeCalls())
+                : scan.lacksHosts();
+    }
+
+    /** The wait for a vacant tag ends without any change of the state. */
+    private void wakeUpLater() {
+        if (!isWakeUpScheduled) {
+            isWakeUpScheduled = true;
+            tags.client().polling().after(Lag.PATIENCE.dividedBy(5), () -> {
+                isWakeUpScheduled = false;
+                listener.run();
+            });
+        }
+    }
+
+    void close() {
+        result.abandon();
+        states.repin(pinned, Set.of());
+        states.release(selector);
+    }
+}

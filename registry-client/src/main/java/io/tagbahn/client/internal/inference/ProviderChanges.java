@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference;
+
+import io.tagbahn.client.internal.cache.DiscoveryCache;
+import io.tagbahn.client.internal.inference.HostMove.Finding;
+import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.semantics.description.OwnedIri;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/**
+ * Makes each host of one namespace move from its former provider to its new one in one step. It decides how long the graph
+ * keeps a removed description, and how long a host stays under a tag that it has left. Both also stay while the registry may
+ * merely have lost them. Confined to the copy's thread.
+ */
+final class ProviderChanges {
+
+    private final NamespaceTags tags;
+    private final LongSupplier nanos;
+    private final Runnable listener;
+    private final DiscoveryCache outages;
+    private final MovingHosts moves;
+    private final ProviderWatches watches;
+    private final HeldRemovals removals;
+
+    /** The moves for which a removal waits. */
+    private final Set<HostMove> awaited = new HashSet<>();
+
+    private boolean isInGracePeriod;
+
+    /** Since when the graph has kept facts that the registry may have lost, and whose hosts are unknown. */
+    private OptionalLong retainsFactsSinceNanos = OptionalLong.empty();
+
+    /** @param listener called on any thread if there is something to settle */
+    ProviderChanges(NamespaceTags tags, HostWatches hostWatches, Runnable listener) {
+        this.tags = tags;
+        this.nanos = tags.client().nanos();
+        this.listener = listener;
+        this.outages = tags.client().newCache();
+        this.moves = new MovingHosts(tags, listener);
+        this.removals = new HeldRemovals(nanos);
+        this.watches = new ProviderWatches(hostWatches, moves, nanos, found -> {
+            found.failure().ifPresent(outages::recordFailure);
+            listener.run();
+        });
+    }
+
+    ProviderWatches watches() {
+        return watches;
+    }
+
+    /** Notes a change of the catalog, and returns the removed entries that need not be held. */
+    List<String> withhold(List<String> added, List<String> removed) {
+        removals.forgetOldArrivals();
+        added.forEach(removals::added);
+        List<String> passed = new ArrayList<>();
+        for (String entry : removed) {
+            if (tags.runs().reads(entry) || watches.isWatched(entry)) {
+                removals.hold(entry);
+            } else {
+                passed.add(entry);
+            }
+        }
+        listener.run();
+        return passed;
+    }
+
+    /** Passes on the removals that no host needs any longer, and drops the hosts that have gone. */
+    void releaseRemovals(TagIndex latest) {
+        long nowNanos = nanos.getAsLong();
+        Optional<RegistryException> failure = tags.entries().failure();
+        isInGracePeriod = failure.map(outages::recordFailure).orElseGet(outages::isInGracePeriod);
+        removals.all().forEach(this::askHosts);
+        for (HostMove move : moves.all()) {
+            move.findArrival(latest, nowNanos).ifPresent(version -> watchDescriptions(version, latest));
+            if (failure.isPresent()
+                    || tags.entries().behindSinceNanos().isPresent()
+                    || (move.hasArrived() && !awaited.contains(move))) {
+                move.noteProgress(nowNanos); // the copy is behind, and not the host
+            }
+        }
+        moves.all()
+                .removeIf(move -> move.finding() == Finding.WITHDRAWN
+                        || ((move.finding() == Finding.MISSING || move.isStalled(nowNanos)) && !mayBeLost(move)));
+
+        Map<String, List<HostMove>> bySubject = moves.groupedBy(HostMove::subjects);
+        awaited.clear();
+        retainsFactsSinceNanos = OptionalLong.empty();
+        tags.remove(removals.release(removal -> mustWait(removal, bySubject.getOrDefault(removal.subject, List.of()))));
+    }
+
+    /** A watch may first list the hosts after the removal. A single fact that has its replacement concerns no host. */
+    private void askHosts(HeldRemovals.Removal removal) {
+        if (!removal.hasAskedHosts
+                && watches.listedFor(removal.subject).findAny().isPresent()
+                && (removal.isDescription
+                        || removal.tags.stream().anyMatch(watches::isWatched)
+                        || !removals.isReplaced(removal))) {
+            removal.hasAskedHosts = true;
+            watches.expectDepartures(removal.subject);
+        }
+    }
+
+    /** Beyond the limit of candidates, nothing else would follow a host to its new description. */
+    private void watchDescriptions(HostMove.Version version, TagIndex latest) {
+        version.subjects().stream()
+                .filter(subject -> OwnedIri.parse(subject).isPresent())
+                .flatMap(description -> latest.tagsOf(description).matches().stream())
+                .forEach(match -> watches.watch(match.tag()));
+    }
+
+    private boolean mustWait(HeldRemovals.Removal removal, List<HostMove> hosts) {
+        List<HostMove> needing =
+                hosts.stream().filter(move -> move.needs(removal.tags)).toList();
+        awaited.addAll(needing);
+        if (!needing.isEmpty()) {
+            return true;
+        }
+        boolean knowsHosts =
+                !hosts.isEmpty() || watches.listedFor(removal.subject).findAny().isPresent();
+        boolean hasNoHosts = hosts.isEmpty()
+                && watches.listedFor(removal.subject)
+                        .allMatch(listed -> listed.found().instances().isEmpty());
+        // Any host may have stated a fact that belongs to no description.
+        if ((knowsHosts && (removal.isDescription || hasNoHosts)) || removals.isReplaced(removal)) {
+            return false;
+        }
+        if (mayBeLost(removal.sinceNanos, tags.entries().degradedReason())) {
+            retainsFactsSinceNanos = OptionalLong.of(retainsFactsSinceNanos.orElse(removal.sinceNanos));
+            return true;
+        }
+        return removals.awaitsReplacement(removal);
+    }
+
+    private boolean mayBeLost(HostMove move) {
+        return mayBeLost(
+                move.sinceNanos(),
+                move.claimedTags()
+                        .map(tag -> watches.listed(tag).found())
+                        .filter(found -> found.failure().isEmpty())
+                        .map(HostWatches.Hosts::reason)
+                        .reduce(tags.entries().degradedReason(), DegradedReason::worst));
+    }
+
+    /** Has the rule of the {@link DiscoveryCache}. */
+    private boolean mayBeLost(long sinceNanos, DegradedReason reason) {
+        Duration refillTime = tags.client().config().kept().refillTime();
+        return isInGracePeriod
+                || (reason == DegradedReason.INCOMPLETE && nanos.getAsLong() - sinceNanos < refillTime.toNanos());
+    }
+
+    /** Moves the hosts whose new tags the state has, and reads the records of the others. */
+    void moveHosts(TagIndex ofState, TagIndex latest) {
+        moves.all()
+                .removeIf(move -> move.advance(ofState, tag -> mayLeave(move, tag, ofState, latest))
+                        && !awaited.contains(move)
+                        && move.claimedTags()
+                                .noneMatch(tag ->
+                                        watches.omits(tag, move.instance().id())));
+        moves.readRecords(moves.all().stream().anyMatch(this::mayBeLost));
+    }
+
+    /** The last host stays until its description has left the graph. A query for the lowest fee would otherwise find it empty. */
+    private boolean mayLeave(HostMove move, String tag, TagIndex ofState, TagIndex latest) {
+        return !watches.isWatched(tag)
+                || !ofState.holds(tag)
+                || !watches.listed(tag).found().instances().isEmpty()
+                || (latest.holds(tag) && nanos.getAsLong() - move.sinceNanos() >= Lag.PATIENCE.toNanos());
+    }
+
+    /** Returns whether a removal waits for a host, and so will probably follow in a moment. */
+    boolean expectsRemovals() {
+        return !awaited.isEmpty();
+    }
+
+    boolean isSettled() {
+        return moves.all().isEmpty() && removals.isEmpty();
+    }
+
+    OptionalLong retainsFactsSinceNanos() {
+        return retainsFactsSinceNanos;
+    }
+
+    void close() {
+        watches.close();
+        tags.remove(removals.release(removal -> false));
+    }
+}

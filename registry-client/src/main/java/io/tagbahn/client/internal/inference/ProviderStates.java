@@ -1,0 +1,276 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference;
+
+import io.tagbahn.client.internal.inference.ProviderState.Hosts;
+import io.tagbahn.client.internal.inference.ProviderState.Status;
+import io.tagbahn.client.internal.transport.CoalescingTask;
+import io.tagbahn.model.Match;
+import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.semantics.TagIndex;
+import io.tagbahn.semantics.local.PersistentMap;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the {@link ProviderState} of one namespace up to date. It follows the hosts of each query's candidates, which are the
+ * providers that some value could select. A new graph enters the state only when the hosts of its candidates have arrived.
+ * Confined to the copy's thread, except where noted.
+ */
+final class ProviderStates {
+
+    /** If a query has more candidates or they have more tags, hosts are fetched on demand. */
+    static final int CANDIDATES_MAX = 1_000;
+
+    private static final int CANDIDATE_TAGS_MAX = 20_000;
+
+    /** How often the timeouts of a change are checked. */
+    private static final Duration TICK = Duration.ofMillis(100);
+
+    /** A graph with the tags of its candidates, which it pins. */
+    private final class Stage {
+        final ReasonerRuns.Graph graph;
+        final TagIndex index;
+        final ProviderTags providers;
+        final long sinceNanos;
+        final Map<String, Set<String>> candidateTags = new HashMap<>();
+
+        Stage(ReasonerRuns.Graph graph, TagIndex index, long sinceNanos) {
+            this.graph = graph;
+            this.index = index;
+            this.sinceNanos = sinceNanos;
+            PersistentMap<String, Hosts> hosts = watches.snapshot();
+            CatalogMirror catalog = tags.entries();
+            // A name that the registry has lost still selects the hosts that are retained.
+            Predicate<String> isRegistered = name -> catalog.contains(name)
+                    || !hosts.getOrDefault(name, Hosts.UNKNOWN)
+                            .found()
+                            .instances()
+                            .isEmpty();
+            this.providers =
+                    new ProviderTags(index.withNames(isRegistered), tags.runs().descriptions());
+            queries.values().forEach(query -> add(query.selector()));
+        }
+
+        void add(SparqlSelector selector) {
+            Set<String> found = graph
+                    .facts()
+                    .candidates(selector, providers.descriptions().values(), CANDIDATES_MAX)
+                    .orElse(Set.of())
+                    .stream()
+                    .flatMap(provider -> providers.of(provider).tags().matches().stream())
+                    .map(Match::tag)
+                    .collect(Collectors.toSet());
+            Set<String> followed = found.size() <= CANDIDATE_TAGS_MAX ? found : Set.of();
+            candidateTags.put(selector.text(), followed);
+            watches.repin(Set.of(), followed, /* isOnDemand= */ false);
+        }
+
+        void remove(String text) {
+            repin(Objects.requireNonNull(candidateTags.remove(text)), Set.of());
+        }
+
+        Stream<Hosts> hostsOf(String text) {
+            return candidateTags.getOrDefault(text, Set.of()).stream().map(watches::listed);
+        }
+
+        boolean lacksHosts() {
+            return queries.keySet().stream().flatMap(this::hostsOf).anyMatch(hosts -> hosts.status() == Status.UNKNOWN);
+        }
+    }
+
+    private record Query(SparqlSelector selector, int users) {}
+
+    private final NamespaceTags tags;
+    private final Runnable listener;
+    private final CoalescingTask updateTask;
+    private final CoalescingTask tickTask;
+    private final ProviderChanges changes;
+    private final ProviderWatches watches;
+
+    /** By their text. */
+    private final Map<String, Query> queries = new HashMap<>();
+
+    private @Nullable Stage current;
+    private @Nullable Stage next;
+    private boolean hasNewStatus;
+    private boolean isEvictionDue;
+    private boolean isTickScheduled;
+    private volatile Optional<ProviderState> state = Optional.empty();
+
+    /** @param listener called after the state or the status of the namespace has changed */
+    ProviderStates(NamespaceTags tags, HostWatches hostWatches, Runnable listener) {
+        this.tags = tags;
+        this.listener = listener;
+        this.updateTask = new CoalescingTask(tags.thread(), tags.client().timer(), this::update);
+        this.tickTask = new CoalescingTask(tags.thread(), tags.client().timer(), this::tick);
+        this.changes = new ProviderChanges(tags, hostWatches, updateTask::request);
+        this.watches = changes.watches();
+    }
+
+    /** Returns the state, or empty until there is a graph. Thread-safe. */
+    Optional<ProviderState> state() {
+        return state;
+    }
+
+    ProviderChanges changes() {
+        return changes;
+    }
+
+    /** Follows the candidates of a selector until it is {@linkplain #release released} as often. */
+    void follow(SparqlSelector selector) {
+        tags.runs().keepGraph(selector.predicates());
+        if (queries.merge(
+                                selector.text(),
+                                new Query(selector, 1),
+                                (known, one) -> new Query(selector, known.users() + 1))
+                        .users()
+                == 1) {
+            stages().forEach(stage -> stage.add(selector));
+            statusChanged();
+        }
+    }
+
+    void release(SparqlSelector selector) {
+        if (queries.computeIfPresent(
+                        selector.text(),
+                        (text, known) -> known.users() == 1 ? null : new Query(known.selector(), known.users() - 1))
+                == null) {
+            stages().forEach(stage -> stage.remove(selector.text()));
+            statusChanged();
+        }
+    }
+
+    private Stream<Stage> stages() {
+        return Stream.concat(Stream.ofNullable(current), Stream.ofNullable(next));
+    }
+
+    boolean isUnused() {
+        return queries.isEmpty();
+    }
+
+    /** Returns whether the state has the facts of a selector and the hosts of its candidates. */
+    boolean isReadyFor(SparqlSelector selector) {
+        return current != null
+                && state.filter(known -> known.covers(selector)).isPresent()
+                && current.hostsOf(selector.text())
+                        .allMatch(hosts -> hosts.status() != Status.UNKNOWN
+                                && (hosts.found().failure().isEmpty()
+                                        || !hosts.found().instances().isEmpty()));
+    }
+
+    /** Replaces the tags that a followed selector keeps watched. */
+    void repin(Set<String> before, Set<String> after) {
+        if (!before.equals(after)) {
+            watches.repin(before, after, /* isOnDemand= */ true);
+            isEvictionDue = true;
+            scheduleTick();
+        }
+    }
+
+    void statusChanged() {
+        hasNewStatus = true;
+        updateTask.request();
+    }
+
+    private void update() {
+        tags.thread().assertCurrent();
+        tags.applyOntologies();
+        // Values that are used once do not tell the reasoner that their query is in use.
+        queries.values().forEach(query -> tags.runs().request(query.selector().predicates()));
+        boolean wasSettled = changes.isSettled();
+        changes.releaseRemovals(tags.latestIndex());
+        advance();
+        Stage stage = current;
+        changes.moveHosts(stage == null ? tags.indexOfGraph() : stage.index, tags.latestIndex());
+        boolean hasChanged = stage != null && publish(stage);
+        if (hasChanged || hasNewStatus) {
+            hasNewStatus = false;
+            listener.run();
+        }
+        if (!wasSettled) {
+            isEvictionDue = true;
+            scheduleTick();
+        }
+    }
+
+    /** One graph waits at a time, so that a stream of changes cannot keep all of them out of the state. */
+    private void advance() {
+        Stage waiting = next == null ? stageLatest() : next;
+        while (waiting != null && (tags.entries().failure().isPresent() || !waiting.lacksHosts())) {
+            if (current != null) {
+                queries.keySet().forEach(current::remove);
+            }
+            current = waiting;
+            waiting = stageLatest();
+        }
+        next = waiting;
+    }
+
+    private @Nullable Stage stageLatest() {
+        ReasonerRuns.Graph graph = tags.runs().graph().orElse(null);
+        if (graph == null) {
+            return null;
+        } else if (current == null || current.graph.run() != graph.run()) {
+            return new Stage(graph, tags.indexOfGraph(), graph.changedNanos());
+        }
+        return current.index.equals(tags.indexOfGraph())
+                ? null
+                : new Stage(graph, tags.indexOfGraph(), tags.client().nanos().getAsLong());
+    }
+
+    /** Returns whether the new state may give other answers. */
+    private boolean publish(Stage stage) {
+        Lag lag = new Lag();
+        tags.noteLag(lag);
+        tags.entries().failure().ifPresent(lag::registryFailed);
+        changes.retainsFactsSinceNanos().ifPresent(lag::lacksChange);
+        if (next != null) {
+            lag.lacksChange(next.sinceNanos);
+        }
+        Optional<ProviderState> before = state;
+        ProviderState after = new ProviderState(
+                stage.graph,
+                stage.providers,
+                watches.snapshot(),
+                Set.copyOf(queries.keySet()),
+                tags.entries().degradedReason(),
+                lag);
+        state = Optional.of(after);
+        return before.filter(known -> known.tags().equals(after.tags())
+                        && known.hosts().equals(after.hosts())
+                        && known.lag().marksLike(lag))
+                .isEmpty();
+    }
+
+    private void scheduleTick() {
+        if (!isTickScheduled) {
+            isTickScheduled = true;
+            tags.client().polling().after(TICK, tickTask::request);
+        }
+    }
+
+    private void tick() {
+        isTickScheduled = false;
+        if (isEvictionDue) {
+            isEvictionDue = false;
+            watches.evict(tag -> tags.entries().contains(tag)
+                    || tags.latestIndex().holds(tag)
+                    || stages().anyMatch(stage -> stage.index.holds(tag)));
+        }
+        update();
+    }
+
+    void close() {
+        updateTask.end();
+        tickTask.end();
+        changes.close();
+    }
+}
