@@ -67,6 +67,8 @@ import org.apache.jena.vocabulary.RDF;
  * bench/run InferenceBench LAUNCHER selectors         a SPARQL selector among 100,000 facts, paired five times with bare ARQ
  * bench/run InferenceBench LAUNCHER values            calls with recent values, paired five times with a fixed one, and the heap
  *                                                     after 100,000 values
+ * bench/run InferenceBench LAUNCHER amounts           calls that each bring an amount, paired five times with bare ARQ, with
+ *                                                     providers that do not change, and with fewer other providers
  * bench/run InferenceBench LAUNCHER changes ROWS [OTHER]
  *                                                     one changed description among 10,000, paired five times with 1,000 and with the
  *                                                     client of another distribution; ROWS are any of rdfs,rules,heap,dbpedia
@@ -134,7 +136,7 @@ public final class InferenceBench {
         }
         if (!isMeasurement(args)) {
             System.err.println(
-                    "usage: bench/run InferenceBench LAUNCHER lookups|fifty|selectors|values|first [LAUNCHER]|--against LAUNCHER"
+                    "usage: bench/run InferenceBench LAUNCHER lookups|fifty|selectors|values|amounts|first [LAUNCHER]|--against LAUNCHER"
                             + "|changes rdfs,rules,heap,dbpedia [LAUNCHER]");
             System.exit(2);
         }
@@ -158,6 +160,7 @@ public final class InferenceBench {
                     case "descriptions" -> bench.measureDescriptions(Path.of(args[0]), Path.of(args[2]));
                     case "first" -> bench.measureFirstAnswer();
                     case "values" -> bench.measureValues();
+                    case "amounts" -> bench.measureAmounts();
                     case "selectors" -> bench.measureSelectors();
                     case "fifty" -> bench.measureFiftyAtOnce();
                     default -> bench.measureLookups();
@@ -173,7 +176,7 @@ public final class InferenceBench {
             return false;
         }
         return switch (args[1]) {
-            case "lookups", "fifty", "selectors", "values" -> args.length == 2;
+            case "lookups", "fifty", "selectors", "values", "amounts" -> args.length == 2;
             case "first" -> args.length == 2 || (args.length == 3 && isLauncher(args[2]));
             case "changes" ->
                 (args.length == 3 || (args.length == 4 && isLauncher(args[3])))
@@ -309,6 +312,11 @@ public final class InferenceBench {
         registerPayments();
         Optional<Path> other = Stream.of(args).skip(3).map(Path::of).findFirst();
         new DescriptionChanges(client, address, Path.of(args[0]), other).run(List.of(args[2].split(",", -1)));
+    }
+
+    private void measureAmounts() {
+        registerPayments();
+        new ValueCosts(client, address).run();
     }
 
     private void measureValues() {

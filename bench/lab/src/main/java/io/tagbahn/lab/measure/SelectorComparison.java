@@ -163,7 +163,7 @@ final class SelectorComparison {
                 heapMib);
     }
 
-    private static double cpuMillisOfEach(int count, IntFunction<String> select) {
+    static double cpuMillisOfEach(int count, IntFunction<String> select) {
         Map<Long, Long> before = cpuNanosByThread();
         if (IntStream.range(0, count).mapToObj(select).distinct().count() != 1) {
             throw new IllegalStateException("the values selected different providers");
