@@ -143,14 +143,15 @@ public final class QueryReports {
 
     /** Notes the answer to values that are not followed. Most of them repeat a selection that the registry already has. */
     void usedOnce(SparqlSelector selector, Selected selected) {
-        if (usages.containsKey(selector)
-                || !repeated.isRedundant(selector, selected, runtime.nanos().getAsLong())) {
-            Source source = () -> Optional.of(selected);
+        Source source = () -> Optional.of(selected);
+        if (!repeated.isRedundant(selector, selected, runtime.nanos().getAsLong())) {
             synchronized (this) {
                 used(selector, source);
                 Optional.ofNullable(usages.get(selector)).ifPresent(usage -> usage.wasEverSent = true);
                 answered(selector, source);
             }
+        } else if (usages.containsKey(selector)) {
+            used(selector, source);
         }
     }
 
