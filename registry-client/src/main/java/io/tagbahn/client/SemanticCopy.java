@@ -2,7 +2,7 @@
 package io.tagbahn.client;
 
 import io.tagbahn.client.internal.cache.DiscoveryCache;
-import io.tagbahn.client.internal.cache.Displacement;
+import io.tagbahn.client.internal.inference.LiveQueries;
 import io.tagbahn.client.internal.inference.LiveQuery;
 import io.tagbahn.client.internal.inference.NamespaceTags;
 import io.tagbahn.client.internal.inference.NewValues;
@@ -29,16 +29,11 @@ import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -76,17 +71,8 @@ public final class SemanticCopy implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(SemanticCopy.class);
 
-    /** The most queries whose hosts are watched. Beyond it, the least recently used query is evicted. */
-    static final int LIVE_QUERIES_MAX = 1_000;
-
-    /** The most selectors among them that nobody follows. There are fewer, because each runs again when a fact changes. */
-    static final int LIVE_SELECTORS_MAX = 100;
-
-    /** The most tags in the results of those selectors, apart from the newest. */
-    private static final int SELECTED_TAGS_MAX = 20_000;
-
     /** Queue capacity of the thread: a few tasks per query and per namespace. */
-    private static final int WAITING_MAX = 10 * LIVE_QUERIES_MAX;
+    private static final int WAITING_MAX = 10 * LiveQueries.LIVE_QUERIES_MAX;
 
     /** How often a followed query counts as asked, so that it stays in the record of callers. */
     private static final Duration FOLLOWER_USE_INTERVAL = Duration.ofSeconds(10);
@@ -105,14 +91,13 @@ public final class SemanticCopy implements AutoCloseable {
     private final QueryReports reports;
     private final RecentValues recentValues;
     private final NewValues newValues;
-    private final Displacement displacement = new Displacement(LIVE_SELECTORS_MAX);
     private final NamespaceTags tags;
     private final RegistryCopy data;
     private final DiscoveryCache cache;
     /** Runs the queries that have no result in memory because the copy is failing. The registry may be back already. */
     private final RegistryIndex direct;
 
-    private final Map<HostQuery, LiveQuery> liveQueries = new ConcurrentHashMap<>();
+    private final LiveQueries liveQueries = new LiveQueries(this::newLiveQuery, this::release);
     private final CompletableFuture<Void> ready;
     private final Runnable closing = this::close;
     private volatile boolean closed;
@@ -129,7 +114,7 @@ public final class SemanticCopy implements AutoCloseable {
                 ontologies,
                 tags,
                 this::refresh,
-                () -> liveQueries.values().forEach(LiveQuery::refreshSoon),
+                () -> liveQueries.all().forEach(LiveQuery::refreshSoon),
                 this::logFailure);
         this.newValues = new NewValues(runtime, ontologies, data, reports, recentValues);
         this.cache = runtime.newCache();
@@ -248,22 +233,11 @@ public final class SemanticCopy implements AutoCloseable {
     }
 
     boolean isFirstUse(SparqlSelector selector) {
-        if (closed || liveQueries.containsKey(selector)) {
+        if (closed || liveQueries.find(selector).isPresent()) {
             return false;
         }
-        displacement.count(runtime.nanos().getAsLong()).ifPresent(this::evictSelectorsUnusedSince);
+        liveQueries.noteOtherValues(runtime.nanos().getAsLong());
         return newValues.isFirstUse(selector);
-    }
-
-    private void evictSelectorsUnusedSince(long sinceNanos) {
-        synchronized (liveQueries) {
-            liveQueries.values().stream()
-                    .filter(live -> live.query() instanceof SparqlSelector
-                            && !live.hasFollowers()
-                            && live.loaded().isDone()
-                            && live.usedNanos() - sinceNanos < 0)
-                    .forEach(this::evict);
-        }
     }
 
     NewValues newValues() {
@@ -274,7 +248,7 @@ public final class SemanticCopy implements AutoCloseable {
         if (closed) {
             return CompletableFuture.failedFuture(closedFailure());
         }
-        LiveQuery live = liveQuery(query);
+        LiveQuery live = liveQueries.findOrStart(query);
         reports.used(query, live::selected);
         return onceLoaded(live);
     }
@@ -332,11 +306,7 @@ public final class SemanticCopy implements AutoCloseable {
         if (closed) {
             throw closedFailure();
         }
-        LiveQuery live;
-        synchronized (liveQueries) {
-            live = liveQuery(query);
-            live.addFollower(follower);
-        }
+        LiveQuery live = liveQueries.follow(query, follower);
         Poll<Void> use = new Poll<>(
                 runtime.polling(),
                 FOLLOWER_USE_INTERVAL,
@@ -353,61 +323,18 @@ public final class SemanticCopy implements AutoCloseable {
         });
     }
 
-    private LiveQuery liveQuery(HostQuery query) {
-        LiveQuery known = liveQueries.get(query);
-        if (known != null) {
-            return known;
-        }
-        if (query instanceof SparqlSelector) {
-            makeRoomForSelector();
-        }
-        makeRoom();
-        return start(query);
+    private LiveQuery newLiveQuery(HostQuery query) {
+        return new LiveQuery(runtime, query, ontologies.cacheKey(query), data, cache, reports, thread);
     }
 
-    private LiveQuery start(HostQuery query) {
-        LiveQuery live = liveQueries.computeIfAbsent(
-                query,
-                first -> new LiveQuery(runtime, query, ontologies.cacheKey(query), data, cache, reports, thread));
-        live.refreshSoon();
-        return live;
-    }
-
-    private void makeRoom() {
-        if (liveQueries.size() >= LIVE_QUERIES_MAX) {
-            synchronized (liveQueries) {
-                liveQueries.values().stream()
-                        .filter(live -> !live.hasFollowers())
-                        .min(Comparator.comparingLong(LiveQuery::usedNanos))
-                        .ifPresent(this::evict);
-            }
+    private void release(LiveQuery evicted) {
+        if (evicted.wasRead()) {
+            recentValues.remember(evicted);
         }
-    }
-
-    private void makeRoomForSelector() {
-        synchronized (liveQueries) {
-            List<LiveQuery> selectors = new ArrayList<>(liveQueries.values());
-            selectors.removeIf(live -> !(live.query() instanceof SparqlSelector) || live.hasFollowers());
-            while (selectors.size() >= LIVE_SELECTORS_MAX
-                    || selectors.stream().mapToLong(LiveQuery::size).sum() > SELECTED_TAGS_MAX) {
-                LiveQuery oldest = Collections.min(selectors, Comparator.comparingLong(LiveQuery::usedNanos));
-                selectors.remove(oldest);
-                evict(oldest);
-            }
-        }
-    }
-
-    private void evict(LiveQuery oldest) {
-        if (liveQueries.remove(oldest.query(), oldest)) {
-            if (oldest.wasRead()) {
-                recentValues.remember(oldest);
-            }
-            oldest.close();
-            runOnThread(() -> {
-                data.release(oldest.query());
-                refresh(oldest.query()); // it may have been asked again meanwhile
-            });
-        }
+        runOnThread(() -> {
+            data.release(evicted.query());
+            refresh(evicted.query()); // it may have been asked again meanwhile
+        });
     }
 
     /** Reviews take at most a quarter of the time. */
@@ -432,22 +359,17 @@ public final class SemanticCopy implements AutoCloseable {
 
     /** Evicts the selectors that have lost their followers, so that the graph can be freed, and reports the recent values. */
     CompletionStage<Void> review() {
-        synchronized (liveQueries) {
-            for (LiveQuery live : liveQueries.values()) {
-                if (live.query() instanceof SparqlSelector && live.isAbandonedFor(REVIEW_PAUSE)) {
-                    evict(live);
-                }
-            }
-        }
+        liveQueries.evictSelectors(live -> live.isAbandonedFor(REVIEW_PAUSE));
         // Without a selector, judging the values would keep the graph alive for nobody.
-        return data.hasPreparations() || liveQueries.keySet().stream().anyMatch(SparqlSelector.class::isInstance)
-                ? recentValues.review(data.graphChanges(), liveQueries.values())
+        return data.hasPreparations()
+                        || liveQueries.all().stream().anyMatch(live -> live.query() instanceof SparqlSelector)
+                ? recentValues.review(data.graphChanges(), liveQueries.all())
                 : CompletableFuture.completedFuture(null);
     }
 
     /** Finds the selection of a remembered value, without displacing a query that is in use. */
     private CompletableFuture<QueryReports.Selected> judge(SparqlSelector selector) {
-        return liveQueries.containsKey(selector)
+        return liveQueries.find(selector).isPresent()
                 ? judgeByFollowing(selector)
                 : newValues
                         .judge(selector)
@@ -459,15 +381,11 @@ public final class SemanticCopy implements AutoCloseable {
         if (closed) {
             return CompletableFuture.failedFuture(closedFailure());
         }
-        LiveQuery live = start(selector);
+        LiveQuery live = liveQueries.start(selector);
         return live.loaded()
                 .thenApplyAsync(
                         done -> {
-                            synchronized (liveQueries) {
-                                if (!live.wasRead() && !live.hasFollowers()) {
-                                    evict(live);
-                                }
-                            }
+                            liveQueries.evictSelectors(each -> each.equals(live) && !live.wasRead());
                             return live.selected()
                                     .orElseThrow(() -> new Unreachable("there is no current result of " + selector));
                         },
@@ -475,10 +393,7 @@ public final class SemanticCopy implements AutoCloseable {
     }
 
     private void refresh(HostQuery query) {
-        LiveQuery live = liveQueries.get(query);
-        if (live != null) {
-            live.refreshSoon();
-        }
+        liveQueries.find(query).ifPresent(LiveQuery::refreshSoon);
     }
 
     private void logFailure(RegistryException cause) {
@@ -558,10 +473,10 @@ public final class SemanticCopy implements AutoCloseable {
         runtime.removeCloseAction(closing);
         ontologies.close();
         tags.close();
-        if (!runtime.isClosed() && liveQueries.values().stream().anyMatch(LiveQuery::hasFollowers)) {
+        if (!runtime.isClosed() && liveQueries.all().stream().anyMatch(LiveQuery::hasFollowers)) {
             log.warn("a semantic copy was closed before its callers, which keep their last hosts from now on");
         }
-        liveQueries.values().forEach(LiveQuery::close);
+        liveQueries.all().forEach(LiveQuery::close);
         runOnThread(data::close);
     }
 }

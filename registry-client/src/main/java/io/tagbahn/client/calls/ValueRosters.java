@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
-import io.tagbahn.client.internal.cache.Displacement;
+import io.tagbahn.client.resilience.Displacement;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;

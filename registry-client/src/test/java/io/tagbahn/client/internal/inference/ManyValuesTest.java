@@ -6,8 +6,6 @@ import static io.tagbahn.client.TestShop.offer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.client.TestShop;
-import io.tagbahn.client.internal.transport.Callbacks;
-import io.tagbahn.client.internal.watches.WatchDelivery;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.semantics.SparqlSelector;
@@ -17,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -24,15 +23,10 @@ import org.junit.jupiter.api.Test;
 class ManyValuesTest {
 
     private final SimulatedInference client = new SimulatedInference(TestShop.rules(""));
-    private final Map<SparqlSelector, LiveQuery.Update> updates = new HashMap<>();
+    private final Map<SparqlSelector, AtomicReference<LiveQuery.Update>> updates = new HashMap<>();
 
     private void follow(SparqlSelector selector) {
-        WatchDelivery<LiveQuery.Update> delivery = new WatchDelivery<>(
-                new Callbacks(client.timer),
-                client.timer,
-                poll -> Optional.empty(),
-                update -> updates.put(selector, update));
-        client.follow(selector).addFollower(new LiveQuery.Follower(delivery, Duration.ofSeconds(30)));
+        updates.put(selector, client.watch(selector));
         client.timer.run(Duration.ofMillis(7));
     }
 
@@ -49,6 +43,7 @@ class ManyValuesTest {
         client.node.register(1, offer("acme", 999));
         client.timer.run(Duration.ofSeconds(3));
         assertThat(updates.values())
+                .map(AtomicReference::get)
                 .hasSize(50)
                 .allMatch(update -> update.rejected().size() == 1);
     }
@@ -72,7 +67,11 @@ class ManyValuesTest {
     }
 
     private List<Integer> backups() {
-        return Objects.requireNonNull(updates.get(cheapest(1))).ranking().backups().stream()
+        return Objects.requireNonNull(
+                        Objects.requireNonNull(updates.get(cheapest(1))).get())
+                .ranking()
+                .backups()
+                .stream()
                 .flatMap(List::stream)
                 .map(Instance::port)
                 .toList();

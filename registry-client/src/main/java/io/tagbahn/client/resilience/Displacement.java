@@ -1,10 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.client.internal.cache;
+package io.tagbahn.client.resilience;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.tagbahn.annotation.Internal;
 import java.util.OptionalLong;
 
-/** Lets uses that bypass a least-recently-used cache displace its idle entries, as if they had entered it. Thread-safe. */
+/**
+ * Lets uses that bypass a least-recently-used cache displace its idle entries, as if they had entered it. Thread-safe.
+ *
+ * @hidden
+ */
+@Internal
 public final class Displacement {
 
     private final int capacity;
