@@ -75,7 +75,9 @@ class CatalogResumeTest {
             copies.forEach(copy -> await().until(() -> copy.size() == 1_000));
             assertThat(metric(cluster.nodes(), DOWNLOADS)).isGreaterThanOrEqualTo(4);
 
+            long resumptionsOnStopped = 0;
             for (int node = 0; node < 3; node++) {
+                resumptionsOnStopped += metric(List.of(cluster.node(node)), RESUMPTIONS);
                 long onOthers = metric(cluster.nodes(), DOWNLOADS) - metric(List.of(cluster.node(node)), DOWNLOADS);
                 cluster.stop(node);
                 String tag = "urn:release:" + node;
@@ -92,7 +94,8 @@ class CatalogResumeTest {
                 }));
                 assertThat(metric(cluster.nodes(), DOWNLOADS)).isEqualTo(onOthers);
             }
-            assertThat(metric(cluster.nodes(), RESUMPTIONS)).isGreaterThanOrEqualTo(4);
+            assertThat(resumptionsOnStopped + metric(cluster.nodes(), RESUMPTIONS))
+                    .isGreaterThanOrEqualTo(4);
         }
     }
 

@@ -45,7 +45,7 @@ final class CachedCatalog {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
     /** How often a refresh may start over because the ring has changed or a node has failed. */
-    private static final int LOADS_MAX = 3;
+    private static final int RETRIES_MAX = 3;
 
     /** The entries of a view at a position. */
     record Snapshot(CatalogReader.Position position, CatalogReader.Coverage coverage, SortedEntries entries) {}
@@ -122,8 +122,8 @@ final class CachedCatalog {
         }
         state = State.REFRESHING;
         usedNanos = cluster.context().nowNanos();
-        CompletableFuture.completedStage(LOADS_MAX)
-                .thenCompose(this::refresh)
+        CompletableFuture.completedStage(snapshot.isPresent())
+                .thenCompose(isLoaded -> retrying(isLoaded ? catchUp() : load(), RETRIES_MAX))
                 .whenCompleteAsync((done, error) -> finishRefresh(served, error), thread);
     }
 
@@ -143,22 +143,24 @@ final class CachedCatalog {
 
     // ------------------------------------------------------------ reading the cluster
 
-    private CompletionStage<Void> refresh(int loadsLeft) {
-        int left = snapshot.isPresent() ? loadsLeft : loadsLeft - 1;
-        return (snapshot.isPresent() ? catchUp() : load())
-                .exceptionallyComposeAsync(
-                        error -> {
-                            clear();
-                            return left > 0 && Futures.cause(error) instanceof NotReady
-                                    ? refresh(left)
-                                    : CompletableFuture.failedFuture(error);
-                        },
-                        thread);
+    private CompletionStage<Void> retrying(CompletionStage<Void> attempt, int retriesLeft) {
+        return attempt.exceptionallyComposeAsync(
+                error -> retriesLeft > 0 && Futures.cause(error) instanceof NotReady
+                        ? retrying(load(), retriesLeft - 1)
+                        : CompletableFuture.failedFuture(error),
+                thread);
     }
 
     private CompletionStage<Void> load() {
-        return reader.position(deadline())
-                .thenCompose(position -> loadAfter(position, StoreKeys.after(namespace, Optional.empty())));
+        return reader.position(deadline()).thenComposeAsync(this::loadAt, thread);
+    }
+
+    private CompletionStage<Void> loadAt(CatalogReader.Position position) {
+        if (snapshot.isPresent() && position.hasReached(snapshot.get().position())) {
+            return catchUp(); // a node was only slow
+        }
+        clear();
+        return loadAfter(position, StoreKeys.after(namespace, Optional.empty()));
     }
 
     private CompletionStage<Void> loadAfter(CatalogReader.Position position, Optional<String> key) {
@@ -181,10 +183,15 @@ final class CachedCatalog {
 
     private CompletionStage<Void> catchUp() {
         return reader.since(snapshot.orElseThrow().position(), BATCH, deadline())
-                .thenComposeAsync(part -> apply(part.orElseThrow(ReadGap.RING_CHANGED::error)), thread);
+                .thenComposeAsync(this::apply, thread);
     }
 
-    private CompletionStage<Void> apply(CatalogReader.Part part) {
+    private CompletionStage<Void> apply(Optional<CatalogReader.Part> changes) {
+        if (changes.isEmpty()) {
+            clear();
+            throw ReadGap.RING_CHANGED.error();
+        }
+        CatalogReader.Part part = changes.get();
         if (part.coverage() == CatalogReader.Coverage.PARTIAL) {
             throw ReadGap.PARTIAL_DATA.error();
         }

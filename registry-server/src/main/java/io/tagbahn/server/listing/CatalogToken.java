@@ -14,6 +14,7 @@ import java.util.Base64;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -58,9 +59,11 @@ record CatalogToken(CatalogReader.Position position, Optional<String> after, Opt
                 out.writeShort(selected.length);
                 out.write(selected);
             }
-            if (view.isFiltered()) { // nodes before 0.6.0 neither write nor read these fields
-                out.writeLong(view.filterHash());
-                out.writeLong(view.layoutMask());
+            // Nodes before 0.6.0 neither write nor read the remaining fields.
+            out.writeLong(view.filterHash());
+            out.writeLong(view.layoutMask());
+            if (position.ring().isPresent()) {
+                out.writeLong(position.ring().getAsLong());
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e); // cannot happen with an in-memory stream
@@ -93,7 +96,9 @@ record CatalogToken(CatalogReader.Position position, Optional<String> after, Opt
                 return Optional.empty();
             }
             long mask = namesFilter ? in.readLong() : view.layoutMask();
-            return Optional.of(new CatalogToken(new CatalogReader.Position(layout ^ mask, nodes), after, buckets));
+            OptionalLong ring = in.available() > 0 ? OptionalLong.of(in.readLong()) : OptionalLong.empty();
+            return Optional.of(
+                    new CatalogToken(new CatalogReader.Position(layout ^ mask, ring, nodes), after, buckets));
         } catch (IOException | IllegalArgumentException e) {
             return Optional.empty();
         }

@@ -51,6 +51,6 @@ public record CatalogView(
 
     /** Identifies the filter in a {@link CatalogToken}. */
     long filterHash() {
-        return CatalogDigests.hash(filter.toString());
+        return filter.map(Filter::toString).map(CatalogDigests::hash).orElse(0L);
     }
 }

@@ -108,8 +108,8 @@ class CatalogResumeSimulationTest {
                         .containsExactlyElementsOf(reader.listing("n0"));
                 assertThat(reader.incomplete).as("%s", events).isFalse();
                 assertThat(reader.waste).as("%s", events).isEmpty();
-                assertThat(reader.resumptions).as("%s", events).isPositive();
             }
+            assertThat(readers).as("%s", events).anyMatch(reader -> reader.resumptions > 0);
         }
 
         private void restart(SimulatedNode node, String how, Consumer<String> stop) {

@@ -101,6 +101,37 @@ class SharedCatalogSimulationTest {
     }
 
     @Test
+    void crashAndReturnOfANodeCostAtMostOneResumption() {
+        SimulatedShop shop = new SimulatedShop(new SimulatedCluster(1, 2), 3);
+        SimulatedCatalogReader reader = loaded(shop, "");
+        shop.cluster.kill("n1");
+        shop.cluster.at(Duration.ofSeconds(15), () -> shop.cluster.start(1));
+
+        for (int step = 0; step < 300; step++) {
+            reader.catchUp("n0");
+            shop.cluster.run(Duration.ofMillis(100));
+        }
+        reader.catchUp("n1");
+
+        assertThat(reader.resumptions).isLessThanOrEqualTo(1);
+    }
+
+    @Test
+    void pollEndsWhenANodeOfItsPositionStopsResponding() {
+        SimulatedShop shop = shop(3);
+        SimulatedCatalogReader reader = loaded(shop, "");
+        CompletableFuture<CatalogResponse> poll =
+                reader.read("n1", Duration.ofSeconds(30)).toCompletableFuture();
+        shop.cluster.run(SECOND);
+        assertThat(poll).isNotDone();
+
+        shop.cluster.crash("n0");
+        shop.register("n1", BLUE, "prices", tags("urn:price:", TAGS)); // changes no entry, but its calls time out
+
+        assertThat(shop.await(poll).expired()).isTrue();
+    }
+
+    @Test
     void readerFollowsAMarkedCatalogWhileAllOwnersOfSomeEntriesAreDown() {
         SimulatedShop shop = shop(5);
         SimulatedCatalogReader reader = loaded(shop, "");

@@ -13,24 +13,24 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class CatalogTokenTest {
 
     private static final CatalogReader.Position POSITION =
-            new CatalogReader.Position(7, Map.of("n0", new LogPosition(1, 2)));
+            new CatalogReader.Position(7, OptionalLong.of(3), Map.of("n0", new LogPosition(1, 2)));
     private static final CatalogView LIMITED = CatalogView.filtered(
             entry -> true, "id", List.of(TokenRule.parse("read name=cards").limits()), "v1");
 
     @Test
     void tokenOfALimitedReaderExtendsThatOfEarlierReleases() {
-        long mask = ((long) "id v1".hashCode() << 1) | 1;
-        String released = new CatalogToken(new CatalogReader.Position(7 ^ mask, POSITION.nodes()), Optional.empty())
-                .encode(CatalogView.UNFILTERED);
+        String released = "AQAAAAAL6z9GAAAAAQACbjAAAAAAAAAAAQAAAAAAAAACAA";
         CatalogToken token = new CatalogToken(POSITION, Optional.empty());
 
-        assertThat(CatalogToken.parse(released, LIMITED)).contains(token);
+        assertThat(CatalogToken.parse(released, LIMITED).map(CatalogToken::position))
+                .contains(new CatalogReader.Position(7, OptionalLong.empty(), POSITION.nodes()));
         assertThat(bytes(token.encode(LIMITED))).startsWith(bytes(released));
     }
 

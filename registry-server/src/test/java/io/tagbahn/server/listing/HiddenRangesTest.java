@@ -10,6 +10,7 @@ import io.tagbahn.server.protocol.LogPosition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class HiddenRangesTest {
@@ -27,7 +28,9 @@ class HiddenRangesTest {
     }
 
     private static CatalogToken token(int next) {
-        return new CatalogToken(new CatalogReader.Position(1, Map.of("n0", new LogPosition(1, next))), Optional.of(""));
+        return new CatalogToken(
+                new CatalogReader.Position(1, OptionalLong.of(1), Map.of("n0", new LogPosition(1, next))),
+                Optional.of(""));
     }
 
     @Test

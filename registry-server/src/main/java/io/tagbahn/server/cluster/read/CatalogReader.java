@@ -13,7 +13,6 @@ import io.tagbahn.server.protocol.LogPosition;
 import io.tagbahn.server.protocol.LoggedChange;
 import io.tagbahn.server.protocol.LoggedChanges;
 import io.tagbahn.server.protocol.ReplicaStatus;
-import io.tagbahn.server.store.ContentHash;
 import io.tagbahn.server.store.Utf8;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -39,12 +39,10 @@ import java.util.stream.Stream;
  * applies late could be reported out of order. A position is taken before the first page; replaying a change that a
  * page already contains is harmless.
  *
- * <p>A join or leave invalidates all positions.
+ * <p>A position is valid for as long as its nodes respond and are complete for its ring, so it outlasts most joins and leaves of
+ * other nodes.
  */
 public final class CatalogReader {
-
-    /** Takes the place of a ring's hash in the layout of a position whose nodes cover no ring. */
-    private static final long NO_RING = 1;
 
     private final ClusterContext context;
     private final Executor executor;
@@ -86,14 +84,17 @@ public final class CatalogReader {
     /**
      * A reader's position in the cluster's logs.
      *
-     * @param layout hash of the ownership for which the position is valid, and of the ring that is read
+     * @param layout hash of the ownership when the position was issued. It is inverted unless the nodes covered the current ring,
+     *     because releases before 0.6.0 read only that one.
+     * @param ring hash of the ring that the nodes cover; empty if they cover none, or if an earlier release issued the position
      * @param nodes the log position of each node that is read
      */
-    public record Position(long layout, Map<String, LogPosition> nodes) {
+    public record Position(long layout, OptionalLong ring, Map<String, LogPosition> nodes) {
 
         /** Returns whether this position is in the same logs as another one, and nowhere before it. */
         public boolean hasReached(Position other) {
-            return layout == other.layout
+            return ring.equals(other.ring)
+                    && (ring.isPresent() || layout == other.layout)
                     && nodes.size() == other.nodes.size()
                     && other.nodes.entrySet().stream().allMatch(node -> hasReached(node.getKey(), node.getValue()));
         }
@@ -156,21 +157,25 @@ public final class CatalogReader {
         }
     }
 
-    /** Earlier releases read only the current ring, and take the layout of any other ring as outdated. */
-    private static long layout(ClusterView view, Optional<ClusterView.ListableRing> ring) {
-        return ring.equals(Optional.of(view.listableRings().get(0)))
-                ? view.layout()
-                : ContentHash.mixed(
-                        view.layout(), ring.map(ClusterView.ListableRing::hash).orElse(NO_RING));
+    private static Position issue(
+            ClusterView view, Optional<ClusterView.ListableRing> ring, Map<String, LogPosition> nodes) {
+        boolean isCurrent = ring.equals(Optional.of(view.listableRings().get(0)));
+        return new Position(
+                isCurrent ? view.layout() : ~view.layout(),
+                ring.stream().mapToLong(ClusterView.ListableRing::hash).findFirst(),
+                nodes);
     }
 
     /** Returns empty if the position is no longer valid. */
     private Optional<Source> source(Position position) {
         ClusterView view = context.view();
-        Optional<ClusterView.ListableRing> ring = view.listableRings().stream()
-                .filter(each -> layout(view, Optional.of(each)) == position.layout())
-                .findFirst();
-        boolean isKnown = ring.isPresent() || (worst == Coverage.UNCOVERED && layout(view, ring) == position.layout());
+        Optional<ClusterView.ListableRing> ring = position.layout() == view.layout()
+                ? Optional.of(view.listableRings().get(0))
+                : view.listableRings().stream()
+                        .filter(each -> position.ring().equals(OptionalLong.of(each.hash())))
+                        .findFirst();
+        boolean isUncovered = position.ring().isEmpty() && position.layout() == ~view.layout();
+        boolean isKnown = ring.isPresent() || (isUncovered && worst == Coverage.UNCOVERED);
         return isKnown && view.reachable().keySet().containsAll(position.nodes().keySet())
                 ? Optional.of(new Source(view, ring, position))
                 : Optional.empty();
@@ -197,7 +202,7 @@ public final class CatalogReader {
                     return Futures.all(context.replicas(view).stream()
                                     .map(endOfLog)
                                     .toList())
-                            .thenApply(done -> positionOf(layout(view, Optional.empty()), successes(calls)));
+                            .thenApply(done -> issue(view, Optional.empty(), ends(successes(calls))));
                 });
     }
 
@@ -206,13 +211,13 @@ public final class CatalogReader {
                 .filter(ring -> responses.values().stream().allMatch(changes -> isComplete(changes.node(), ring))
                         && ring.isCoveredBy(responses.keySet()))
                 .findFirst()
-                .map(ring -> positionOf(layout(view, Optional.of(ring)), responses));
+                .map(ring -> issue(view, Optional.of(ring), ends(responses)));
     }
 
-    private static Position positionOf(long layout, Map<String, LoggedChanges> responses) {
+    private static Map<String, LogPosition> ends(Map<String, LoggedChanges> responses) {
         Map<String, LogPosition> nodes = new TreeMap<>();
         responses.forEach((node, changes) -> nodes.put(node, changes.next()));
-        return new Position(layout, nodes);
+        return nodes;
     }
 
     /** A node that hangs must not use up the time of a long poll, whose reader would fall behind without knowing it. */
@@ -242,7 +247,7 @@ public final class CatalogReader {
                 .orElse(Coverage.COMPLETE);
     }
 
-    /** A node that is no longer complete for another ring than the current one will not catch up. It drops those entries. */
+    /** After a change of the rings, a node that is no longer complete may be dropping entries instead of catching up. */
     private static boolean isRetired(Source source, Coverage coverage) {
         return coverage == Coverage.PARTIAL
                 && source.position().layout() != source.view().layout();
@@ -349,7 +354,7 @@ public final class CatalogReader {
         }
         // A position without a ring is valid only until there is a better one.
         return position(deadlineNanos)
-                .thenCompose(best -> best.layout() == position.layout()
+                .thenCompose(best -> best.ring().isEmpty()
                                 && position.nodes()
                                         .keySet()
                                         .containsAll(best.nodes().keySet())
@@ -402,6 +407,6 @@ public final class CatalogReader {
                     && (changes.changes().size() * 2 >= limit || charsOfNode * 2 >= charsMax);
             next.put(node.getKey(), changes.next());
         }
-        return Optional.of(new Part(present, new Position(position.layout(), next), more, coverage));
+        return Optional.of(new Part(present, issue(source.view(), source.ring(), next), more, coverage));
     }
 }
