@@ -2,9 +2,10 @@
 package io.tagbahn.model;
 
 import io.tagbahn.annotation.Internal;
-import io.tagbahn.text.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.BitSet;
 import java.util.stream.LongStream;
 
@@ -54,8 +55,12 @@ public final class CatalogDigests {
 
     /** Returns the first eight bytes of the SHA-256 hash of the entry's UTF-8 encoding, as a big-endian number. */
     public static long hash(String entry) {
-        return ByteBuffer.wrap(Sha256.newDigest().digest(entry.getBytes(StandardCharsets.UTF_8)))
-                .getLong();
+        try {
+            byte[] sha256 = MessageDigest.getInstance("SHA-256").digest(entry.getBytes(StandardCharsets.UTF_8));
+            return ByteBuffer.wrap(sha256).getLong();
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM has SHA-256", e);
+        }
     }
 
     /** Returns a suitable number of buckets for this many entries. */
