@@ -5,7 +5,6 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.StoreKeys;
-import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.CatalogReader;
 import io.tagbahn.server.cluster.read.ReadGap;
 import java.time.Duration;
@@ -19,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +61,7 @@ final class CachedCatalog {
     private record Waiter(CatalogView view, CompletableFuture<Optional<Snapshot>> result) {}
 
     private final Namespace namespace;
-    private final Cluster cluster;
+    private final LongSupplier ticker;
     private final CatalogReader reader;
     private final Executor thread;
     private final LongPredicate reserve;
@@ -84,10 +84,11 @@ final class CachedCatalog {
     private long usedNanos;
 
     /** @param reserve changes the memory in use by a number of bytes, or returns false if that would exceed the limit */
-    CachedCatalog(Namespace namespace, Cluster cluster, Executor thread, LongPredicate reserve) {
+    CachedCatalog(
+            Namespace namespace, CatalogReader reader, LongSupplier ticker, Executor thread, LongPredicate reserve) {
         this.namespace = namespace;
-        this.cluster = cluster;
-        this.reader = cluster.catalog().bestEffort();
+        this.ticker = ticker;
+        this.reader = reader.bestEffort();
         this.thread = thread;
         this.reserve = reserve;
     }
@@ -102,7 +103,7 @@ final class CachedCatalog {
 
     /** Frees the memory if there has been no refresh for this long, and returns whether it did. */
     boolean discardIfIdleFor(Duration time) {
-        if (state == State.REFRESHING || cluster.context().nowNanos() - usedNanos < time.toNanos()) {
+        if (state == State.REFRESHING || ticker.getAsLong() - usedNanos < time.toNanos()) {
             return false;
         }
         state = State.DISCARDED;
@@ -121,7 +122,7 @@ final class CachedCatalog {
             return;
         }
         state = State.REFRESHING;
-        usedNanos = cluster.context().nowNanos();
+        usedNanos = ticker.getAsLong();
         CompletableFuture.completedStage(snapshot.isPresent())
                 .thenCompose(isLoaded -> retrying(isLoaded ? catchUp() : load(), RETRIES_MAX))
                 .whenCompleteAsync((done, error) -> finishRefresh(served, error), thread);
@@ -209,8 +210,7 @@ final class CachedCatalog {
     }
 
     private long deadline() {
-        return cluster.context()
-                .deadlineAfter(READ_TIMEOUT.plus(cluster.context().config().peerTimeout()));
+        return ticker.getAsLong() + READ_TIMEOUT.toNanos();
     }
 
     // ------------------------------------------------------------ limited tokens

@@ -279,7 +279,7 @@ public record CatalogPages(
         int pageSize = Math.min(limit, CHANGES_PER_PAGE);
         ChangeLogs.Log log = scope.isPresent() ? ChangeLogs.Log.ENTRIES : ChangeLogs.Log.NAMES;
         long version = hub.entriesVersion(log);
-        return reader().since(position, pageSize, deadlineNanos).thenCompose(part -> {
+        return since(position, pageSize).thenCompose(part -> {
             // A reader that relies on the mark must not follow a node that has fallen behind.
             if (part.isEmpty() || (view.allowsPartial() && part.get().coverage() == CatalogReader.Coverage.PARTIAL)) {
                 return expired();
@@ -297,6 +297,13 @@ public record CatalogPages(
             }
             return CompletableFuture.completedFuture(CatalogResponse.of(page));
         });
+    }
+
+    private CompletionStage<Optional<CatalogReader.Part>> since(CatalogReader.Position position, int limit) {
+        return scope.isPresent()
+                ? shared.changes()
+                        .since(new SharedChanges.Query(position, limit, view.allowsPartial()), limits.answerBytesMax())
+                : reader().since(position, limit, deadlineNanos);
     }
 
     private Duration remaining(long untilNanos) {

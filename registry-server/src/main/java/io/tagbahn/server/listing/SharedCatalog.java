@@ -6,7 +6,7 @@ import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CatalogResponse;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
-import io.tagbahn.server.cluster.Cluster;
+import io.tagbahn.server.cluster.read.CatalogReader;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,10 +17,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * What the readers of the catalog on one node share, as in the watch cache of Kubernetes: a {@link CachedCatalog} for each namespace
- * in which a reader has recently started or resumed, and the queue of downloads. Thread-safe.
+ * in which a reader has recently started or resumed, the reads of the change logs, and the queue of downloads. Thread-safe.
  */
 public final class SharedCatalog implements AutoCloseable {
 
@@ -29,10 +30,12 @@ public final class SharedCatalog implements AutoCloseable {
 
     private static final Duration IDLE_CHECK = Duration.ofSeconds(5);
 
-    private final Cluster cluster;
+    private final CatalogReader reader;
+    private final LongSupplier ticker;
     private final Scheduler thread;
     private final long bytesMax;
     private final DownloadQueue queue;
+    private final SharedChanges changes;
     private final HiddenRanges hiddenRanges = new HiddenRanges();
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong downloads = new AtomicLong();
@@ -47,11 +50,13 @@ public final class SharedCatalog implements AutoCloseable {
     private final Map<Namespace, CachedCatalog> caches = new HashMap<>();
 
     /** @param bytesMax the memory for the caches of all namespaces */
-    public SharedCatalog(Cluster cluster, Scheduler thread, long bytesMax) {
-        this.cluster = cluster;
+    public SharedCatalog(CatalogReader reader, LongSupplier ticker, Scheduler thread, long bytesMax) {
+        this.reader = reader;
+        this.ticker = ticker;
         this.thread = thread;
         this.bytesMax = bytesMax;
         this.queue = new DownloadQueue(thread);
+        this.changes = new SharedChanges(reader, ticker, thread);
     }
 
     /** Returns an eighth of the heap. It is working memory for a burst of readers, so it takes no share from the lasting caches. */
@@ -103,6 +108,10 @@ public final class SharedCatalog implements AutoCloseable {
         }
     }
 
+    SharedChanges changes() {
+        return changes;
+    }
+
     DownloadQueue queue() {
         return queue;
     }
@@ -137,7 +146,7 @@ public final class SharedCatalog implements AutoCloseable {
     }
 
     private CachedCatalog newCache(Namespace namespace) {
-        CachedCatalog cache = new CachedCatalog(namespace, cluster, thread, this::reserve);
+        CachedCatalog cache = new CachedCatalog(namespace, reader, ticker, thread, this::reserve);
         discardWhenIdle(namespace, cache);
         return cache;
     }

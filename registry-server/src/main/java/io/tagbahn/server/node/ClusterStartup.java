@@ -200,8 +200,8 @@ record ClusterStartup(
         HealthChecker health = healthChecker(cluster, connections.roleUnlessStalled(PeerClient::features));
         WatchHub watches = opened.add(
                 new WatchHub(cluster, inference, ontologies, config.watches(), load, ticker, watchedThread("watches")));
-        SharedCatalog catalog =
-                opened.add(new SharedCatalog(cluster, watchedThread("catalog"), SharedCatalog.defaultBytesMax()));
+        SharedCatalog catalog = opened.add(new SharedCatalog(
+                cluster.catalog(), ticker, watchedThread("catalog"), SharedCatalog.defaultBytesMax()));
         PeerLookup<WatchPeer> watchPeers = connections.roleUnlessStalled(PeerClient::features);
 
         engine.repository()

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +75,25 @@ class SharedCatalogSimulationTest {
         assertThat(catalog(shop).bytes()).isPositive();
         shop.cluster.run(Duration.ofSeconds(70));
         assertThat(catalog(shop).bytes()).isZero();
+    }
+
+    @Test
+    void readersShareTheChangesEvenIfTheyComeLate() {
+        SimulatedShop shop = shop(3);
+        List<SimulatedCatalogReader> readers =
+                Stream.generate(() -> loaded(shop, "")).limit(10).toList();
+        List<String> sent = new ArrayList<>();
+        shop.cluster.traffic.onEntrySent = sent::add;
+
+        for (int i = 0; i < 70; i++) {
+            shop.await(shop.register("n0", BLUE, "new-" + i, List.of("urn:new:" + i)));
+            readers.get(0).catchUp("n0");
+        }
+        shop.await(shop.register("n0", BLUE, "last", List.of()));
+        readers.forEach(reader -> reader.catchUp("n0"));
+
+        assertThat(sent).filteredOn(key -> key.contains("urn:new:")).isNotEmpty().doesNotHaveDuplicates();
+        readers.forEach(reader -> assertThat(reader.entriesReceived).isEqualTo(141));
     }
 
     @ParameterizedTest

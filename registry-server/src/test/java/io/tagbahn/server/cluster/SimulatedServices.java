@@ -46,7 +46,7 @@ record SimulatedServices(NamespaceReplicator replicator, WatchHub hub, SharedCat
                 NodeLoad.IDLE,
                 context.ticker(),
                 node::schedule);
-        SharedCatalog catalog = new SharedCatalog(cluster, node::schedule, catalogBytesMax);
+        SharedCatalog catalog = new SharedCatalog(cluster.catalog(), context.ticker(), node::schedule, catalogBytesMax);
         NodeData data = new NodeData(
                 context.local(),
                 () -> cluster,

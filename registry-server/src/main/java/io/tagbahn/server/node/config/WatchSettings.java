@@ -27,8 +27,8 @@ public final class WatchSettings {
             100_000,
             100,
             10_000_000,
-            "Catalog changes retained until five minutes after the last reader. Readers further behind start"
-                    + " over.");
+            "Catalog changes retained until five minutes after the last reader. Readers further behind resume"
+                    + " by digests, or start over.");
 
     public static final Setting<Long> CHANGE_BYTES = Setting.longBytes(
             "watch.change-bytes",
