@@ -92,6 +92,7 @@ class ServiceProcessIT {
         return new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
+                        "--limit-modules=java.logging,java.management,jdk.unsupported", // no java.net.http
                         "-cp",
                         classPath,
                         WithoutJena.class.getName(),

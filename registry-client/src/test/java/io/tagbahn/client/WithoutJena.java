@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.client.calls.CallTarget;
+import io.tagbahn.client.calls.CalledHost;
+import io.tagbahn.client.calls.Caller;
+import io.tagbahn.client.calls.Idempotency;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Iri;
 import io.tagbahn.semantics.OntologyParser;
@@ -10,6 +14,7 @@ import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.SourceFormat;
 import io.tagbahn.semantics.SparqlSelector;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -34,6 +39,13 @@ final class WithoutJena {
         List<Instance> byTag = registry.tagDiscover(tag).instances().getOrDefault(tag, List.of());
         if (!byName.equals(byTag) || !byName.contains(registration.instance())) {
             throw new AssertionError(byName + " by name, " + byTag + " by tag");
+        }
+        try (Caller books = Caller.of(registry, CallTarget.concept(tag))) {
+            books.awaitReady(Duration.ofMinutes(1));
+            if (!byName.contains(
+                    books.<Instance>call(Duration.ofMinutes(1), Idempotency.IDEMPOTENT, CalledHost::instance))) {
+                throw new AssertionError("the caller has chosen another host");
+            }
         }
         List<Runnable> semantic = List.of(
                 () -> SemanticCopy.of(registry),
