@@ -16,14 +16,17 @@ registry_address, name, description, port = sys.argv[1:]
 
 
 class Charge(BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"  # Keeps connections alive.
+    disable_nagle_algorithm = True
+
     def do_POST(self) -> None:
+        self.rfile.read(int(self.headers.get("Content-Length", "0")))
         if not self.path.startswith("/charge/"):
             self.send_error(404)
             return
-        receipt = f"paid {name} in {self.path.removeprefix('/charge/')}\n".encode()
+        receipt = f"paid {name} in {self.path.removeprefix('/charge/')}".encode()
         self.send_response(200)
         self.send_header("Content-Length", str(len(receipt)))
-        self.send_header("Connection", "close")
         self.end_headers()
         self.wfile.write(receipt)
 

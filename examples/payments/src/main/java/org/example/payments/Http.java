@@ -17,15 +17,13 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Function;
 
-/** One-line messages over the JDK's HTTP server and client. In your services, a web framework takes this place. */
+/** One-line messages over the JDK's HTTP server. In your services, a web framework takes this place. */
 final class Http {
 
     /** Providers register this address, so callers on other machines need a different one. */
     private static final String HOST = "127.0.0.1";
 
     private static final Executor HANDLERS = new ForkJoinPool(16);
-    private static final HttpClient CLIENT =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     record Response(int status, String body) {}
 
@@ -33,6 +31,8 @@ final class Http {
 
     /** Serves POST requests below a path, and passes the rest of the path to the handler. Port 0 takes a free port. */
     static HttpServer serve(int port, String path, Function<String, Response> handler) throws IOException {
+        // Without this, Nagle's algorithm delays each response on a kept connection.
+        System.setProperty("sun.net.httpserver.nodelay", "true");
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getAllByName(HOST)[0], port), 0);
         server.createContext(path, exchange -> {
             String rest = exchange.getRequestURI().getRawPath().substring(path.length());
@@ -46,9 +46,7 @@ final class Http {
 
     private static void respond(HttpExchange exchange, Response response) throws IOException {
         try (exchange) {
-            byte[] body = (response.body() + "\n").getBytes(StandardCharsets.UTF_8);
-            // After a crash, a request on a pooled connection would have an unknown outcome, and could not fail over.
-            exchange.getResponseHeaders().set("Connection", "close");
+            byte[] body = response.body().getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(response.status(), body.length);
             exchange.getResponseBody().write(body);
         }
@@ -58,17 +56,13 @@ final class Http {
         return HostPort.parse(HOST + ":" + server.getAddress().getPort());
     }
 
-    static Response post(String url, Duration timeout) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(url))
-                .POST(HttpRequest.BodyPublishers.noBody())
-                .timeout(timeout)
-                .build();
-        HttpResponse<String> response = CLIENT.send(request, HttpResponse.BodyHandlers.ofString());
-        return new Response(response.statusCode(), response.body().strip());
-    }
-
     /** Does the same as {@code curl -X POST URL}, so that the script {@code run} needs only a JDK. */
     public static void main(String[] args) throws IOException, InterruptedException {
-        System.out.println(post(args[0], Duration.ofMinutes(1)).body());
+        HttpRequest request = HttpRequest.newBuilder(URI.create(args[0]))
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .timeout(Duration.ofMinutes(1))
+                .build();
+        HttpResponse<String> response = HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+        System.out.println(response.body());
     }
 }

@@ -56,15 +56,20 @@ class CheckoutTest {
     }
 
     @Test
+    void cheapestProviderIsPaid() {
+        assertEquals("paid acme in EUR", checkout.pay("EUR").body());
+    }
+
+    @Test
     void callsFailOverWhenTheCheapestProviderCrashes() {
-        assertEquals("paid acme in EUR", checkout.pay("EUR"));
         acme.stop(); // The registry still lists it, as after a crash.
-        assertEquals("paid globex in EUR", checkout.pay("EUR"));
+        assertEquals("paid globex in EUR", checkout.pay("EUR").body());
     }
 
     @Test
     void currencyThatNobodyTakesIsRefused() {
         assertThrows(NoHosts.class, () -> checkout.pay("JPY"));
+        assertThrows(NoHosts.class, () -> checkout.pay("EUR;USD"));
     }
 
     private static List<String> services(SemanticAnswer answer) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the {@link Caller} examples of docs/guides/java.md. */
+/** Runs the {@link Caller} examples of docs/guides/java.md and docs/reference/calls.md. */
 final class CallerExamplesTest {
 
     @TempDir
