@@ -398,7 +398,7 @@ final class GuardedCall<T> {
     private boolean mayRetry(FailureKind kind, boolean elsewhere) {
         return kind.mayGoElsewhere(idempotency)
                 && (!(function instanceof ProtocolCall<T> protocol)
-                        || ((elsewhere || kind != FailureKind.REJECTED) && protocol.mayRetry(kind)));
+                        || ((elsewhere || !protocol.needsAnotherHost(kind)) && protocol.mayRetry(kind)));
     }
 
     /** Fails a call that cannot continue, with the error of its last attempt if there was one. */

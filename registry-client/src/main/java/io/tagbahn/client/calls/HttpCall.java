@@ -167,14 +167,23 @@ final class HttpCall<T> implements ProtocolCall<Integer> {
         return !Objects.requireNonNull(current).isHandled && isRepeatable(kind);
     }
 
-    private boolean isRepeatable(FailureKind kind) {
-        boolean isRanked = destination.target() instanceof CallTarget.Selected selected
+    /** Without a limit, the router also treats a 503 as a rejection. */
+    @Override
+    public boolean needsAnotherHost(FailureKind kind) {
+        return ProtocolCall.super.needsAnotherHost(kind) || (currentHead().isPresent() && !isRanked());
+    }
+
+    private boolean isRanked() {
+        return destination.target() instanceof CallTarget.Selected selected
                 && selected.selector().limit() < Integer.MAX_VALUE;
+    }
+
+    private boolean isRepeatable(FailureKind kind) {
         // A stream that was read once may be empty the second time, and nothing would notice.
         boolean isStream =
                 request.bodyPublisher().filter(body -> body.contentLength() < 0).isPresent();
         return (kind == FailureKind.NOT_SENT || !isStream)
-                && HttpRules.isSafeToRepeat(kind, HttpRules.isIdempotent(request.method()), isRanked);
+                && HttpRules.isSafeToRepeat(kind, HttpRules.isIdempotent(request.method()), isRanked());
     }
 
     private Optional<ResponseInfo> currentHead() {

@@ -14,8 +14,13 @@ import java.util.Optional;
 @Internal
 public interface ProtocolCall<T> extends AsyncHostCall<T> {
 
-    /** Returns whether the attempt that has just failed may be repeated. A rejected attempt is repeated only if another host is left. */
+    /** Returns whether the attempt that has just failed may be repeated. */
     boolean mayRetry(FailureKind kind);
+
+    /** Returns whether the attempt that has just failed is repeated only if an untried host is left. */
+    default boolean needsAnotherHost(FailureKind kind) {
+        return kind == FailureKind.REJECTED || retryAfter().isPresent();
+    }
 
     /** Returns false if the host has sent something for the current attempt, or is still waiting for the client. */
     default boolean isAwaitingHost() {

@@ -30,8 +30,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -40,6 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests to real servers, of which the first is the nearest. */
+@Tag("new-jdk")
 @ParameterizedClass(name = "async: {0}")
 @ValueSource(booleans = {false, true})
 final class HttpCallerTest {
@@ -161,6 +164,40 @@ final class HttpCallerTest {
                 .isInstanceOfSatisfying(
                         CallOutcomeUnknown.class,
                         unknown -> assertThat(unknown.hosts()).containsExactly(hosts.get(1)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {429, 503})
+    void soleHostThatAsksForAPauseGetsEachRequestOnce(int status) throws IOException {
+        HttpCaller caller = callerOf(responding(status, "busy"));
+
+        for (int i = 1; i <= 8; i++) {
+            assertThat(send(caller, request("PUT"), BodyHandlers.ofString()).body())
+                    .isEqualTo("busy");
+            assertThat(received).hasSize(i);
+        }
+    }
+
+    @Test
+    void onlyAnUnsafeClientCausesWarnings() throws IOException {
+        List<String> warnings = new ArrayList<>();
+        Logger log = Logger.getLogger(HttpCaller.class.getName());
+        log.setFilter(line -> !warnings.add(line.getMessage()));
+        try {
+            Caller caller = callerOf(responding(200, "")).caller();
+            HttpClient unsafe = HttpClient.newBuilder()
+                    .followRedirects(HttpClient.Redirect.NORMAL)
+                    .build();
+            send(HttpCaller.of(caller, unsafe), request("PUT"), BodyHandlers.discarding());
+            HttpCaller.of(caller).close();
+        } finally {
+            log.setFilter(null);
+        }
+
+        assertThat(warnings)
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("no connect timeout"),
+                        second -> assertThat(second).contains("follows redirects"));
     }
 
     @Test
