@@ -202,13 +202,13 @@ final class BackupFailover implements LoadBalancerLifecycle<Object, Object, Serv
             return FailureKind.of(completion.getThrowable());
         } else if (completion.getClientResponse() instanceof ClientHttpResponse) {
             return FailureKind.HOST_FAILED; // Spring passes the raw response only if it could not read the status
-        } else if (completion.getClientResponse() instanceof ResponseData response) {
-            return outcomeOf(response.getHttpStatus());
         }
-        return HAS_MVC ? outcomeOf(Mvc.statusOf(completion.getClientResponse())) : FailureKind.ANSWERED;
-    }
-
-    private static FailureKind outcomeOf(@Nullable HttpStatusCode status) {
+        HttpStatusCode status = null;
+        if (completion.getClientResponse() instanceof ResponseData response) {
+            status = response.getHttpStatus();
+        } else if (HAS_MVC) {
+            status = Mvc.statusOf(completion.getClientResponse());
+        }
         return status == null ? FailureKind.ANSWERED : HttpRules.kindOf(status.value());
     }
 

@@ -7,7 +7,11 @@ import io.tagbahn.client.Ranking;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.ServiceName;
+import java.io.File;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,11 +19,14 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.platform.commons.support.ReflectionSupport;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.CompletionContext;
 import org.springframework.cloud.client.loadbalancer.DefaultRequest;
 import org.springframework.cloud.client.loadbalancer.DefaultResponse;
 import org.springframework.cloud.client.loadbalancer.Request;
+import org.springframework.util.ClassUtils;
+import org.springframework.web.servlet.function.ServerResponse;
 
 /** The probes of Spring's load balancer, in virtual time. */
 class BackupFailoverTest {
@@ -51,12 +58,32 @@ class BackupFailoverTest {
                     bestFails && port != BACKUP
                             ? new CompletionContext<>(
                                     CompletionContext.Status.FAILED, new IOException("reset"), request, choice)
-                            : new CompletionContext<>(CompletionContext.Status.SUCCESS, request, choice));
+                            : new CompletionContext<>(CompletionContext.Status.SUCCESS, request, choice, "paid"));
             if (port != BACKUP) {
                 ports.add(port);
             }
         }
         return ports;
+    }
+
+    @Test
+    void worksWithoutSpringMvc() throws IOException, ClassNotFoundException {
+        List<URL> classPath = new ArrayList<>();
+        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+            if (!entry.contains("spring-webmvc")) {
+                classPath.add(Path.of(entry).toUri().toURL());
+            }
+        }
+        try (URLClassLoader loader =
+                new URLClassLoader(classPath.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            assertThat(ClassUtils.isPresent(ServerResponse.class.getName(), loader))
+                    .isFalse();
+            Class<?> copy = loader.loadClass(getClass().getName());
+            ReflectionSupport.invokeMethod(
+                    ReflectionSupport.findMethod(copy, "rareRequestsProbeTheHostsInTurnAndReturnAfterASuccess")
+                            .orElseThrow(),
+                    ReflectionSupport.newInstance(copy));
+        }
     }
 
     @Test
