@@ -64,6 +64,7 @@ import org.springframework.web.reactive.function.client.WebClient;
 
 /** Each of Spring's clients and gateways, against each fault of a provider that stays registered. Also compiled for Spring Boot 4. */
 @Tag("slow")
+@SuppressWarnings("EnumOrdinal") // any distinct numbers will do
 class ClientFaultsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
@@ -301,7 +302,8 @@ class ClientFaultsTest {
     @ParameterizedTest
     @ValueSource(strings = {"plain", "zoned"})
     void anyServiceLosesOneRequestForEachUnreachableHost(String service) throws IOException {
-        Map.of(FreePorts.next(), "near", FreePorts.next(), "near", serve(200, "far", Duration.ZERO), "far")
+        int closedPort = FreePorts.next();
+        Map.of(closedPort, "near", FreePorts.next(), "near", serve(200, "far", Duration.ZERO), "far")
                 .forEach((port, zone) -> registry.register(
                         Instance.of(new ServiceName(service), HostPort.parse("127.0.0.1:" + port))
                                 .withLocality(new Locality(Optional.empty(), Optional.of(zone), Optional.empty())),

@@ -63,9 +63,9 @@ final class FailoverSimulation {
                     latency,
                     Math.max(logUniform(random, 1, 30), 2 * latency),
                     random.nextBoolean(),
-                    Idempotency.values()[random.nextInt(2)],
+                    List.of(Idempotency.values()).get(random.nextInt(2)),
                     List.of(1, 1, 2, NO_LIMIT, NO_LIMIT).get(random.nextInt(5)),
-                    Fault.values()[random.nextInt(Fault.values().length)],
+                    List.of(Fault.values()).get(random.nextInt(Fault.values().length)),
                     isSole);
         }
 

@@ -58,7 +58,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Sends each kind of request through the router and through {@link HttpCaller}, while the best provider has each kind of fault. */
 @Tag("slow")
-@SuppressWarnings("NullAway.Init") // start() sets the fields
+@SuppressWarnings({"NullAway.Init", "EnumOrdinal"}) // start() sets the fields; any distinct numbers will do
 final class FaultTableTest {
 
     /** Each fault has a provider, whose fee is the fault's ordinal. The value of {@code row} gives each route its own breakers. */
