@@ -157,8 +157,7 @@ class ClientFaultsTest {
                 .map(name -> "--spring.main.sources=" + name);
         webFlux = Shop.gateway(
                 cluster.addresses(), Stream.concat(settings.stream(), netty).toArray(String[]::new));
-        settings.addAll(List.of(
-                "--spring.cloud.gateway.server.webmvc.enabled=true", "--spring.cloud.gateway.mvc.enabled=true"));
+        settings.addAll(List.of(Shop.MVC_GATEWAY, "--spring.cloud.gateway.mvc.enabled=true"));
         mvc = Shop.run(
                 Clients.class,
                 WebApplicationType.SERVLET,

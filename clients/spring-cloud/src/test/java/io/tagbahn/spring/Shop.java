@@ -20,6 +20,12 @@ import org.springframework.web.client.RestClient;
 /** Test applications: a provider, its consumer and a gateway. Compiled for both Spring Boot 3 and 4. */
 final class Shop {
 
+    static final String MVC_GATEWAY = "--spring.cloud.gateway.server.webmvc.enabled=true";
+
+    /** On Spring Boot 4, this fails if the gateway is on the class path but disabled. */
+    private static final String MVC_GATEWAY_FILTERS =
+            "org.springframework.cloud.gateway.server.mvc.filter.FilterAutoConfiguration";
+
     private Shop() {}
 
     /** Returns its own name. */
@@ -112,7 +118,8 @@ final class Shop {
                 // The in-process node adds parts of OpenTelemetry, from which Spring Boot creates beans with missing
                 // dependencies.
                 "--spring.autoconfigure.exclude=org.springframework.boot.actuate.autoconfigure.logging."
-                        + "OpenTelemetryLoggingAutoConfiguration",
+                        + "OpenTelemetryLoggingAutoConfiguration"
+                        + (List.of(more).contains(MVC_GATEWAY) ? "" : "," + MVC_GATEWAY_FILTERS),
                 "--spring.main.banner-mode=off",
                 "--spring.jmx.enabled=false"));
         arguments.addAll(List.of(more));
