@@ -92,7 +92,10 @@ class SharedCatalogSimulationTest {
         shop.await(shop.register("n0", BLUE, "last", List.of()));
         readers.forEach(reader -> reader.catchUp("n0"));
 
-        assertThat(sent).filteredOn(key -> key.contains("urn:new:")).isNotEmpty().doesNotHaveDuplicates();
+        assertThat(sent)
+                .filteredOn(key -> key.contains("urn:new:"))
+                .isNotEmpty()
+                .doesNotHaveDuplicates();
         readers.forEach(reader -> assertThat(reader.entriesReceived).isEqualTo(141));
     }
 
