@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.resilience;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.annotation.Internal;
 import java.util.OptionalLong;
 
@@ -15,10 +14,8 @@ public final class Displacement {
 
     private final int capacity;
 
-    @GuardedBy("this")
+    // Guarded by this.
     private int uses;
-
-    @GuardedBy("this")
     private long firstUseNanos;
 
     public Displacement(int capacity) {
