@@ -57,7 +57,7 @@ metadata:
     app.kubernetes.io/name: tagbahn
     app.kubernetes.io/part-of: tagbahn
   annotations:
-    tagbahn.io/template-checksum: "cf017f591fc7b387"
+    tagbahn.io/template-checksum: "b7eeea289ff9c344"
 spec:
   serviceName: tagbahn-nodes
   replicas: 3
