@@ -71,6 +71,9 @@ final class CallAttempt<T> {
         if (previous != null) {
             previous.feedback.callMovedOn();
         }
+        if (function instanceof ProtocolCall<T> protocol) {
+            protocol.beforeAttempt(hasAlternative);
+        }
         CompletionStage<T> made;
         try {
             made = Objects.requireNonNull(function.on(host), "the call function returned null instead of a stage");

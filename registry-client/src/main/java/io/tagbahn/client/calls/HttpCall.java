@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +38,7 @@ final class HttpCall<T> implements ProtocolCall<Integer> {
     private static final Duration DRAIN_MAX = Duration.ofMillis(500);
 
     private final Caller caller;
-    private final HttpClient client;
+    private final HttpClients clients;
     private final Destination destination;
     private final HttpRequest request;
     private final BodyHandler<T> handler;
@@ -45,6 +46,7 @@ final class HttpCall<T> implements ProtocolCall<Integer> {
     private final long startNanos;
     private final Scheduler timer;
     private boolean isBlocking;
+    private volatile HttpClient client;
     private volatile @Nullable Attempt current;
 
     /** The last attempt that has got a response. */
@@ -58,9 +60,10 @@ final class HttpCall<T> implements ProtocolCall<Integer> {
     @GuardedBy("this")
     private boolean isEnded;
 
-    HttpCall(Caller caller, HttpClient client, Destination destination, HttpRequest request, BodyHandler<T> handler) {
+    HttpCall(Caller caller, HttpClients clients, Destination destination, HttpRequest request, BodyHandler<T> handler) {
         this.caller = caller;
-        this.client = client;
+        this.clients = clients;
+        this.client = clients.quick();
         this.destination = destination;
         this.request = Objects.requireNonNull(request, "request");
         this.handler = Objects.requireNonNull(handler, "handler");
@@ -115,6 +118,11 @@ final class HttpCall<T> implements ProtocolCall<Integer> {
             last.discard();
         }
         return CompletableFuture.failedFuture(Objects.requireNonNull(failure));
+    }
+
+    @Override
+    public void beforeAttempt(BooleanSupplier hasAlternative) {
+        client = hasAlternative.getAsBoolean() ? clients.quick() : clients.patient();
     }
 
     /** Makes an attempt, whose result is the response's status. */

@@ -39,26 +39,21 @@ public final class HttpCaller implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HttpCaller.class);
 
     private final Caller caller;
-    private final HttpClient client;
-    private final boolean ownsClient;
+    private final HttpClients clients;
 
-    private HttpCaller(Caller caller, HttpClient client, boolean ownsClient) {
+    private HttpCaller(Caller caller, HttpClients clients) {
         this.caller = caller;
-        this.client = client;
-        this.ownsClient = ownsClient;
+        this.clients = clients;
     }
 
     /**
      * Wraps a caller, with a client that prefers HTTP/1.1. A connection and its TLS handshake may take 500 ms, so that a host that drops
-     * packets leaves time for another. For distant hosts, or for other certificates, supply your own client.
+     * packets leaves time for another. If no other host is left, they may take three seconds. For distant hosts, or for other certificates,
+     * supply your own client.
      */
     public static HttpCaller of(Caller caller) {
         Objects.requireNonNull(caller, "caller");
-        HttpClient client = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(CallAttempt.CONNECT_MAX)
-                .build();
-        return new HttpCaller(caller, client, /* ownsClient= */ true);
+        return new HttpCaller(caller, HttpClients.create());
     }
 
     /** Wraps a caller, with a client that stays open when this object closes. Logs a warning if that client has no connect timeout, or follows redirects. */
@@ -76,7 +71,7 @@ public final class HttpCaller implements AutoCloseable {
                             + " use HttpClient.Redirect.NEVER",
                     caller);
         }
-        return new HttpCaller(caller, client, /* ownsClient= */ false);
+        return new HttpCaller(caller, HttpClients.supplied(client));
     }
 
     /** Returns the wrapped caller, which has the counters and the hosts. */
@@ -97,7 +92,7 @@ public final class HttpCaller implements AutoCloseable {
      * @throws InvalidArgument if the caller's selector lacks a value
      */
     public <T> HttpResponse<T> send(HttpRequest request, BodyHandler<T> handler) {
-        return new HttpCall<>(caller, client, caller.ownDestination(), request, handler).send();
+        return new HttpCall<>(caller, clients, caller.ownDestination(), request, handler).send();
     }
 
     /**
@@ -106,32 +101,25 @@ public final class HttpCaller implements AutoCloseable {
      * @throws InvalidArgument if the selector lacks a value, or the caller cannot run selectors
      */
     public <T> HttpResponse<T> send(SparqlSelector selector, HttpRequest request, BodyHandler<T> handler) {
-        return new HttpCall<>(caller, client, caller.destinationOf(selector), request, handler).send();
+        return new HttpCall<>(caller, clients, caller.destinationOf(selector), request, handler).send();
     }
 
     /** The non-blocking form of {@link #send(HttpRequest, BodyHandler)}. Cancelling the future abandons the request. */
     public <T> CompletableFuture<HttpResponse<T>> sendAsync(HttpRequest request, BodyHandler<T> handler) {
-        return new HttpCall<>(caller, client, caller.ownDestination(), request, handler).sendAsync();
+        return new HttpCall<>(caller, clients, caller.ownDestination(), request, handler).sendAsync();
     }
 
     /** The non-blocking form of {@link #send(SparqlSelector, HttpRequest, BodyHandler)}. It throws at once if the selector cannot run. */
     public <T> CompletableFuture<HttpResponse<T>> sendAsync(
             SparqlSelector selector, HttpRequest request, BodyHandler<T> handler) {
-        return new HttpCall<>(caller, client, caller.destinationOf(selector), request, handler).sendAsync();
+        return new HttpCall<>(caller, clients, caller.destinationOf(selector), request, handler).sendAsync();
     }
 
     /** Closes the caller. Requests in flight run to completion. Idempotent. */
     @Override
     public void close() {
         caller.close();
-        // Before Java 21, only the garbage collector can end a client.
-        if (ownsClient && Runtime.version().feature() >= 21) {
-            try {
-                HttpClient.class.getMethod("shutdown").invoke(client);
-            } catch (ReflectiveOperationException e) {
-                log.debug("cannot shut down the HTTP client of {}", caller, e);
-            }
-        }
+        clients.close();
     }
 
     @Override

@@ -4,6 +4,7 @@ package io.tagbahn.client.calls;
 import io.tagbahn.annotation.Internal;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * A call whose function knows more about its attempts than their exceptions say.
@@ -13,6 +14,9 @@ import java.util.Optional;
  */
 @Internal
 public interface ProtocolCall<T> extends AsyncHostCall<T> {
+
+    /** Called before each attempt, with a test of whether another host could take the call after it. */
+    default void beforeAttempt(BooleanSupplier hasAlternative) {}
 
     /** Returns whether the attempt that has just failed may be repeated. */
     boolean mayRetry(FailureKind kind);

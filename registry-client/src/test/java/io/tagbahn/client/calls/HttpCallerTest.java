@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -198,6 +199,24 @@ final class HttpCallerTest {
                 .satisfiesExactly(
                         first -> assertThat(first).contains("no connect timeout"),
                         second -> assertThat(second).contains("follows redirects"));
+    }
+
+    @Test
+    @Tag("slow")
+    void lastHostGetsMoreTimeForItsHandshake() throws IOException {
+        CallerConfig config = CallerConfig.defaults().withTimeout(PATIENCE).withRetry(RetryConfig.none());
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Instance host = Instance.of(new ServiceName("books"), HostPort.parse("127.0.0.1:" + silent.getLocalPort()));
+            HttpCaller caller = HttpCaller.of(Caller.of(List.of(host), TestingHosts.BOOKS, config));
+            callers.add(caller);
+            long startNanos = System.nanoTime();
+
+            assertThatThrownBy(() ->
+                            send(caller, request("POST").uri(URI.create("https://books/")), BodyHandlers.discarding()))
+                    .isInstanceOf(NotSent.class);
+
+            assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThan(Duration.ofMillis(2_900));
+        }
     }
 
     @Test
