@@ -261,11 +261,19 @@ public record CatalogPages(
     }
 
     private List<String> truncateToFit(List<String> entries, int otherBytes) {
-        long bytes = otherBytes;
+        long bytesMax = limits.answerBytesMax() - 4L * Tag.BYTES_MAX - otherBytes;
+        // A character takes at most three bytes, so most pages fit without a look at their text.
+        if (entries.stream()
+                        .mapToLong(entry -> 3L * entry.length() + TEXT_BYTES)
+                        .sum()
+                <= bytesMax) {
+            return entries;
+        }
+        long bytes = 0;
         for (int i = 0; i < entries.size(); i++) {
             bytes += Utf8.length(entries.get(i));
             bytes += TEXT_BYTES;
-            if (bytes > limits.answerBytesMax() - 4L * Tag.BYTES_MAX) {
+            if (bytes > bytesMax) {
                 return entries.subList(0, Math.max(1, i)); // a single entry always fits
             }
         }
