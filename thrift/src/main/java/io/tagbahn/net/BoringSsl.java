@@ -36,6 +36,17 @@ public final class BoringSsl {
 
     private BoringSsl() {}
 
+    /** Returns false if only the JDK can enforce the JVM's security policy. The first such call logs why. */
+    static boolean isAllowed() {
+        Optional<String> restriction = TlsPolicy.restrictionThatNeedsJdk();
+        if (restriction.isPresent() && !absenceLogged.getAndSet(true)) {
+            log.info(
+                    "TLS uses the JDK, whose handshakes take more CPU, because BoringSSL might ignore {}",
+                    restriction.get());
+        }
+        return restriction.isEmpty();
+    }
+
     /** Loads the library. If that fails, the first call logs why. */
     static boolean isAvailable() {
         if (!OpenSsl.isAvailable() && !absenceLogged.getAndSet(true)) {

@@ -14,9 +14,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.List;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
@@ -30,8 +28,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class TlsContext {
 
-    private static final String TLS_1_3 = "TLSv1.3";
-    private static final String TLS_1_2 = "TLSv1.2";
     private static final Logger log = LoggerFactory.getLogger(TlsContext.class);
 
     private final SslContext jdk;
@@ -40,7 +36,7 @@ public final class TlsContext {
     private @Nullable SslContext boringSsl;
 
     private TlsContext(SslContextBuilder builder) throws GeneralSecurityException, SSLException {
-        this.jdk = builder.ciphers(jdkCipherSuites(), SupportedCipherSuiteFilter.INSTANCE)
+        this.jdk = builder.ciphers(TlsPolicy.cipherSuites(), SupportedCipherSuiteFilter.INSTANCE)
                 .sessionCacheSize(1)
                 .sslProvider(SslProvider.JDK)
                 .build();
@@ -54,7 +50,7 @@ public final class TlsContext {
     public static TlsContext acceptingClients(TlsIdentity identity, List<String> applicationProtocols)
             throws GeneralSecurityException, IOException {
         SslContextBuilder builder = SslContextBuilder.forServer(keys(identity))
-                .protocols(TLS_1_3, TLS_1_2)
+                .protocols(TlsPolicy.serverProtocols())
                 .trustManager(Pem.trustManagers(List.of())[0]);
         if (!applicationProtocols.isEmpty()) {
             builder.applicationProtocolConfig(new ApplicationProtocolConfig(
@@ -72,13 +68,13 @@ public final class TlsContext {
      */
     public static TlsContext verifyingClients(TlsIdentity identity, TrustManager trust)
             throws GeneralSecurityException, IOException {
-        return new TlsContext(verifyingServer(identity, trust).protocols(TLS_1_3, TLS_1_2));
+        return new TlsContext(verifyingServer(identity, trust).protocols(TlsPolicy.serverProtocols()));
     }
 
     /** Creates the server side of mutual TLS 1.3 between nodes. */
     public static TlsContext acceptingMembers(TlsIdentity identity, TrustManager trust)
             throws GeneralSecurityException, IOException {
-        return preferBoringSsl(verifyingServer(identity, trust).protocols(TLS_1_3), identity);
+        return preferBoringSsl(verifyingServer(identity, trust).protocols(TlsPolicy.TLS_1_3), identity);
     }
 
     /** Creates the client side of mutual TLS 1.3 between nodes, which does not check host names. */
@@ -88,7 +84,7 @@ public final class TlsContext {
                 .keyManager(keys(identity))
                 .trustManager(trust)
                 .endpointIdentificationAlgorithm(null)
-                .protocols(TLS_1_3);
+                .protocols(TlsPolicy.TLS_1_3);
         return preferBoringSsl(builder, identity);
     }
 
@@ -102,17 +98,10 @@ public final class TlsContext {
         return new OpenSslCachingX509KeyManagerFactory(identity.keyManagerFactory());
     }
 
-    /** Returns the suites that the JVM's security policy enables. Netty's default list is shorter. */
-    private static List<String> jdkCipherSuites() throws GeneralSecurityException {
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(new KeyManager[0], new TrustManager[0], null);
-        return List.of(context.createSSLEngine().getEnabledCipherSuites());
-    }
-
     private static TlsContext preferBoringSsl(SslContextBuilder builder, TlsIdentity identity)
             throws GeneralSecurityException, IOException {
         TlsContext context = new TlsContext(builder);
-        if (BoringSsl.isAvailable()) {
+        if (BoringSsl.isAllowed() && BoringSsl.isAvailable()) {
             try {
                 BoringSsl.checkSupports(keys(identity));
                 synchronized (context) {
