@@ -85,6 +85,9 @@ public final class HttpListener implements Listener {
     }
 
     private void updateUpstreamTls(ProxyTls.Loaded tls) {
+        if (tls.upstream().isEmpty() && tls.upstreamTrust().isEmpty()) {
+            return; // Connections to instances use no file, and so have no TLS options.
+        }
         HttpClientOptions client = Upstreams.options(tls);
         loops.forEach(loop -> loop.updateUpstreamTls(client));
     }
