@@ -34,6 +34,7 @@ import io.tagbahn.cli.command.SetWeightCommand;
 import io.tagbahn.cli.command.ToTagsCommand;
 import io.tagbahn.cli.command.TokenCommand;
 import io.tagbahn.cli.command.WatchCommand;
+import io.tagbahn.cli.console.ChangesRegistry;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.Failure;
@@ -95,12 +96,12 @@ final class Tagbahn {
             exitCode = parser.setEndOfOptionsDelimiter(Arrays.asList(args).contains("--") ? "--" : NO_DELIMITER)
                     .execute(words);
         } catch (UsageError | OutOfMemoryError e) {
-            exitCode = report(e, false);
+            exitCode = report(e);
         }
         try {
             environment.out().flush();
         } catch (OutputFailure e) {
-            exitCode = outputFailed ? exitCode : report(e, false);
+            exitCode = outputFailed ? exitCode : report(e);
         }
         environment.err().flush();
         return exitCode;
@@ -237,17 +238,18 @@ final class Tagbahn {
                 String form = environment.variable("TAGBAHN_LOG_FORMAT").orElse("text");
                 Logging.configure(environment.err(), level(parsed), Logging.Format.of(form));
             } catch (UsageError e) {
-                return report(e, false);
+                return report(e);
             }
             ParseResult options = last(parsed);
             if (options.hasMatchedOption("--json")
                     && options.matchedOptionValue("--output", Format.JSON) != Format.JSON) {
-                return report(new UsageError("--json cannot be combined with --output text"), false);
+                return report(new UsageError("--json cannot be combined with --output text"));
             }
             JoinedOptions.warnings(last(parsed)).forEach(environment::printWarning);
             return new RunLast().execute(parsed);
         });
-        command.setExecutionExceptionHandler((error, at, parsed) -> report(error, verbosity(parsed) > 0));
+        command.setExecutionExceptionHandler((error, at, parsed) -> report(
+                error, isChange(last(parsed)) ? Failure.ofChange(error) : Failure.of(error), verbosity(parsed) > 0));
         return command;
     }
 
@@ -264,12 +266,20 @@ final class Tagbahn {
         return ExitCode.USAGE;
     }
 
-    private int report(Throwable error, boolean verbose) {
-        if (error instanceof OutputFailure failure && failure.brokenPipe()) {
+    private static boolean isChange(ParseResult options) {
+        return options.commandSpec().userObject().getClass().isAnnotationPresent(ChangesRegistry.class)
+                && !options.matchedOptionValue("--dry-run", false);
+    }
+
+    private int report(Throwable error) {
+        return report(error, Failure.of(error), false);
+    }
+
+    private int report(Throwable error, Failure failure, boolean verbose) {
+        if (error instanceof OutputFailure output && output.brokenPipe()) {
             outputFailed = true;
             return ExitCode.DONE;
         }
-        Failure failure = Failure.of(error);
         environment.printStatus(oneLine(failure.message()));
         outputFailed |= error instanceof OutputFailure;
         failure.hint().ifPresent(environment::printHint);

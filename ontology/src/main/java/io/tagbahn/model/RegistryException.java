@@ -3,6 +3,8 @@ package io.tagbahn.model;
 
 import io.tagbahn.annotation.Internal;
 import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.Set;
 
 /**
  * A failed registry call. There is one subtype for each decision that a caller can make: fix the request, try
@@ -23,6 +25,9 @@ public abstract sealed class RegistryException extends RuntimeException implemen
                 StaleGeneration,
                 Unauthorized,
                 Unreachable {
+
+    /** Assigned only to a new copy. */
+    private Set<ErrorCause> causes = Set.of();
 
     RegistryException(String message) {
         super(message, null, false, true);
@@ -46,11 +51,51 @@ public abstract sealed class RegistryException extends RuntimeException implemen
      */
     @Internal
     public final RegistryException withCurrentStack() {
+        RegistryException copy = copy();
+        StackTraceElement[] stack = new Throwable().getStackTrace();
+        copy.setStackTrace(Arrays.stream(stack).skip(1).toArray(StackTraceElement[]::new));
+        return copy;
+    }
+
+    /**
+     * Returns a copy that also has this cause.
+     *
+     * @hidden
+     */
+    @Internal
+    public final RegistryException dueTo(ErrorCause cause) {
+        RegistryException copy = copy();
+        copy.causes = EnumSet.of(cause);
+        copy.causes.addAll(causes);
+        return copy;
+    }
+
+    /**
+     * Returns a copy that also has the causes of an error whose message this one quotes.
+     *
+     * @hidden
+     */
+    @Internal
+    public final RegistryException withCausesOf(RegistryException quoted) {
+        RegistryException copy = copy();
+        copy.causes = EnumSet.allOf(ErrorCause.class);
+        copy.causes.removeIf(cause -> !causes.contains(cause) && !quoted.isDueTo(cause));
+        return copy;
+    }
+
+    /**
+     * Returns whether this error, or one that it wraps, has a cause.
+     *
+     * @hidden
+     */
+    @Internal
+    public final boolean isDueTo(ErrorCause cause) {
+        return causes.contains(cause) || (getCause() instanceof RegistryException wrapped && wrapped.isDueTo(cause));
+    }
+
+    private RegistryException copy() {
         try {
-            RegistryException copy = (RegistryException) clone();
-            StackTraceElement[] stack = new Throwable().getStackTrace();
-            copy.setStackTrace(Arrays.stream(stack).skip(1).toArray(StackTraceElement[]::new));
-            return copy;
+            return (RegistryException) clone();
         } catch (CloneNotSupportedException e) {
             throw new IllegalStateException("the class is cloneable", e);
         }

@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
@@ -278,11 +279,10 @@ final class ClientConnection {
         if (call.written) {
             inFlight.remove(call.sequenceId);
             String what = "timed out waiting for the " + call.method + " response from " + client.target();
-            fail(
-                    call,
-                    call.turn == Turn.DELAYED
-                            ? new OutcomeUnknown(what, client.tooManyCalls(inFlightMax))
-                            : new OutcomeUnknown(what));
+            OutcomeUnknown failure = call.turn == Turn.DELAYED
+                    ? new OutcomeUnknown(what, client.tooManyCalls(inFlightMax))
+                    : new OutcomeUnknown(what);
+            fail(call, failure.dueTo(ErrorCause.TIMEOUT));
             closeIfSilent(call);
             if (!waiting.isEmpty()) {
                 execute(this::pump);
@@ -292,7 +292,10 @@ final class ClientConnection {
             fail(call, client.tooManyCalls(inFlightMax));
         } else {
             waiting.remove(call);
-            fail(call, unreachable("timed out waiting for a connection to " + client.target() + " for " + call.method));
+            fail(
+                    call,
+                    unreachable("timed out waiting for a connection to " + client.target() + " for " + call.method)
+                            .dueTo(ErrorCause.TIMEOUT));
         }
     }
 
@@ -369,16 +372,20 @@ final class ClientConnection {
     /**
      * Includes the cause of the last failed connection attempt, which also applies to calls made before the next one.
      */
-    private Unreachable unreachable(String what) {
+    private RegistryException unreachable(String what) {
         Throwable cause = lastFailure;
         if (cause == null) {
             return new Unreachable(what);
         }
         String why = cause instanceof SSLException failure ? Handshakes.describe(failure) : Causes.reason(cause);
-        return new Unreachable(what + ": " + why, cause);
+        Unreachable error = new Unreachable(what + ": " + why, cause);
+        if (RpcClient.isTimeout(cause)) {
+            return error.dueTo(ErrorCause.TIMEOUT);
+        }
+        return Handshakes.isRejection(cause) ? error.dueTo(ErrorCause.TLS_REJECTED) : error;
     }
 
-    private void failWaiting(Unreachable failure) {
+    private void failWaiting(RegistryException failure) {
         PendingCall<?> call = waiting.first();
         while (call != null) {
             waiting.remove(call);
@@ -392,7 +399,7 @@ final class ClientConnection {
         return bytes.readableBytes() >= Integer.BYTES && bytes.getInt(bytes.readerIndex()) == HTTP_MAGIC;
     }
 
-    private void lost(String why) {
+    private void lost(String why, ErrorCause cause) {
         channel = null;
         client.connectionsLost.incrementAndGet();
         if (!closed) {
@@ -402,7 +409,10 @@ final class ClientConnection {
         inFlight.clear();
         for (PendingCall<?> call : lost) {
             deadlines.remove(call);
-            fail(call, new OutcomeUnknown("connection to " + client.target() + " lost during " + call.method + why));
+            fail(
+                    call,
+                    new OutcomeUnknown("connection to " + client.target() + " lost during " + call.method + why)
+                            .dueTo(cause));
         }
         // Calls that were not sent yet use the next connection.
         pump();
@@ -416,7 +426,7 @@ final class ClientConnection {
         failWaiting(new Unreachable("client of " + client.target() + " is closed"));
         Channel open = channel;
         if (open != null) {
-            lost("");
+            lost("", ErrorCause.CONNECTION_LOST);
             open.close();
         }
     }
@@ -456,6 +466,7 @@ final class ClientConnection {
         private final MessageFramer framer;
         private boolean received;
         private String broken = "";
+        private ErrorCause lossCause = ErrorCause.CONNECTION_LOST;
 
         Inbound(Channel opened) {
             this.opened = opened;
@@ -474,7 +485,8 @@ final class ClientConnection {
             silent = false;
             if (!received && startsWithHttp(bytes)) {
                 bytes.release();
-                broken = ": " + RpcClient.HTTP_PORT;
+                broken = ": this is an HTTP port, not a Thrift port";
+                lossCause = ErrorCause.HTTP_PORT;
                 opened.close();
                 return;
             }
@@ -510,7 +522,7 @@ final class ClientConnection {
             framer.release();
             client.connectionsOpen.decrementAndGet();
             if (channel == opened) {
-                lost(broken);
+                lost(broken, lossCause);
             }
         }
 
@@ -521,6 +533,9 @@ final class ClientConnection {
                 // Also covers the peer rejecting our certificate, which it can do only after our handshake has
                 // finished.
                 broken = ": " + Handshakes.describe(failure);
+                if (Handshakes.isRejection(failure)) {
+                    lossCause = ErrorCause.TLS_REJECTED;
+                }
             } else if (!(cause instanceof java.io.IOException)) {
                 log.warn("connection to {} failed", client.target(), cause);
             }

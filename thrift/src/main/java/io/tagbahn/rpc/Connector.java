@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -181,7 +182,9 @@ final class Connector {
         void awaitHandshake() {
             long millis = client.config().connectTimeout().toMillis();
             loop.schedule(
-                    () -> stopWaitingFor(this, new SSLException("handshake timed out after " + millis + "ms")),
+                    () -> stopWaitingFor(
+                            this,
+                            new SSLException("handshake timed out after " + millis + "ms", new TimeoutException())),
                     millis,
                     TimeUnit.MILLISECONDS);
         }

@@ -9,6 +9,8 @@ import io.tagbahn.net.BoringSsl;
 import io.tagbahn.net.TlsProvider;
 import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -53,6 +55,10 @@ final class Handshakes {
 
     /** Returns true if one side has refused the other, as opposed to a connection that was merely closed or silent. */
     static boolean isRejection(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).anyMatch(Handshakes::reportsRejection);
+    }
+
+    private static boolean reportsRejection(Throwable failure) {
         return (failure instanceof SSLHandshakeException && !(failure instanceof SslHandshakeTimeoutException))
                 || failure instanceof SSLPeerUnverifiedException
                 // In TLS 1.3, the server's verdict arrives after the handshake, and ends a call that is in flight.

@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.rpc;
 
+import io.netty.channel.ConnectTimeoutException;
+import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.tagbahn.model.Backoff;
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.Overloaded;
+import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.net.Addresses;
@@ -17,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -35,9 +41,6 @@ import org.slf4j.LoggerFactory;
  * never sends a call twice.
  */
 public final class RpcClient implements AutoCloseable {
-
-    /** Ends the error message of a call to a port that answers in HTTP. */
-    public static final String HTTP_PORT = "this is an HTTP port, not a Thrift port";
 
     private static final Logger log = LoggerFactory.getLogger(RpcClient.class);
     private static final Duration CLOSE_BOUND = Duration.ofSeconds(2);
@@ -265,6 +268,21 @@ public final class RpcClient implements AutoCloseable {
 
     /** Returns true if a call failed because the client or the server refused the other's certificate or TLS settings. */
     public static boolean isTlsRejection(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).anyMatch(Handshakes::isRejection);
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(cause -> cause instanceof RegistryException error && error.isDueTo(ErrorCause.TLS_REJECTED));
+    }
+
+    /** Returns true if an attempt to connect has failed because the connection or its handshake took too long. */
+    public static boolean isTimeout(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(cause -> cause instanceof ConnectTimeoutException
+                        || cause instanceof SslHandshakeTimeoutException
+                        || cause instanceof TimeoutException);
+    }
+
+    /** Returns true if a call failed because the server answered a TLS handshake in plaintext. */
+    public static boolean isPlaintextAnswer(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(NotSslRecordException.class::isInstance);
     }
 }

@@ -2,6 +2,7 @@
 package io.tagbahn.cli.command;
 
 import com.google.gson.JsonObject;
+import io.tagbahn.cli.console.ChangesRegistry;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.JsonOption;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Parameters;
             "Example:",
             "  tagbahn deregister cards/10.0.0.5:8080"
         })
+@ChangesRegistry
 public final class DeregisterCommand implements Callable<Integer> {
 
     /** Lower than any real generation, so a heartbeat with it tests for existence without renewing the lease. */

@@ -3,6 +3,7 @@ package io.tagbahn.cli.command;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.tagbahn.cli.console.ChangesRegistry;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.JsonOption;
@@ -100,6 +101,7 @@ public final class NamespaceCommand {
                 "  tagbahn namespace create staging",
                 "  tagbahn namespace create pr-123 --fallback staging,shared --max-instances 50"
             })
+    @ChangesRegistry
     public static final class Create implements Callable<Integer> {
 
         private final Environment environment;
@@ -151,6 +153,7 @@ public final class NamespaceCommand {
             aliases = "update",
             description = "Change a namespace's fallback list or limit. What is not given stays as it is.",
             footer = {"", "Example:", "  tagbahn namespace set pr-123 --fallback staging"})
+    @ChangesRegistry
     public static final class Change implements Callable<Integer> {
 
         private final Environment environment;
@@ -318,6 +321,7 @@ public final class NamespaceCommand {
                         + " before you reuse its name, because running services register again."
             },
             footer = {"", "Example:", "  tagbahn namespace delete pr-123 --force"})
+    @ChangesRegistry
     public static final class Delete implements Callable<Integer> {
 
         private final Environment environment;

@@ -5,6 +5,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
+import io.tagbahn.cli.console.ChangesRegistry;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.JsonOption;
@@ -122,6 +123,7 @@ public final class OntologyCommand implements Callable<Integer> {
             aliases = "apply",
             description = "Upload an ontology to all nodes, replacing any with the same IRI.",
             footer = {"", "Example:", "  tagbahn ontology put shop.yaml --dry-run --if-safe"})
+    @ChangesRegistry
     public static final class Put extends Subcommand {
 
         @Parameters(
@@ -340,6 +342,7 @@ public final class OntologyCommand implements Callable<Integer> {
             aliases = {"delete", "rm"},
             description = "Remove an ontology from all nodes.",
             footer = {"", "Example:", "  tagbahn ontology remove https://shop.example/ns"})
+    @ChangesRegistry
     public static final class Remove extends Subcommand {
 
         @Parameters(paramLabel = "IRI", description = "Remove the ontology with this IRI, or with this prefix.")

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli.command;
 
+import io.tagbahn.cli.console.ChangesRegistry;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.HelpGroup;
@@ -79,6 +80,7 @@ import picocli.CommandLine.Spec;
             "  tagbahn register --name orders-db --address db.shop.example:5432 --persistent",
             "  tagbahn register --name web --address 10.0.0.5:8000 -- python3 -m http.server"
         })
+@ChangesRegistry
 public final class RegisterCommand implements Callable<Integer> {
 
     private static final Duration LEASE_MIN = Duration.ofSeconds(1);
@@ -224,16 +226,16 @@ public final class RegisterCommand implements Callable<Integer> {
         config = config.withLease(config.lease().withDuration(ttl));
         try (RegistryClient client = RegistryClient.connect(config)) {
             if (!command.isEmpty()) {
-                RegistryWait.await(client, hasConceptNames() ? waitWhileRunning() : Duration.ZERO, environment);
+                RegistryWait.await(client, config, hasConceptNames() ? waitWhileRunning() : Duration.ZERO, environment);
                 List<Tag> all = withConcepts(given, client);
                 Listener listener = new Listener(environment);
                 return new RegisteredProcess(environment, this::deregister)
                         .run(command, () -> client.keepRegistered(instance, all, listener), listener.ended);
             }
             if (!once && !persistent) {
-                return keepRegistered(client, instance, given);
+                return keepRegistered(client, config, instance, given);
             }
-            RegistryWait.await(client, wait == null ? Duration.ZERO : wait, environment);
+            RegistryWait.await(client, config, wait == null ? Duration.ZERO : wait, environment);
             List<Tag> all = withConcepts(given, client);
             return persistent ? registerPersistent(client, instance, all) : registerOnce(client, instance, all);
         }
@@ -384,9 +386,9 @@ public final class RegisterCommand implements Callable<Integer> {
         return parts;
     }
 
-    private int keepRegistered(RegistryClient client, Instance instance, List<Tag> given) {
+    private int keepRegistered(RegistryClient client, RegistryClientConfig config, Instance instance, List<Tag> given) {
         environment.runAsDaemon();
-        RegistryWait.await(client, waitWhileRunning(), environment);
+        RegistryWait.await(client, config, waitWhileRunning(), environment);
         if (environment.stop().isRaised()) {
             return ExitCode.DONE;
         }

@@ -2,6 +2,7 @@
 package io.tagbahn.cli.command;
 
 import com.google.gson.JsonObject;
+import io.tagbahn.cli.console.ChangesRegistry;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.client.RegistryClient;
@@ -38,6 +39,7 @@ import picocli.CommandLine.Parameters;
             "  tagbahn set-status cards/10.0.0.5:8080 draining --reason 'kernel update'",
             "  tagbahn set-status --service cards out-of-service"
         })
+@ChangesRegistry
 public final class SetStatusCommand implements Callable<Integer> {
 
     /** The statuses that the command accepts. */

@@ -3,6 +3,7 @@ package io.tagbahn.cli.command;
 
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
+import io.tagbahn.cli.console.ChangesRegistry;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.client.RegistryClient;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Parameters;
             "  tagbahn set-weight --service cards --where metadata.version=2 0",
             "  tagbahn set-weight cards-2 --clear"
         })
+@ChangesRegistry
 public final class SetWeightCommand implements Callable<Integer> {
 
     @Mixin

@@ -3,6 +3,7 @@ package io.tagbahn.cli.command;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.tagbahn.cli.console.ChangesRegistry;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.HelpGroup;
@@ -317,6 +318,7 @@ public final class TokenCommand implements Callable<Integer> {
                 "  tagbahn token create --scope read",
                 "  tagbahn token create --allow 'read namespace=prod' --allow 'register namespace=prod name=orders'"
             })
+    @ChangesRegistry
     public static final class Create implements Callable<Integer> {
 
         private final Environment environment;
@@ -507,6 +509,7 @@ public final class TokenCommand implements Callable<Integer> {
             aliases = {"delete", "remove", "rm"},
             description = "Revoke a token on all nodes, within about a second.",
             footer = {"", "Example:", "  tagbahn token revoke k3v7q2mwab"})
+    @ChangesRegistry
     public static final class Revoke implements Callable<Integer> {
 
         private final Environment environment;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli.console;
 
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.NoPeersAvailable;
@@ -71,13 +72,21 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
         return unavailable(error, message);
     }
 
-    /** Returns true if a TLS handshake has failed for another reason than a slow node. */
-    public static boolean isTlsMismatch(Throwable error) {
-        return error.getCause() instanceof SSLException failure && !isTimeout(String.valueOf(failure.getMessage()));
+    /** Like {@link #of}, for a command that {@linkplain ChangesRegistry changes the registry}. */
+    public static Failure ofChange(Throwable error) {
+        Failure failure = of(error);
+        return error instanceof OutcomeUnknown
+                ? new Failure(failure.exitCode, failure.message + "; the change may still take effect", failure.hint)
+                : failure;
     }
 
-    private static boolean isTimeout(String message) {
-        return message.contains("timed out") || message.contains("no response within");
+    /** Returns true if a TLS handshake has failed for another reason than a slow node. */
+    private static boolean isTlsMismatch(Throwable error) {
+        return error.getCause() instanceof SSLException failure && !RpcClient.isTimeout(failure);
+    }
+
+    private static boolean isDueTo(Throwable error, ErrorCause cause) {
+        return error instanceof RegistryException known && known.isDueTo(cause);
     }
 
     private static Failure unavailable(Throwable error, String message) {
@@ -94,14 +103,14 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
                 && (refusal instanceof NotReady || refusal.getCause() instanceof SSLException)) {
             return of(refusal);
         }
-        if (error instanceof Unreachable && !isTimeout(message)) {
+        if (error instanceof Unreachable && !isDueTo(error, ErrorCause.TIMEOUT)) {
             return new Failure(
                     ExitCode.UNAVAILABLE,
                     message,
                     Optional.of("start a node with 'tagbahn serve', or select one with --registry HOST:PORT"));
         }
         if (error instanceof OutcomeUnknown || error instanceof Unreachable) {
-            return new Failure(ExitCode.UNAVAILABLE, message, Optional.of(noResponseHint(error, message)));
+            return new Failure(ExitCode.UNAVAILABLE, message, Optional.of(noResponseHint(error)));
         }
         if (error instanceof NotReady notReady) {
             return new Failure(ExitCode.UNAVAILABLE, message, Optional.of(retryHint(notReady.retryAfter())));
@@ -149,17 +158,17 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
                 Optional.of("this is a bug; rerun with -v for a stack trace"));
     }
 
-    private static String noResponseHint(Throwable error, String message) {
-        if (message.contains(RpcClient.HTTP_PORT)) {
+    private static String noResponseHint(Throwable error) {
+        if (isDueTo(error, ErrorCause.HTTP_PORT)) {
             return "pass the node's Thrift port (node.listen, 21300 by default) to --registry";
         }
-        if (isTimeout(message)) {
+        if (isDueTo(error, ErrorCause.TIMEOUT)) {
             return "it is safe to retry. If the node is busy, raise --timeout; otherwise check that it is running and that"
                     + " --registry is its Thrift port (21300 by default)";
         }
         boolean refused = error.getCause() instanceof Unreachable last && last.getCause() instanceof ConnectException;
-        // The message omits a lost connection if the same node has refused a later one.
-        return refused && !message.contains(" lost during ")
+        // The error omits a lost connection if the same node has refused a later one.
+        return refused && !isDueTo(error, ErrorCause.CONNECTION_LOST) && !isDueTo(error, ErrorCause.TLS_REJECTED)
                 ? "it is safe to retry. Check that the node is running, or select another with --registry HOST:PORT"
                 : "it is safe to retry. If the node uses TLS, pass --tls or --tls-ca FILE; otherwise check that it is"
                         + " running and that --registry is its Thrift port (21300 by default)";

@@ -5,6 +5,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.tagbahn.cli.command.NamespaceOption;
 import io.tagbahn.cli.command.RegistryOptions;
+import io.tagbahn.cli.console.ChangesRegistry;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.JsonOption;
@@ -44,6 +45,7 @@ import picocli.CommandLine.Option;
             "Checks the whole file first, and writes only what differs. Repeat it after a failure."
         },
         footer = {"", "Example:", "  tagbahn apply -f services.yaml --prune --dry-run"})
+@ChangesRegistry
 public final class ApplyCommand implements Callable<Integer> {
 
     private final Environment environment;

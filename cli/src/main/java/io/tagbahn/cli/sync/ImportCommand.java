@@ -3,6 +3,7 @@ package io.tagbahn.cli.sync;
 
 import io.tagbahn.cli.command.NamespaceOption;
 import io.tagbahn.cli.command.RegistryOptions;
+import io.tagbahn.cli.console.ChangesRegistry;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.client.RegistryClient;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Option;
             "  tagbahn import --from consul http://consul:8500 --dry-run",
             "  tagbahn import --from eureka http://eureka:8761/eureka --follow"
         })
+@ChangesRegistry
 public final class ImportCommand implements Callable<Integer> {
 
     /** The kind of source. */

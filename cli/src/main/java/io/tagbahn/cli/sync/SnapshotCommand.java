@@ -3,6 +3,7 @@ package io.tagbahn.cli.sync;
 
 import com.google.gson.JsonObject;
 import io.tagbahn.cli.command.RegistryOptions;
+import io.tagbahn.cli.console.ChangesRegistry;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.JsonOption;
@@ -80,6 +81,7 @@ public final class SnapshotCommand {
                         + " A token is valid afterwards unless the snapshot or this cluster has its revocation."
             },
             footer = {"", "Example:", "  tagbahn snapshot restore backup.zip"})
+    @ChangesRegistry
     public static final class Restore implements Callable<Integer> {
 
         private static final int KEPT_SHOWN_MAX = 20;

@@ -2,6 +2,7 @@
 package io.tagbahn.client.internal.transport;
 
 import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.OutcomeUnknown;
@@ -61,21 +62,23 @@ public final class Failures {
                 .isPresent();
         RegistryException error = addsReason && last instanceof Unreachable && !(last.getCause() instanceof LocalLimit)
                 ? new Unreachable(
-                        last.getMessage() + "; another attempt failed: "
-                                + refusal.get().getMessage(),
-                        refusal.get())
+                                last.getMessage() + "; another attempt failed: "
+                                        + refusal.get().getMessage(),
+                                refusal.get())
+                        .withCausesOf(last)
                 : last;
         boolean elsewhere = error instanceof Unreachable
                 || error instanceof NotReady
                 || (error instanceof Overloaded overloaded && overloaded.signal() == Signal.TRY_ELSEWHERE);
         return outcomeUnknown && elsewhere
                 ? new OutcomeUnknown(
-                        "an earlier attempt got no response and may have been executed"
-                                + unanswered
-                                        .map(earlier -> " (" + earlier.getMessage() + ")")
-                                        .orElse("") + "; last error: "
-                                + error.getMessage(),
-                        error)
+                                "an earlier attempt got no response and may have been executed"
+                                        + unanswered
+                                                .map(earlier -> " (" + earlier.getMessage() + ")")
+                                                .orElse("") + "; last error: "
+                                        + error.getMessage(),
+                                error)
+                        .withCausesOf(unanswered.orElse(error))
                 : error;
     }
 
@@ -100,7 +103,9 @@ public final class Failures {
         } catch (ExecutionException e) {
             throw of(e).withCurrentStack();
         } catch (TimeoutException e) {
-            throw new OutcomeUnknown("no response within " + deadline.toMillis() + " ms", e).withCurrentStack();
+            throw new OutcomeUnknown("no response within " + deadline.toMillis() + " ms", e)
+                    .dueTo(ErrorCause.TIMEOUT)
+                    .withCurrentStack();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new OutcomeUnknown("interrupted while waiting for a response", e).withCurrentStack();

@@ -3,6 +3,7 @@ package io.tagbahn.client.internal.transport;
 
 import io.tagbahn.client.InferenceConfig;
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.Unreachable;
 import java.time.Duration;
@@ -33,7 +34,8 @@ public final class QueryDeadline {
         try {
             Scheduler.Scheduled timeout = timer.after(
                     Duration.ofNanos(Math.max(0, endsAtNanos - nanos.getAsLong())),
-                    () -> result.completeExceptionally(new OutcomeUnknown("no result within inference.timeout")));
+                    () -> result.completeExceptionally(
+                            new OutcomeUnknown("no result within inference.timeout").dueTo(ErrorCause.TIMEOUT)));
             return result.whenComplete((value, error) -> timeout.cancel());
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(new Unreachable("the client is closed"));

@@ -3,6 +3,7 @@ package io.tagbahn.client.internal.transport;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.OutcomeUnknown;
@@ -125,7 +126,8 @@ public final class ThriftConnection {
             if (cause instanceof OutcomeUnknown && cause.getCause() instanceof Overloaded full) {
                 LocalLimit limit = limit(full);
                 return CompletableFuture.failedFuture(
-                        new OutcomeUnknown(cause.getMessage() + ": " + limit.getMessage(), limit));
+                        new OutcomeUnknown(cause.getMessage() + ": " + limit.getMessage(), limit)
+                                .dueTo(ErrorCause.TIMEOUT));
             }
             return CompletableFuture.failedFuture(cause instanceof Overloaded full ? limit(full) : error);
         });

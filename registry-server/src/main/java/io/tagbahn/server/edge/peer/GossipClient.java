@@ -2,6 +2,7 @@
 package io.tagbahn.server.edge.peer;
 
 import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.Overloaded;
@@ -225,7 +226,7 @@ public final class GossipClient implements Streams, SeedLookup {
     private static boolean isRefusal(Throwable failure) {
         return RpcClient.isTlsRejection(failure)
                 || failure instanceof Overloaded
-                || String.valueOf(failure.getMessage()).contains(RpcClient.HTTP_PORT);
+                || (failure instanceof RegistryException error && error.isDueTo(ErrorCause.HTTP_PORT));
     }
 
     private CompletionStage<HostPort> askSeed(HostPort seed, Optional<TlsProvider> transport) {

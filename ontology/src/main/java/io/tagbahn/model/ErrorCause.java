@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.model;
+
+import io.tagbahn.annotation.Internal;
+
+/**
+ * A detail of a {@link RegistryException} that code acts on, so that nothing depends on the words of its message.
+ *
+ * @hidden
+ */
+@Internal
+public enum ErrorCause {
+    /** A connection, a handshake or a response took too long. */
+    TIMEOUT,
+    /** The connection closed while the call waited for its response. */
+    CONNECTION_LOST,
+    /** The address answered in HTTP instead of Thrift. */
+    HTTP_PORT,
+    /** One side refused the other's certificate or TLS settings. */
+    TLS_REJECTED
+}
