@@ -148,7 +148,7 @@ public final class LeasedImport {
         this.mode = mode;
         this.status = status;
         this.listener = listener;
-        this.nanos = registry.nanos();
+        this.nanos = registry.ticker();
         this.grantedLease = staleness.lease();
     }
 

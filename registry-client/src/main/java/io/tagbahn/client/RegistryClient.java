@@ -514,8 +514,23 @@ public final class RegistryClient implements AutoCloseable {
         return runtime.callbacks().on(requests.status());
     }
 
-    /** Returns the client's monotonic clock, in nanoseconds from an arbitrary origin. */
+    /**
+     * Returns the client's monotonic clock, in nanoseconds from an arbitrary origin.
+     *
+     * @deprecated Use {@link System#nanoTime}. This method was meant only for Tagbahn's own libraries.
+     */
+    @Deprecated(since = "0.6.0")
     public LongSupplier nanos() {
+        return runtime.nanos();
+    }
+
+    /**
+     * Returns the client's monotonic clock, in nanoseconds from an arbitrary origin.
+     *
+     * @hidden
+     */
+    @Internal
+    public LongSupplier ticker() {
         return runtime.nanos();
     }
 
@@ -529,8 +544,23 @@ public final class RegistryClient implements AutoCloseable {
         return runtime.threads();
     }
 
-    /** Runs a task on a callback thread after a delay. The task does not run once the client is closed. */
+    /**
+     * Runs a task on a callback thread after a delay. The task does not run once the client is closed.
+     *
+     * @deprecated Use a {@link java.util.concurrent.ScheduledExecutorService}. This method was meant only for Tagbahn's own libraries.
+     */
+    @Deprecated(since = "0.6.0")
     public void after(Duration delay, Runnable task) {
+        runtime.after(delay, task);
+    }
+
+    /**
+     * Runs a task on a callback thread after a delay, unless the client is closed by then.
+     *
+     * @hidden
+     */
+    @Internal
+    public void schedule(Duration delay, Runnable task) {
         runtime.after(delay, task);
     }
 

@@ -46,8 +46,8 @@ public final class Dispatcher {
     Dispatcher(RegistryClient registry, RouterConfig config) {
         this.registry = registry;
         this.config = config;
-        this.targets = new TargetCache(registry, config.calls(), meters, timer, registry.nanos());
-        this.rateLimiter = new RateLimiter(config.rateLimit(), registry.nanos());
+        this.targets = new TargetCache(registry, config.calls(), meters, timer, registry.ticker());
+        this.rateLimiter = new RateLimiter(config.rateLimit(), registry.ticker());
         this.spans = config.tracing().map(Spans::new).orElse(null);
         this.accessLog =
                 config.accessLog().map(out -> new AccessLog(out, meters)).orElse(null);
@@ -57,7 +57,7 @@ public final class Dispatcher {
         Gauge.builder("tagbahn.router.targets", targets, TargetCache::size)
                 .description("Targets that are being watched")
                 .register(meters);
-        this.watchdog = new Watchdog(Watchdog.LIMIT_DEFAULT, registry.nanos());
+        this.watchdog = new Watchdog(Watchdog.LIMIT_DEFAULT, registry.ticker());
         watchdog.watch(timer.progress());
         registry.threads().forEach(watchdog::watch);
         Gauge.builder("tagbahn.threads.stalled", watchdog, Watchdog::stalledCount)
@@ -135,7 +135,7 @@ public final class Dispatcher {
     }
 
     public LongSupplier nanos() {
-        return registry.nanos();
+        return registry.ticker();
     }
 
     /** Returns the router's rate limiter. */

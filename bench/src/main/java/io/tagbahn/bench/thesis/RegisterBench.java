@@ -133,11 +133,11 @@ public final class RegisterBench {
                 .mapToLong(request -> WireCall.bytes(WireCall.register(request).arguments()))
                 .sum();
         long retriesBefore = client.counters().retries();
-        long startNanos = client.nanos().getAsLong();
+        long startNanos = client.ticker().getAsLong();
         send(requests.subList(0, 1), this::register); // an instance must exist before tags are added to it
         send(requests.subList(1, requests.size()), this::register);
         Sample sample = new Sample(
-                client.nanos().getAsLong() - startNanos,
+                client.ticker().getAsLong() - startNanos,
                 requests.size(),
                 bytes,
                 client.counters().retries() - retriesBefore);

@@ -43,7 +43,7 @@ public class TagbahnDiscoveryAutoConfiguration {
     WatchedServices tagbahnWatchedServices(
             RegistryClient registry, TagbahnProperties properties, ApplicationContext context) {
         Selections.rejectUnknownKeys(context.getEnvironment());
-        return new WatchedServices(registry, properties.discovery(), context, registry.nanos());
+        return new WatchedServices(registry, properties.discovery(), context, registry.ticker());
     }
 
     @Bean

@@ -75,7 +75,7 @@ public final class WatchedServices implements AutoCloseable {
      * @throws RegistryException {@code InvalidArgument} if a meaning or a selection is invalid
      */
     public WatchedServices(RegistryClient registry, TagbahnProperties.Discovery config) {
-        this(registry, config, new DefaultResourceLoader(), registry.nanos());
+        this(registry, config, new DefaultResourceLoader(), registry.ticker());
     }
 
     WatchedServices(
@@ -402,7 +402,7 @@ public final class WatchedServices implements AutoCloseable {
         }
         CompletableFuture<List<ServiceInstance>> first = service.firstUpdate.thenApply(service::asSpring);
         // Not orTimeout, whose thread would keep the class loader of an undeployed application alive.
-        registry.after(
+        registry.schedule(
                 service.gaveUp ? Duration.ZERO : timeout, () -> first.completeExceptionally(new TimeoutException()));
         return first.exceptionallyCompose(error -> {
             Optional<RegistryException> lastFailure = service.lastFailure;

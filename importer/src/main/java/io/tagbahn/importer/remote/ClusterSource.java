@@ -127,7 +127,7 @@ public final class ClusterSource implements Source {
     }
 
     private long now() {
-        return connection.nanos().getAsLong();
+        return connection.ticker().getAsLong();
     }
 
     @Override

@@ -298,9 +298,9 @@ public final class InstanceWatch implements AutoCloseable {
                 feed,
                 Objects.requireNonNull(listener, "listener"),
                 new InstanceListGuard(emptyList, Watches.raw(registry).refillTime()),
-                registry.nanos(),
+                registry.ticker(),
                 feed::after,
-                task -> registry.after(Duration.ZERO, task));
+                task -> registry.schedule(Duration.ZERO, task));
     }
 
     public CallTarget target() {

@@ -68,11 +68,11 @@ final class MissingInstances {
     }
 
     synchronized void unavailable() {
-        failedAtNanos = OptionalLong.of(registry.nanos().getAsLong());
+        failedAtNanos = OptionalLong.of(registry.ticker().getAsLong());
     }
 
     synchronized void listed(Collection<Instance> instances, boolean complete) {
-        long nowNanos = registry.nanos().getAsLong();
+        long nowNanos = registry.ticker().getAsLong();
         // Allow for the time until the first list after an outage, and for the grace period that follows it.
         boolean suspect =
                 !complete || (failedAtNanos.isPresent() && nowNanos - failedAtNanos.getAsLong() < 2 * graceNanos);
@@ -90,7 +90,7 @@ final class MissingInstances {
         listed = instances;
         if (state == State.IDLE && !missingSinceNanos.isEmpty()) {
             state = State.POLLING;
-            registry.after(Duration.ZERO, this::poll);
+            registry.schedule(Duration.ZERO, this::poll);
         }
     }
 
@@ -110,7 +110,7 @@ final class MissingInstances {
 
     @GuardedBy("this")
     private List<InstanceId> nextBatch() {
-        long nowNanos = registry.nanos().getAsLong();
+        long nowNanos = registry.ticker().getAsLong();
         missingSinceNanos.values().removeIf(since -> nowNanos - since >= graceNanos);
         if (state == State.CLOSED) {
             return List.of();
@@ -136,7 +136,7 @@ final class MissingInstances {
                 missingSinceNanos.clear();
             }
         }
-        registry.after(Jitter.shorten(POLL, Caller.RANDOM), this::poll);
+        registry.schedule(Jitter.shorten(POLL, Caller.RANDOM), this::poll);
         if (!stillMissing.isEmpty()) {
             onWithdrawn.accept(stillMissing);
         }

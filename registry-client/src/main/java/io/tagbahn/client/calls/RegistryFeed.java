@@ -112,7 +112,7 @@ final class RegistryFeed implements HostFeed {
 
     /** Runs a task after a delay, but not concurrently with an event of the sink. */
     void after(Duration delay, Runnable task) {
-        registry.after(delay, task);
+        registry.schedule(delay, task);
     }
 
     @Override
@@ -274,7 +274,7 @@ final class RegistryFeed implements HostFeed {
                 }
                 // Warn: unlike an outage, this does not end by itself, and the retained list would hide it.
                 if ((error instanceof Unauthorized || error instanceof NotFound || error instanceof InvalidArgument)
-                        && failureLog.refused(registry.nanos().getAsLong())) {
+                        && failureLog.refused(registry.ticker().getAsLong())) {
                     log.warn(
                             "{} watch the hosts of {}: {}",
                             error instanceof Unauthorized ? "not authorized to" : "cannot",
