@@ -33,8 +33,8 @@ public final class MetricsPage {
                 .add("""
                         # Metrics
 
-                        A node serves these metrics at `/metrics`. [Monitoring](../guides/monitoring.md) describes how to scrape them, and lists
-                        the metrics of services and of the JVM. The [router](router.md#metrics) has its own metrics.
+                        A node serves these metrics at `/metrics`. [Monitoring](../guides/monitoring.md) describes how to scrape them.
+                        [Services](service-metrics.md) and the [router](router.md#metrics) have their own metrics.
                         """)
                 .table(List.of("Name", "Type", "Labels", "Description"), rows)
                 .toString();
