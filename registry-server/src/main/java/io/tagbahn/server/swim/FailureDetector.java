@@ -32,6 +32,9 @@ final class FailureDetector {
         final long seq;
         final long directUntilNanos;
         final long untilNanos;
+        /** False if the member is known to answer only on a stream, so that the probe does not wait for its direct ping. */
+        final boolean awaitsPing;
+
         boolean indirect;
         long stream;
         boolean streamFailed;
@@ -40,6 +43,7 @@ final class FailureDetector {
 
         Probe(MemberEntry target, long seq, long directUntilNanos, long untilNanos) {
             this.target = target;
+            this.awaitsPing = !target.isStreamOnly();
             this.seq = seq;
             this.directUntilNanos = directUntilNanos;
             this.untilNanos = untilNanos;
@@ -268,6 +272,23 @@ final class FailureDetector {
             outbox.add(new Effect.CloseStream(probe.stream));
         }
         health.better();
+        if (probe.awaitsPing && probe.target.pingLoss.record(probe.indirect)) {
+            logPingLoss(probe.target);
+        }
+    }
+
+    private static void logPingLoss(MemberEntry member) {
+        if (member.pingLoss.isHigh()) {
+            log.warn(
+                    "node {} at {} is running, but did not answer {} of the last {} pings in time. Check the network between"
+                            + " the two nodes for packet loss or delay, and both nodes for a lack of CPU",
+                    member.id(),
+                    member.address(),
+                    member.pingLoss.misses(),
+                    member.pingLoss.pings());
+        } else {
+            log.info("node {} answers pings in time again", member.id());
+        }
     }
 
     long nextNanos() {

@@ -33,6 +33,8 @@ final class MemberEntry {
     /** How many probes in a row the member has acknowledged only on a stream. */
     long streamOnlyAcks;
 
+    final PingLoss pingLoss = new PingLoss();
+
     MemberEntry(NodeRecord node, long incarnation, MemberState state, long sinceNanos) {
         this.node = node;
         this.incarnation = incarnation;

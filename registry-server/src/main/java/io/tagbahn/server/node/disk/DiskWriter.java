@@ -3,6 +3,7 @@ package io.tagbahn.server.node.disk;
 
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.model.Backoff;
+import io.tagbahn.net.RateLimitedLog;
 import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -20,13 +22,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the writes to the data directory on the caller's thread. Counts and logs those that fail, and retries them with
- * backoff. Only the latest write of a file is retried. Thread-safe; writes of one {@link Content} never overlap.
+ * backoff. Only the latest write of a file is retried. Slow writes are logged too.
+ * Thread-safe; writes of one {@link Content} never overlap.
  */
 public final class DiskWriter implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(DiskWriter.class);
 
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(5));
+
+    private static final Duration SLOW_WRITE = Duration.ofSeconds(2);
+    private static final Duration SLOW_WRITE_LOG_INTERVAL = Duration.ofMinutes(1);
 
     /** What a file holds. The names are metric labels. */
     public enum Content {
@@ -58,6 +64,18 @@ public final class DiskWriter implements AutoCloseable {
             Stream.of(Content.values()).collect(Collectors.toMap(Function.identity(), content -> new Backlog()));
     private final ThreadScheduler timer = new ThreadScheduler("disk-retry", ThreadScheduler.OnClose.REJECT);
 
+    private final LongSupplier ticker;
+    private final RateLimitedLog slowWrites;
+
+    public DiskWriter() {
+        this(System::nanoTime);
+    }
+
+    DiskWriter(LongSupplier ticker) {
+        this.ticker = ticker;
+        this.slowWrites = new RateLimitedLog(log, SLOW_WRITE_LOG_INTERVAL, ticker);
+    }
+
     private Backlog backlog(Content content) {
         return Objects.requireNonNull(backlogs.get(content));
     }
@@ -66,6 +84,7 @@ public final class DiskWriter implements AutoCloseable {
     void writeOrThrow(Content content, Path file, Write write) throws IOException {
         Backlog backlog = backlog(content);
         synchronized (backlog) {
+            long startNanos = ticker.getAsLong();
             try {
                 write.run();
             } catch (IOException e) {
@@ -74,6 +93,11 @@ public final class DiskWriter implements AutoCloseable {
                     log.error("cannot write {}: {}", file, Causes.reason(e));
                 }
                 throw new IOException(Causes.reason(e), e);
+            }
+            Duration elapsed = Duration.ofNanos(ticker.getAsLong() - startNanos);
+            if (elapsed.compareTo(SLOW_WRITE) >= 0) {
+                slowWrites.warn("writing " + file + " took " + elapsed.toMillis()
+                        + " ms; durable changes wait for the disk and may time out, so check its latency");
             }
             if (backlog.unsaved.remove(file) != null) {
                 log.info("saved {} after earlier failures", file);
