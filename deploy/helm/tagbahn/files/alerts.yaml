@@ -166,9 +166,9 @@ groups:
         expr: tagbahn_leases_held == 1
         labels: {severity: warning}
         annotations:
-          summary: "Many leases lapsed together, so {{ $labels.instance }} has paused expiry."
+          summary: "{{ $labels.instance }} has paused the expiry of lapsed leases."
           command: "tagbahn members"
-          description: "A network fault or a failed zone has cut many services off from the registry. Lookups may return dead instances until heartbeats return or the pause ends."
+          description: "Either a node is short of CPU and has kept heartbeats waiting, or a network fault or a failed zone has cut many services off from the registry. The log says which. Lookups may return dead instances until heartbeats return or the pause ends."
           runbook_url: docs/reference/alerts.md#tagbahnexpirypaused
       - alert: TagbahnRequestsShed
         expr: sum by (job, instance) (rate(tagbahn_signals_total[5m])) > 0
