@@ -76,6 +76,8 @@ struct NodeView {
   8: optional bool reached
   /** The ids of the restored leases. If a namespace has none here, any of its instances may have such a lease. */
   10: optional list<string> restoredIds
+  /** Whether the node has yet to send its records to members that have returned from a partition. Only `hello` sends it. */
+  11: optional bool merging
 }
 
 /** An operator's weight override. The higher version wins. */

@@ -90,7 +90,7 @@ final class CoresRules {
     static final ArchRule ownershipMachineIsPure = noClasses()
             .that()
             .haveNameMatching(
-                    ".*\\.ownership\\.(Ownership(Machine|Event|Effect|State)|Coverage|RingHistory|LostMembers|BrokenLinks).*")
+                    ".*\\.ownership\\.(Ownership(Machine|Event|Effect|State)|Coverage|RingHistory|LostMembers|ReturningMembers|BrokenLinks).*")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(

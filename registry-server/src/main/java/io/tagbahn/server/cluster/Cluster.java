@@ -265,12 +265,14 @@ public final class Cluster implements AutoCloseable {
 
     /**
      * Returns true if this node reaches a majority of the voters. A suspected member does not count, because a node that is cut off has nobody to
-     * confirm its suspicions, and so takes longer than a short lease to declare the others dead.
+     * confirm its suspicions, and so takes longer than a short lease to declare the others dead. Nor does a returning member, whose records
+     * this node may still lack.
      */
     public boolean hasMajority() {
         List<String> reached = view().reachable().values().stream()
                 .filter(member -> member.state() != MemberState.SUSPECT)
                 .map(member -> member.id())
+                .filter(node -> !view().returning().contains(node))
                 .toList();
         return context.quorum().isMajority(reached);
     }

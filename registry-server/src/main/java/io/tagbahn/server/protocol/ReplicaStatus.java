@@ -14,6 +14,7 @@ import java.util.OptionalLong;
  * @param completeRings hashes of the rings for which it has complete data, which may include previous ones
  * @param layout hash of its pending and its current ring; nodes of earlier releases do not send it
  * @param recovery its recovery from checkpoints
+ * @param merging whether it has yet to send its records to returning members; only the response to {@code hello} tells
  */
 public record ReplicaStatus(
         long ring,
@@ -21,10 +22,21 @@ public record ReplicaStatus(
         boolean selfPreserving,
         List<Long> completeRings,
         OptionalLong layout,
-        RecoveryStatus recovery) {
+        RecoveryStatus recovery,
+        boolean merging) {
 
     public ReplicaStatus {
         completeRings = List.copyOf(completeRings);
+    }
+
+    public ReplicaStatus(
+            long ring,
+            boolean bootstrapped,
+            boolean selfPreserving,
+            List<Long> completeRings,
+            OptionalLong layout,
+            RecoveryStatus recovery) {
+        this(ring, bootstrapped, selfPreserving, completeRings, layout, recovery, false);
     }
 
     public ReplicaStatus(long ring, boolean bootstrapped, boolean selfPreserving, List<Long> completeRings) {
@@ -34,15 +46,19 @@ public record ReplicaStatus(
     public ReplicaStatus withSelfPreserving(boolean paused) {
         return paused == selfPreserving
                 ? this
-                : new ReplicaStatus(ring, bootstrapped, paused, completeRings, layout, recovery);
+                : new ReplicaStatus(ring, bootstrapped, paused, completeRings, layout, recovery, merging);
     }
 
     public ReplicaStatus withCompleteRings(List<Long> rings) {
-        return new ReplicaStatus(ring, bootstrapped, selfPreserving, rings, layout, recovery);
+        return new ReplicaStatus(ring, bootstrapped, selfPreserving, rings, layout, recovery, merging);
     }
 
     public ReplicaStatus withRecovery(RecoveryStatus newRecovery) {
-        return new ReplicaStatus(ring, bootstrapped, selfPreserving, completeRings, layout, newRecovery);
+        return new ReplicaStatus(ring, bootstrapped, selfPreserving, completeRings, layout, newRecovery, merging);
+    }
+
+    public ReplicaStatus withMerging(boolean isMerging) {
+        return new ReplicaStatus(ring, bootstrapped, selfPreserving, completeRings, layout, recovery, isMerging);
     }
 
     /** Returns true if the node copied all it could and is still incomplete, because too many nodes were lost. */

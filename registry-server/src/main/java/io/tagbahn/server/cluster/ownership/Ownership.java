@@ -135,7 +135,7 @@ public final class Ownership {
         Replicas peers = context.peers();
         recovery.start(context, readiness);
         Driver driver =
-                new Driver(newMachine(), peers, transfers, () -> readiness.getAsBoolean() && !recovery.isStarting());
+                new Driver(newMachine(), context, transfers, () -> readiness.getAsBoolean() && !recovery.isStarting());
         freshness.tick(ticker.getAsLong()); // the time before the start is no pause of the machine
         running = driver;
         voters.start(peers);
@@ -245,10 +245,12 @@ public final class Ownership {
     /** Returns the status for the response to {@code hello}. */
     public ReplicaStatus fullStatus() {
         ReplicaStatus status = status();
-        return status.withRecovery(new RecoveryStatus(
-                status.recovery().leftMillis(),
-                local.restored().own(),
-                status.recovery().reached()));
+        Driver driver = running;
+        return status.withMerging(driver != null && driver.merge.isSending())
+                .withRecovery(new RecoveryStatus(
+                        status.recovery().leftMillis(),
+                        local.restored().own(),
+                        status.recovery().reached()));
     }
 
     /** Returns the status for the response to a read of one namespace. */
@@ -381,9 +383,10 @@ public final class Ownership {
         Coverage coverage = coverage(now);
         boolean settled =
                 now.bootstrapped() && now.storeUpToDate() && now.view().isStable();
-        // Without any coverage the result is degraded anyway, and as much as possible is better than nothing.
+        // If the result is degraded anyway, as much as possible is better than nothing.
+        boolean degraded = coverage.rings().isEmpty() || ReturningMembers.areSoleOwners(now.view());
         Predicate<String> reportable =
-                settled ? entry -> true : coverage.rings().isEmpty() ? now.view()::ownsForWrites : coverage::covers;
+                settled ? entry -> true : degraded ? now.view()::ownsForWrites : coverage::covers;
         return new ScanScope(narrowed(status(now, coverage), namespace), coverage, reportable);
     }
 
@@ -416,6 +419,7 @@ public final class Ownership {
     private final class Driver {
         private final OwnershipMachine machine;
         private final Replicas peers;
+        private final PartitionMerge merge;
         private final StateTransfer transfers;
         private final BooleanSupplier readiness;
         private final AtomicBoolean updateScheduled = new AtomicBoolean();
@@ -423,9 +427,10 @@ public final class Ownership {
         private Scheduler.@Nullable Scheduled tick;
         private StateTransfer.@Nullable Run transfer;
 
-        Driver(OwnershipMachine machine, Replicas peers, StateTransfer transfers, BooleanSupplier readiness) {
+        Driver(OwnershipMachine machine, ClusterContext context, StateTransfer transfers, BooleanSupplier readiness) {
             this.machine = machine;
-            this.peers = peers;
+            this.peers = context.peers();
+            this.merge = new PartitionMerge(context, merged -> step(new OwnershipEvent.Merged(merged)));
             this.transfers = transfers;
             this.readiness = readiness;
         }
@@ -485,6 +490,7 @@ public final class Ownership {
             recovery.viewChanged(before, view);
             peers.keepOnly(view.reachable());
             voters.viewChanged(view);
+            merge.viewChanged(view);
             viewListener.accept(before, view);
             droppedCopies.keepOnly(others(view));
             if (!view.pendingRing().equals(before.pendingRing())) {

@@ -3,6 +3,7 @@ package io.tagbahn.server.cluster.ownership;
 
 import io.tagbahn.server.cluster.view.ClusterMember;
 import java.util.List;
+import java.util.Set;
 
 /** An input of the {@link OwnershipMachine}. Reports about work that has since been replaced are ignored. */
 sealed interface OwnershipEvent {
@@ -24,6 +25,9 @@ sealed interface OwnershipEvent {
 
     /** The {@link LinkMonitor} has ended a time in which this node was withdrawn or missed writes. */
     record Rejoined() implements OwnershipEvent {}
+
+    /** These returning members have received the records of this node's side of a partition. */
+    record Merged(Set<String> members) implements OwnershipEvent {}
 
     /** This node is about to tell the others that it has left, after which they send it no writes. */
     record Departing() implements OwnershipEvent {}

@@ -85,6 +85,7 @@ final class OwnershipMachine {
     private final RingHistory rings;
     private final ReplicaAgreement agreement;
     private final LostMembers losses = new LostMembers();
+    private final ReturningMembers returning = new ReturningMembers();
     private final List<OwnershipEffect> effects = new ArrayList<>();
 
     private Phase phase;
@@ -168,7 +169,7 @@ final class OwnershipMachine {
 
     private void passTime(long nowNanos) {
         lastStepNanos = nowNanos;
-        if (isDue(ringsChangeNanos, nowNanos)) {
+        if (isDue(ringsChangeNanos, nowNanos) || returning.isOutdated(nowNanos)) {
             updateView(view.plan(), nowNanos);
         }
         if (isDue(dataLostUntilNanos, nowNanos)) {
@@ -196,6 +197,9 @@ final class OwnershipMachine {
             } else {
                 lacksData = true;
             }
+        } else if (event instanceof OwnershipEvent.Merged merged) {
+            returning.removeAll(merged.members());
+            updateView(view.plan(), nowNanos);
         } else if (event instanceof OwnershipEvent.Departing) {
             becomeIncomplete(nowNanos);
             phase = new Phase.Departed();
@@ -259,7 +263,12 @@ final class OwnershipMachine {
         if (phase instanceof Phase.Complete) {
             losses.noteHandovers(before);
         }
-        view = rings.next(before, members, agreement.adopted(ownPlan, members), nowNanos);
+        view = rings.next(
+                before,
+                members,
+                agreement.adopted(ownPlan, members),
+                returning.observe(before, members, nowNanos),
+                nowNanos);
         if (!view.plan().equals(announcedPlan)) {
             announcedPlan = view.plan();
             effects.add(new OwnershipEffect.AnnouncePlan(announcedPlan));
@@ -329,14 +338,10 @@ final class OwnershipMachine {
         effects.add(new OwnershipEffect.DataLost(leaseDefault));
     }
 
-    /** Members that appear as READY without having joined were on the other side of a partition. */
     private void detectHealing(ClusterView before, long nowNanos) {
-        List<ClusterMember> back = before.isJoining(self) || !before.reachable().containsKey(self)
-                ? List.of()
-                : view.reachable().values().stream()
-                        .filter(member -> member.stage() == NodeStage.READY
-                                && !before.reachable().containsKey(member.id()))
-                        .toList();
+        List<ClusterMember> back = members.stream()
+                .filter(member -> ReturningMembers.isBack(member, before))
+                .toList();
         healing |= !back.isEmpty();
         if (trust == Trust.SUSPECT_WHILE_ALONE && !view.isAlone()) {
             missedWrites("this node was paused or declared dead while it was alone", Trust.UNCONFIRMED, nowNanos);

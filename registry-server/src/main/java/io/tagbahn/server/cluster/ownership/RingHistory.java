@@ -13,7 +13,7 @@ import java.util.Set;
 
 /**
  * The previous rings, from which each new view is built. Writes go to their owners for the settle period, because other
- * nodes may still read there.
+ * nodes may still read there. While members are returning, the rings stay for longer, because this node falls back on them.
  */
 final class RingHistory {
 
@@ -24,6 +24,7 @@ final class RingHistory {
     private static final int PAST_MAX = 4;
 
     private final long settleNanos;
+    private long keptNanos;
     private final List<Recent> recent = new ArrayList<>();
     private final List<Placement> past = new ArrayList<>();
 
@@ -33,9 +34,11 @@ final class RingHistory {
         this.settleNanos = settle.toNanos();
     }
 
-    ClusterView next(ClusterView before, List<ClusterMember> members, ReplicaPlan plan, long nowNanos) {
-        recent.removeIf(ring -> nowNanos - ring.sinceNanos() >= settleNanos);
-        ClusterView bare = before.changed(members, plan, List.of(), List.of());
+    ClusterView next(
+            ClusterView before, List<ClusterMember> members, ReplicaPlan plan, Set<String> returning, long nowNanos) {
+        keptNanos = returning.isEmpty() ? settleNanos : Math.max(settleNanos, ReturningMembers.PATIENCE.toNanos());
+        recent.removeIf(ring -> nowNanos - ring.sinceNanos() >= keptNanos);
+        ClusterView bare = before.changed(members, plan, List.of(), List.of(), returning);
         if (!bare.current().equals(before.current())) {
             past.add(0, before.current());
             if (past.size() > PAST_MAX) {
@@ -47,7 +50,7 @@ final class RingHistory {
             // Other nodes may already have made the previous pending ring their current one.
             retire(before.pending(), nowNanos);
         }
-        return bare.changed(members, plan, recent.stream().map(Recent::ring).toList(), past);
+        return bare.changed(members, plan, recent.stream().map(Recent::ring).toList(), past, returning);
     }
 
     private void retire(Placement ring, long nowNanos) {
@@ -76,7 +79,7 @@ final class RingHistory {
         long least = Long.MAX_VALUE;
         for (Recent ring : recent) {
             long ageNanos = nowNanos - ring.sinceNanos();
-            least = Math.min(least, (ageNanos < settleNanos / 2 ? settleNanos / 2 : settleNanos) - ageNanos);
+            least = Math.min(least, (ageNanos < settleNanos / 2 ? settleNanos / 2 : keptNanos) - ageNanos);
         }
         return least;
     }

@@ -217,6 +217,9 @@ public final class StateTransfer {
         private final Map<String, Map<List<Long>, Predicate<InstanceId>>> confirmations = new ConcurrentHashMap<>();
 
         private volatile boolean sourceLostData;
+        /** Whether a returning member had records that their homes may lack. */
+        private volatile boolean homesMayLackRecords;
+
         private volatile boolean cancelled;
 
         private Run(ClusterView view, Optional<Placement> held, BiConsumer<String, RecoveryStatus> recoveries) {
@@ -247,6 +250,9 @@ public final class StateTransfer {
                             }
                             if (node.bootstrapped()) {
                                 bootstrapped.add(other);
+                            }
+                            if (node.merging() && view.returning().contains(other)) {
+                                homesMayLackRecords = true;
                             }
                             recoveries.accept(other, node.recovery());
                             // Gossip may lag behind the other node's stage, so trust its own report too.
@@ -446,6 +452,9 @@ public final class StateTransfer {
         }
 
         private boolean wouldHaveConfirmed(String source, InstanceId id) {
+            if (homesMayLackRecords || view.returning().contains(source)) {
+                return false;
+            }
             Collection<Predicate<InstanceId>> pages =
                     confirmations.getOrDefault(source, Map.of()).values();
             return !pages.isEmpty() && pages.stream().allMatch(confirms -> confirms.test(id));

@@ -48,6 +48,9 @@ public final class ChangeFeed implements AutoCloseable {
     @GuardedBy("this")
     private long epoch;
 
+    @GuardedBy("this")
+    private Set<String> returning = Set.of();
+
     /** @param listener is called on any thread */
     public ChangeFeed(ChangeLogs.Log log, ClusterContext context, LogFollower.Listener listener) {
         this.context = context;
@@ -130,7 +133,8 @@ public final class ChangeFeed implements AutoCloseable {
         requestedUntilNanos.values().removeIf(untilNanos -> untilNanos - context.nowNanos() <= 0);
         follower.follow(nodesToFollow());
         long epochNow = context.freshness().epoch();
-        if (layout != view.layout() || epoch != epochNow) {
+        if (layout != view.layout() || epoch != epochNow || !returning.equals(view.returning())) {
+            returning = view.returning();
             layout = view.layout();
             epoch = epochNow;
             listener.missed();

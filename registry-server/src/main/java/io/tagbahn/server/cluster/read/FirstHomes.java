@@ -98,9 +98,11 @@ final class FirstHomes {
                         .ifPresentOrElse(replica -> asked.put(node, replica), () -> failed.add(node));
             }
         }
-        // An impaired node would make every listing incomplete, although other homes have its records.
-        List<String> impaired = asked.keySet().stream().filter(view::isImpaired).toList();
-        List<String> omitted = impaired.size() < asked.size() ? impaired : List.of();
+        // An impaired or returning node would make every listing incomplete, although other homes have its records.
+        List<String> lacking = asked.keySet().stream()
+                .filter(node -> view.isImpaired(node) || view.returning().contains(node))
+                .toList();
+        List<String> omitted = lacking.size() < asked.size() ? lacking : List.of();
         omitted.forEach(asked::remove);
         if (asked.isEmpty()) {
             return CompletableFuture.failedFuture(ReadGap.NO_RESPONSE.error());

@@ -164,8 +164,8 @@ public final class HedgedLookup {
     }
 
     /**
-     * Returns an entry's owners in the order to ask them. This node is first unless others are preferred. The successors of
-     * leaving owners are last, because they may still be copying the entry.
+     * Returns an entry's owners in the order to ask them. This node is first unless others are preferred. The fallback
+     * owners are last, because their data may be incomplete.
      */
     private List<Candidate> owners(String entry) {
         List<Candidate> owners = new ArrayList<>();
@@ -176,7 +176,7 @@ public final class HedgedLookup {
         } else {
             owners.sort(NEAREST);
         }
-        addCandidates(view.successors(entry), owners);
+        addCandidates(view.fallbackOwners(entry), owners);
         return owners;
     }
 
@@ -196,7 +196,7 @@ public final class HedgedLookup {
     }
 
     private int penalty(Replica owner) {
-        return (owner.isStalled() ? STALLED : 0)
+        return (owner.isStalled() || view.returning().contains(owner.id()) ? STALLED : 0)
                 + (preferred.isEmpty() || preferred.contains(owner.id()) ? 0 : NOT_PREFERRED);
     }
 
@@ -263,7 +263,7 @@ public final class HedgedLookup {
                     continue;
                 }
                 LookupResponse.Found<InstanceView> found = response.found().get(i);
-                if (found.complete()) {
+                if (found.complete() && !view.returning().contains(node)) {
                     state.found = found.peers();
                     state.node = node;
                     markDone(state);

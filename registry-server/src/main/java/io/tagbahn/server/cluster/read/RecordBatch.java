@@ -111,9 +111,10 @@ public record RecordBatch(
             Evidence known = Objects.requireNonNull(evidence.get(id));
             known.unread |= beyond;
             // A former home still receives writes, but no longer returns the record.
-            known.vouched |= view.isCurrentHome(home, id)
+            boolean wouldHaveIt = view.isCurrentHome(home, id)
                     ? complete || hasCurrentShare
                     : complete && view.pendingHomes(id).contains(home);
+            known.vouched |= wouldHaveIt && !view.returning().contains(home);
             if (!view.isLeaving(home)) {
                 known.awaited--;
             }

@@ -50,6 +50,7 @@ public final class ClusterView {
     private final String self;
     private final List<ClusterMember> all;
     private final Map<String, ClusterMember> reachable;
+    private final Set<String> returning;
     private final ReplicaPlan plan;
     /** Whether hashes cover the number of replicas. Those of earlier releases do not. */
     private final boolean hashesReplicas;
@@ -86,7 +87,7 @@ public final class ClusterView {
 
         /**
          * Selects a small set of nodes that owns all entries, or as many entries as possible. It includes this node if
-         * it can.
+         * it can, and no {@linkplain #returning() returning} member.
          *
          * @param excluded nodes to exclude
          */
@@ -97,8 +98,11 @@ public final class ClusterView {
             }
             Set<String> usable = new LinkedHashSet<>(reachable.keySet());
             usable.removeAll(excluded);
-            Cover made =
-                    new Cover(Set.copyOf(excluded), placement.cover(usable, Set.of(self)), placement.coversAll(usable));
+            usable.removeAll(returning);
+            boolean complete = placement.coversAll(usable);
+            // Any node may be a former owner of the entries that only returning members own.
+            Set<String> nodes = complete || returning.isEmpty() ? placement.cover(usable, Set.of(self)) : usable;
+            Cover made = new Cover(Set.copyOf(excluded), nodes, complete);
             known = made;
             return made;
         }
@@ -127,10 +131,12 @@ public final class ClusterView {
             ReplicaPlan plan,
             List<Placement> recent,
             List<Placement> past,
+            Set<String> returning,
             @Nullable ClusterView before) {
         Ring previousPending = before == null ? Ring.empty() : before.pendingRing();
         Ring previousCurrent = before == null ? Ring.empty() : before.currentRing();
         this.self = self;
+        this.returning = Set.copyOf(returning);
         this.reachable = new LinkedHashMap<>();
         List<RingMember> onPending = new ArrayList<>();
         List<RingMember> onCurrent = new ArrayList<>();
@@ -217,7 +223,7 @@ public final class ClusterView {
 
     /** Builds the first view of a member list. */
     public static ClusterView of(String self, List<ClusterMember> members, ReplicaPlan plan) {
-        return new ClusterView(self, members, plan, List.of(), List.of(), null);
+        return new ClusterView(self, members, plan, List.of(), List.of(), Set.of(), null);
     }
 
     /**
@@ -227,8 +233,12 @@ public final class ClusterView {
      * @param past previous current rings, newest first, for listings
      */
     public ClusterView changed(
-            List<ClusterMember> members, ReplicaPlan newPlan, List<Placement> recent, List<Placement> past) {
-        return new ClusterView(self, members, newPlan, recent, past, this);
+            List<ClusterMember> members,
+            ReplicaPlan newPlan,
+            List<Placement> recent,
+            List<Placement> past,
+            Set<String> nowReturning) {
+        return new ClusterView(self, members, newPlan, recent, past, nowReturning, this);
     }
 
     public String self() {
@@ -353,6 +363,14 @@ public final class ClusterView {
                 && all().stream().anyMatch(member -> member.id().equals(node) && member.isWithdrawn());
     }
 
+    /**
+     * Returns the reachable members that were cut off from this node, and have not received the records of its side yet. Reads
+     * must not rely on their data, even if they report it as complete.
+     */
+    public Set<String> returning() {
+        return returning;
+    }
+
     /** See {@link ClusterMember#isImpaired}. */
     public boolean isImpaired(String node) {
         ClusterMember member = reachable.get(node);
@@ -420,17 +438,19 @@ public final class ClusterView {
         return current.owns(self, entry);
     }
 
-    /** Returns the nodes that take over an entry from its leaving owners. */
-    public List<String> successors(String entry) {
+    /** Returns the nodes that take over an entry from its leaving owners, or have stood in for its returning ones. */
+    public List<String> fallbackOwners(String entry) {
         if (isStable()) {
             return List.of();
         }
         List<String> owners = owners(entry);
-        return owners.stream().anyMatch(this::isLeaving)
-                ? pendingOwners(entry).stream()
-                        .filter(node -> !owners.contains(node))
-                        .toList()
-                : List.of();
+        Collection<String> others = List.of();
+        if (owners.stream().anyMatch(returning::contains)) {
+            others = writeOwners(entry);
+        } else if (owners.stream().anyMatch(this::isLeaving)) {
+            others = pendingOwners(entry);
+        }
+        return others.stream().filter(node -> !owners.contains(node)).toList();
     }
 
     /** Returns the owners on the pending ring. */

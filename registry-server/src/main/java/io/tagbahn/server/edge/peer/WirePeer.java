@@ -55,6 +55,9 @@ public final class WirePeer {
         if (node.recovery().reached()) {
             wire.setReached(true);
         }
+        if (node.merging()) {
+            wire.setMerging(true);
+        }
         RestoredLeases restored = node.recovery().restored();
         restored.namespaces().forEach(namespace -> wire.addToRestoredIn(namespace.name()));
         restored.ids().forEach(id -> wire.addToRestoredIds(id.value()));
@@ -68,7 +71,8 @@ public final class WirePeer {
                 wire.isHolding(),
                 wire.getWhole(),
                 wire.isSetLayout() ? OptionalLong.of(wire.getLayout()) : OptionalLong.empty(),
-                recovery(wire));
+                recovery(wire),
+                wire.isMerging());
     }
 
     private static RecoveryStatus recovery(io.tagbahn.thrift.peer.NodeView wire) {

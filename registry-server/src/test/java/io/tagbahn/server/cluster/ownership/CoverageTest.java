@@ -24,7 +24,7 @@ class CoverageTest {
     private static ClusterView view(List<Placement> recent, String... members) {
         List<ClusterMember> all =
                 Arrays.stream(members).map(CoverageTest::member).toList();
-        return ClusterView.of("a", all, PLAN).changed(all, PLAN, recent, List.of());
+        return ClusterView.of("a", all, PLAN).changed(all, PLAN, recent, List.of(), Set.of());
     }
 
     private static ClusterMember member(String id) {
@@ -91,7 +91,11 @@ class CoverageTest {
         ReplicaPlan all = ReplicaPlan.initial(Placement.ALL);
         ClusterView before = ClusterView.of("a", List.of(member("a"), member("b"), member("c")), all);
         ClusterView after = before.changed(
-                List.of(member("a"), member("b"), member("joining")), all, List.of(before.current()), List.of());
+                List.of(member("a"), member("b"), member("joining")),
+                all,
+                List.of(before.current()),
+                List.of(),
+                Set.of());
 
         Coverage coverage =
                 Coverage.nothing("a").afterTransfer(before).afterViewChange(before, after, after.writeRings());
@@ -119,7 +123,8 @@ class CoverageTest {
     void oldRingIsCoveredOnlyWhileOtherNodesStillUseIt() {
         ClusterView joining = view(List.of(), "a", "joining");
         ClusterMember joined = member("joining").withStage(NodeStage.READY);
-        ClusterView two = joining.changed(List.of(member("a"), joined), PLAN, List.of(joining.current()), List.of());
+        ClusterView two =
+                joining.changed(List.of(member("a"), joined), PLAN, List.of(joining.current()), List.of(), Set.of());
         Coverage coverage =
                 Coverage.nothing("a").afterTransfer(joining).afterViewChange(joining, two, two.writeRings());
         assertThat(coverage.rings()).containsExactlyInAnyOrder(joining.current(), two.current());

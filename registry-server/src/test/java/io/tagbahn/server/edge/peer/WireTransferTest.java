@@ -37,6 +37,15 @@ class WireTransferTest {
     }
 
     @Test
+    void statusTellsWhetherItsNodeIsMerging() {
+        ReplicaStatus status = new ReplicaStatus(1, true, false, List.of(1L));
+
+        assertThat(WirePeer.toWire(status).isSetMerging()).isFalse();
+        assertThat(WirePeer.fromWire(WirePeer.toWire(status.withMerging(true))).merging())
+                .isTrue();
+    }
+
+    @Test
     void pageKeepsItsDigests() {
         List<CopyDigest> digests = List.of(
                 new CopyDigest(new InstanceId("cards-1"), 1, List.of(), OptionalLong.of(0)),
