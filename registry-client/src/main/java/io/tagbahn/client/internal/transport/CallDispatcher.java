@@ -2,9 +2,6 @@
 package io.tagbahn.client.internal.transport;
 
 import io.tagbahn.client.CallConfig;
-import io.tagbahn.client.internal.transport.RegistryCalls.ContextSource;
-import io.tagbahn.client.internal.transport.RegistryCalls.NodeAffinity;
-import io.tagbahn.client.internal.transport.RegistryCalls.NodeCall;
 import io.tagbahn.client.resilience.AdaptiveThrottle;
 import io.tagbahn.client.resilience.RetryBudget;
 import io.tagbahn.concurrent.Futures;
@@ -34,6 +31,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -70,6 +69,16 @@ final class CallDispatcher {
         WITHIN_BUDGET,
         /** Only the proportional part: no caller is waiting, and the call recurs anyway. */
         WITHIN_SHARE
+    }
+
+    /** The node that answered the last call of a series, and whether the next call may leave it. */
+    static final class Pin {
+        private volatile Optional<KnownNode> node = Optional.empty();
+        private final AtomicBoolean released = new AtomicBoolean();
+
+        void release() {
+            released.set(true);
+        }
     }
 
     /** Calls that may wait for a retry-after window to end. Further calls fail immediately. */
@@ -146,13 +155,13 @@ final class CallDispatcher {
      * @param contexts supplies a new token to a long poll that was denied
      */
     <T> Attempts<T> prepare(
-            NodeCall<T> call,
-            ContextSource contexts,
+            BiFunction<RegistryNode, CallContext, CompletionStage<T>> call,
+            Function<Duration, CompletionStage<CallContext>> contexts,
             CallMode mode,
             RetryScope retryScope,
-            NodeAffinity affinity,
+            Pin pin,
             Criticality criticality) {
-        return new Attempts<>(call, contexts, mode, retryScope, affinity, criticality);
+        return new Attempts<>(call, contexts, mode, retryScope, pin, criticality);
     }
 
     void close() {
@@ -166,11 +175,11 @@ final class CallDispatcher {
     /** The sequential attempts of one call. */
     final class Attempts<T> {
         final CompletableFuture<T> result = new CompletableFuture<>();
-        private final NodeCall<T> call;
-        private final ContextSource contexts;
+        private final BiFunction<RegistryNode, CallContext, CompletionStage<T>> call;
+        private final Function<Duration, CompletionStage<CallContext>> contexts;
         private final CallMode mode;
         private final RetryScope retryScope;
-        private final NodeAffinity affinity;
+        private final Pin pin;
         private final boolean mayMove;
         private final Criticality criticality;
         private final List<KnownNode> tried = new ArrayList<>(2);
@@ -191,18 +200,18 @@ final class CallDispatcher {
         private Optional<Runnable> lastResort = Optional.empty();
 
         private Attempts(
-                NodeCall<T> call,
-                ContextSource contexts,
+                BiFunction<RegistryNode, CallContext, CompletionStage<T>> call,
+                Function<Duration, CompletionStage<CallContext>> contexts,
                 CallMode mode,
                 RetryScope retryScope,
-                NodeAffinity affinity,
+                Pin pin,
                 Criticality criticality) {
             this.call = call;
             this.contexts = contexts;
             this.mode = mode;
             this.retryScope = retryScope;
-            this.affinity = affinity;
-            this.mayMove = affinity.released.getAndSet(false);
+            this.pin = pin;
+            this.mayMove = pin.released.getAndSet(false);
             this.criticality = criticality;
         }
 
@@ -284,8 +293,8 @@ final class CallDispatcher {
 
         private void send(long leftNanos) {
             NodePicker.Pick pick = mode == CallMode.ON_CHANGE
-                    ? nodes.pickForPoll(tried, mayMove && attemptsMade == 0 ? Optional.empty() : affinity.node)
-                    : nodes.pick(tried, affinity.node);
+                    ? nodes.pickForPoll(tried, mayMove && attemptsMade == 0 ? Optional.empty() : pin.node)
+                    : nodes.pick(tried, pin.node);
             tried.add(pick.known());
             int attempt = attemptsMade++;
             counters.attempts.increment();
@@ -294,7 +303,7 @@ final class CallDispatcher {
             }
             CompletionStage<T> stage;
             try {
-                stage = call.on(
+                stage = call.apply(
                         pick.node(),
                         context.withDeadline(attemptTimeout(leftNanos)).withAttempt(attempt));
             } catch (RuntimeException e) {
@@ -311,7 +320,7 @@ final class CallDispatcher {
                     pick.released();
                     next();
                 } else if (error == null) {
-                    affinity.node = Optional.of(pick.known());
+                    pin.node = Optional.of(pick.known());
                     onResponse(pick, () -> result.complete(value));
                 } else if (Futures.cause(error) instanceof LocalLimit) {
                     pick.released();
@@ -414,7 +423,7 @@ final class CallDispatcher {
          * rotation, and the revocation of the old token must not fail it.
          */
         private void repeatIfTokenChanged(RegistryException denial) {
-            CompletionStage<CallContext> current = contexts.next(config.readTimeout());
+            CompletionStage<CallContext> current = contexts.apply(config.readTimeout());
             current.whenComplete((baseContext, error) -> {
                 if (error == null && !baseContext.token().equals(context.token())) {
                     tried.clear();
@@ -477,8 +486,7 @@ final class CallDispatcher {
 
         /** Returns whether the call was released from its pinned node, and can still go back to that node. */
         private boolean canReturn() {
-            return mayMove
-                    && affinity.node.filter(node -> !tried.contains(node)).isPresent();
+            return mayMove && pin.node.filter(node -> !tried.contains(node)).isPresent();
         }
 
         private boolean takeRetry(RegistryException error) {

@@ -3,17 +3,16 @@ package io.tagbahn.client.internal.transport;
 
 import io.tagbahn.client.CallConfig;
 import io.tagbahn.client.internal.transport.CallDispatcher.CallMode;
+import io.tagbahn.client.internal.transport.CallDispatcher.Pin;
 import io.tagbahn.client.internal.transport.CallDispatcher.RetryScope;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.RegistryException;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -30,12 +29,11 @@ public final class RegistryCalls {
 
     /** Pins a series of calls to one node until that node fails, or the series is released. */
     public static final class NodeAffinity {
-        volatile Optional<KnownNode> node = Optional.empty();
-        final AtomicBoolean released = new AtomicBoolean();
+        private final Pin pin = new Pin();
 
         /** Lets the next call try the client's favourite node first. If that fails, it goes back to the pinned node. */
         public void release() {
-            released.set(true);
+            pin.release();
         }
     }
 
@@ -110,10 +108,10 @@ public final class RegistryCalls {
                 .thenCompose(baseContext -> sharedLookups.lookup(query, baseContext.token(), () -> {
                     CallDispatcher.Attempts<T> attempts = dispatcher.prepare(
                             query::send,
-                            context,
+                            context::next,
                             CallMode.LOOKUP,
                             RetryScope.WITHIN_BUDGET,
-                            new NodeAffinity(),
+                            new Pin(),
                             Criticality.NORMAL);
                     attempts.start(baseContext, timeout);
                     return attempts.result;
@@ -160,7 +158,7 @@ public final class RegistryCalls {
             NodeAffinity affinity,
             NodeCall<T> call) {
         CallDispatcher.Attempts<T> attempts =
-                dispatcher.prepare(call, context, mode, retryScope, affinity, criticality);
+                dispatcher.prepare(call::on, context::next, mode, retryScope, affinity.pin, criticality);
         CompletionStage<CallContext> next = context.next(timeout);
         next.whenComplete((baseContext, error) -> {
             if (error == null) {
