@@ -17,13 +17,14 @@ const { types } = require('./wire.js');
 /**
  * A lease, and what was registered with it.
  *
- * @typedef {Converted & {generation: number, leaseMillis: number, heartbeatMillis: number, concepts: string[]}} Grant
+ * @typedef {Converted & {generation: number, leaseMillis: number, heartbeatMillis: number, concepts: string[], lacksCopies: boolean}} Grant
  */
 
 /** @typedef {{changes: api.Changes, deadline: number, settle: (refusal: unknown) => void}} Update */
 
 const GENERATION_RAISES_MAX = 3;
 const RESOLVE_MILLIS_MAX = 5000;
+const EARLY_RENEWAL_MILLIS = 2000;
 /** A heartbeat with this generation renews nothing, and is unknown only if the id is free. */
 const PROBE_GENERATION = 0;
 
@@ -225,7 +226,12 @@ class Registration {
     const converted = await this.#convert();
     const hasChanged = converted.content !== this.#grant?.content || this.#concepts !== this.#grant.concepts;
     if (this.#phase === 'registering' || (this.#phase === 'registered' && hasChanged)) {
+      // If the replicas keep missing a registration, early renewals must not become a loop.
+      const isRepeat = this.#phase === 'registering' && this.#grant?.lacksCopies;
       await this.#register(converted);
+      if (this.#grant?.lacksCopies && !isRepeat) {
+        return Math.min(this.#interval, EARLY_RENEWAL_MILLIS) * between(0.5, 0.9);
+      }
     }
     const isComplete = this.#pending.size === 0 && converted.content === this.#content;
     // The rest of the interval is the time in which to register again, if the next heartbeat finds the id free.
@@ -347,8 +353,9 @@ class Registration {
    * @param {Converted} converted
    * @param {number} sentAt
    */
-  #granted({ generation, leaseMillis, heartbeatMillis, warnings }, { content, descriptionTags }, sentAt) {
-    this.#grant = { generation, leaseMillis, heartbeatMillis, content, descriptionTags, concepts: this.#concepts };
+  #granted({ generation, leaseMillis, heartbeatMillis, copiesMade, copiesWanted, warnings }, { content, descriptionTags }, sentAt) {
+    const lacksCopies = copiesMade < copiesWanted;
+    this.#grant = { generation, leaseMillis, heartbeatMillis, content, descriptionTags, concepts: this.#concepts, lacksCopies };
     this.#expiresAt = sentAt + leaseMillis;
     this.#phase = 'registered';
     this.#shared.logger.info(`registered ${this.id}`);

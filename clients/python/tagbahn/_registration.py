@@ -23,6 +23,7 @@ State = Literal["registering", "registered", "superseded", "closed"]
 
 GENERATION_RAISES_MAX = 3
 RESOLVE_SECONDS_MAX = 5.0
+EARLY_RENEWAL_SECONDS = 2.0
 PROBE_GENERATION = 0
 """A heartbeat with this generation renews nothing, and is unknown only if the id is free."""
 
@@ -84,6 +85,7 @@ class Grant:
     content: Content
     description_tags: tuple[str, ...]
     concepts: tuple[str, ...]
+    lacks_copies: bool
 
 
 @dataclass(frozen=True)
@@ -250,7 +252,11 @@ class Registration:
         content, description_tags = self._convert()
         granted = self._grant and (self._grant.content, self._grant.concepts)
         if self._phase == "registering" or (self._phase == "registered" and granted != (content, self._concepts)):
+            # If the replicas keep missing a registration, early renewals must not become a loop.
+            is_repeat = self._phase == "registering" and self._grant and self._grant.lacks_copies
             self._register(content, description_tags)
+            if self._grant and self._grant.lacks_copies and not is_repeat:
+                return min(self._interval(), EARLY_RENEWAL_SECONDS) * random.uniform(0.5, 0.9)
         is_complete = not self._pending and content is self._content
         pause = self._interval() if is_complete else min(self._interval(), RESOLVE_SECONDS_MAX)
         # The rest of the interval is the time in which to register again, if the next heartbeat finds the id free.
@@ -345,7 +351,10 @@ class Registration:
 
     def _granted(self, lease: Any, content: Content, description_tags: tuple[str, ...], sent_at: float) -> None:
         seconds, heartbeat_seconds = lease.leaseMillis / 1000, lease.heartbeatMillis / 1000
-        self._grant = Grant(lease.generation, seconds, heartbeat_seconds, content, description_tags, self._concepts)
+        lacks_copies = lease.copiesMade < lease.copiesWanted
+        self._grant = Grant(
+            lease.generation, seconds, heartbeat_seconds, content, description_tags, self._concepts, lacks_copies
+        )
         self._expires_at = sent_at + self._grant.lease_seconds
         self._phase = "registered"
         log.info("registered %s", self.id)

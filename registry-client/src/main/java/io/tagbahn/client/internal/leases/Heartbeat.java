@@ -39,6 +39,7 @@ public final class Heartbeat {
 
     private static final long PROBE_GENERATION = 0;
     private static final Duration INTERVAL_MIN = Duration.ofMillis(10);
+    private static final Duration EARLY_RENEWAL = Duration.ofSeconds(2);
     private static final Logger log = LoggerFactory.getLogger(Heartbeat.class);
 
     private final RegistryCalls calls;
@@ -58,7 +59,8 @@ public final class Heartbeat {
     private boolean failing;
     private boolean stopped;
     private boolean dueNow;
-    private boolean afterRestart;
+    private boolean dueSoon;
+    private boolean early;
 
     Heartbeat(
             RegistryCalls calls,
@@ -85,6 +87,22 @@ public final class Heartbeat {
         }
     }
 
+    /** Adds one heartbeat within two seconds, for a registration that some of its replicas have missed. */
+    void beatSoon() {
+        if (!dueSoon) {
+            dueSoon = true;
+            timer.after(randomFraction(EARLY_RENEWAL, 0.5, 0.9), () -> {
+                dueSoon = false;
+                beatEarly();
+            });
+        }
+    }
+
+    private void beatEarly() {
+        early = true;
+        beatNow();
+    }
+
     /** Sends the next heartbeat as soon as the current one has ended. */
     void beatNow() {
         dueNow = true;
@@ -95,10 +113,7 @@ public final class Heartbeat {
 
     private void onRestart() {
         try {
-            timer.execute(() -> {
-                afterRestart = true;
-                beatNow();
-            });
+            timer.execute(this::beatEarly);
         } catch (RejectedExecutionException e) {
             log.debug("client closed before it noticed a restart", e);
         }
@@ -121,7 +136,7 @@ public final class Heartbeat {
                 LeaseGrant grant = lease.grant.orElseThrow();
                 refs.add(new LeaseRef(
                         grant.instanceId(), lease.accepted.orElseThrow().generation()));
-                lease.recordCall(now, afterRestart ? grant.heartbeat() : Duration.ZERO);
+                lease.recordCall(now, early ? grant.heartbeat() : Duration.ZERO);
                 interval = min(interval, interval(grant));
                 if (now - lease.renewedAtNanos > grant.lease().toNanos()) {
                     registrar.markLost(lease);
@@ -132,7 +147,7 @@ public final class Heartbeat {
             }
         }
         dueNow = false;
-        afterRestart = false;
+        early = false;
         failed = false;
         for (int from = 0; from < refs.size(); from += LEASES_PER_CALL_MAX) {
             callsInFlight++;

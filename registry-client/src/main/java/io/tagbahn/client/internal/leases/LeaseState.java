@@ -116,8 +116,7 @@ public final class LeaseState {
     /**
      * Records that a heartbeat is being sent, and the time since the previous call.
      *
-     * @param gapMin the gap to assume for an early call that follows a restart, since reconnecting has spread the
-     *     clients apart
+     * @param gapMin the gap to assume for an early call, since reconnecting or jitter has spread the clients apart
      */
     void recordCall(long nowNanos, Duration gapMin) {
         callGapNanos = Math.max(nowNanos - lastCallAtNanos, gapMin.toNanos());

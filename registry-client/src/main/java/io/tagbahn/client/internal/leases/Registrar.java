@@ -146,8 +146,18 @@ final class Registrar {
                 }));
     }
 
+    private static boolean lacksCopies(LeaseGrant grant) {
+        return grant.copiesMade() < grant.copiesWanted();
+    }
+
     private void onGranted(LeaseState lease, LeaseData sent, long sentAtNanos, LeaseGrant grant) {
         RegistrationState before = lease.state;
+        // If the replicas keep missing a registration, early renewals must not become a loop.
+        boolean isRepeat =
+                !lease.known && lease.grant.filter(Registrar::lacksCopies).isPresent();
+        if (lacksCopies(grant) && !isRepeat) {
+            heartbeat.beatSoon();
+        }
         lease.accepted = Optional.of(sent);
         lease.generationSent = Math.max(lease.generationSent, sent.generation());
         lease.generationKnown = sent.generation();
