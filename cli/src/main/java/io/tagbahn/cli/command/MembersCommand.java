@@ -9,6 +9,7 @@ import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.cli.console.Table;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.Member;
+import io.tagbahn.model.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -43,11 +44,12 @@ public final class MembersCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         List<Member> members;
-        List<String> voters;
+        NodeStatus status;
         try (RegistryClient client = registry.connect(environment)) {
             members = client.members();
-            voters = client.status().voters();
+            status = client.status();
         }
+        List<String> voters = status.voters();
         if (json.isEnabled()) {
             JsonArray document = new JsonArray();
             for (Member member : members) {
@@ -66,6 +68,10 @@ public final class MembersCommand implements Callable<Integer> {
         members.forEach(member -> unlisted.remove(member.id()));
         if (!unlisted.isEmpty()) {
             environment.printStatus("these voters are not in the member list: " + String.join(", ", unlisted));
+        }
+        if (!status.hasMajority().orElse(true)) {
+            environment.printWarning("node " + status.id()
+                    + " reaches no majority of the voters; if it is cut off, the other members may still be running");
         }
         return members.isEmpty() ? ExitCode.NOTHING_FOUND : ExitCode.DONE;
     }
