@@ -4,6 +4,7 @@
 
 const assert = require('node:assert/strict');
 const { once } = require('node:events');
+const net = require('node:net');
 const { afterEach, test } = require('node:test');
 const { setTimeout: delay } = require('node:timers/promises');
 const { isDeepStrictEqual } = require('node:util');
@@ -22,11 +23,13 @@ class ScriptedNode {
   /** Earlier releases do not tell. */
   hasMajority;
   cluster = cluster;
+  copiesWanted = 1;
   isBusy = false;
   isDropping = false;
   connections = 0;
   queryResult;
   #running;
+  #isPolling = false;
   #sockets = [];
   #calls = [];
   #startedAt = performance.now();
@@ -35,6 +38,7 @@ class ScriptedNode {
     const node = new ScriptedNode();
     const handlers = Object.entries(node.#results).map(([method, result]) => [method, async (argument) => {
       node.#calls.push(method);
+      node.#isPolling ||= method === 'watch' && Number(argument.waitMillis) > 0;
       if (node.isDropping) {
         node.restart();
       }
@@ -45,6 +49,9 @@ class ScriptedNode {
     node.server.on('connection', (socket) => {
       node.connections++;
       node.#sockets.push(socket);
+      socket.on('close', () => {
+        node.#isPolling = false;
+      });
     }).on('error', () => {});
     await once(node.server.listen(0, '127.0.0.1'), 'listening');
     node.address = `127.0.0.1:${node.server.address().port}`;
@@ -54,13 +61,13 @@ class ScriptedNode {
   }
 
   #results = {
-    status: () => (this.isBusy && this.count('watch') > 1 ? new Promise(() => {}) : {
+    status: () => (this.isBusy && this.#isPolling ? new Promise(() => {}) : {
       id: this.address, version: '', ready: this.isReady, replicas: 1, tags: 0, instances: 0, ontologyVersion: '',
       uptimeMillis: Math.floor(performance.now() - this.#startedAt), pingMillis: this.isBusy ? 5000 : 1000, hasMajority: this.hasMajority,
     }),
     members: () => this.cluster.map(({ member }) => member),
     advertise: ({ instance, generation }) => ({
-      instanceId: instance.id, generation, leaseMillis: 3 * HOUR_MILLIS, heartbeatMillis: HOUR_MILLIS, copiesMade: 1, copiesWanted: 1,
+      instanceId: instance.id, generation, leaseMillis: 3 * HOUR_MILLIS, heartbeatMillis: HOUR_MILLIS, copiesMade: 1, copiesWanted: this.copiesWanted,
     }),
     heartbeat: ({ leases }) => ({ unknown: this.count('advertise') > 0 ? [] : leases }),
     deregister: () => {},
@@ -243,4 +250,58 @@ test('a client stays in a minority and forgets no member', async () => {
   assert.deepEqual(await lookupsPerNode(), [1, 0]);
   far.hasMajority = true;
   await until(async () => isDeepStrictEqual(await lookupsPerNode(), [0, 1]));
+});
+
+/** Gives its connections to its nodes in turn. Its clients learn no other address. */
+async function startBalancer(context, ...nodes) {
+  const balancer = { nodes, turn: 0 };
+  const server = net.createServer((socket) => {
+    const node = balancer.nodes[balancer.turn++ % balancer.nodes.length];
+    node.cluster = [];
+    node.server.emit('connection', socket);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  context.after(() => server.close());
+  return Object.assign(balancer, { address: `127.0.0.1:${server.address().port}` });
+}
+
+test('watches and leases find the majority behind a balancer, and a call in flight finishes', async (context) => {
+  const [cutOff, other] = [await ScriptedNode.start(), await ScriptedNode.start()];
+  const balancer = await startBalancer(context, cutOff);
+  const client = open(balancer);
+  await client.register('cards', '127.0.0.1:9001');
+  await Promise.all(Array.from({ length: 3 }, () => client.watch('wallet')));
+  let respond;
+  cutOff.queryResult = new Promise((resolve) => {
+    respond = resolve;
+  });
+  const inFlight = client.discover({ service: 'cards', limit: 1 });
+  await until(() => cutOff.count('watch') >= 6 && cutOff.count('query') > 0);
+  balancer.nodes = [cutOff, other];
+  cutOff.hasMajority = false;
+  await until(() => other.count('advertise') > 0 && other.count('watch') >= 6);
+  assert.deepEqual(await lookupsPerNode(), [0, 1]);
+  respond({ instances: [], total: 0, ontologyVersion: '' });
+  assert.equal((await inFlight).stale, false);
+  assert.equal(other.count('query'), 0);
+});
+
+test('the search behind one address backs off, and needs no calls', async (context) => {
+  const [survivor, other] = [await ScriptedNode.start(), await ScriptedNode.start()];
+  survivor.hasMajority = false;
+  const balancer = await startBalancer(context, survivor);
+  const client = open(balancer);
+  const began = performance.now();
+  await client.register('cards', '127.0.0.1:9001');
+  await until(async () => await getsFreshResult(client) && survivor.connections >= 5);
+  balancer.nodes = [other];
+  await until(() => other.count('heartbeat') > 0);
+  assert.ok(performance.now() - began > 500 + 1000);
+});
+
+test('a registration with too few copies is renewed early', async () => {
+  const node = await ScriptedNode.start();
+  node.copiesWanted = 2;
+  await open(node).register('cards', '127.0.0.1:9001');
+  await until(() => node.count('heartbeat') > 0);
 });

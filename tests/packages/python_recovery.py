@@ -2,6 +2,7 @@
 """Tests how the installed wheel treats nodes that restart, are busy or return."""
 
 import contextlib
+import itertools
 import socket
 import socketserver
 import struct
@@ -59,6 +60,7 @@ class ScriptedNode(socketserver.ThreadingTCPServer):
         self.sockets = []
         self.is_ready = True
         self.has_majority = None  # Earlier releases do not tell.
+        self.copies_wanted = 1
         self.is_busy = False
         self.is_dropping = False
         self.running = threading.Event()
@@ -85,7 +87,8 @@ class ScriptedNode(socketserver.ThreadingTCPServer):
                 return [node.member for node in self.cluster]
             case "advertise":
                 query = arguments.query
-                return ttypes.LeaseGrant(query.instance.id, query.generation, 3 * HOUR_MILLIS, HOUR_MILLIS, 1, 1, [])
+                times = 3 * HOUR_MILLIS, HOUR_MILLIS
+                return ttypes.LeaseGrant(query.instance.id, query.generation, *times, 1, self.copies_wanted, [])
             case "heartbeat":
                 return ttypes.HeartbeatResult([] if "advertise" in self.calls else arguments.query.leases)
             case "watch":
@@ -97,6 +100,22 @@ class ScriptedNode(socketserver.ThreadingTCPServer):
             case "findWithdrawn":
                 return []
         return None
+
+
+class Balancer(socketserver.ThreadingTCPServer):
+    """Gives its connections to the nodes in turn. Its clients learn no other address."""
+
+    daemon_threads = True
+
+    def __init__(self, node):
+        super().__init__(("127.0.0.1", 0), lambda request, client, _: Calls(request, client, next(self._nodes)))
+        self.address = f"127.0.0.1:{self.server_address[1]}"
+        self.lead_to(node)
+
+    def lead_to(self, *nodes):
+        self._nodes = itertools.cycle(nodes)
+        for node in nodes:
+            node.cluster = []
 
 
 def incomplete_result(instance_id, weight):
@@ -115,11 +134,14 @@ class RecoveryTest(unittest.TestCase):
         self.cluster = []
 
     def node(self, zone=None):
-        node = self.enterContext(ScriptedNode(self.cluster, zone))
-        self.cluster.append(node)
-        threading.Thread(target=node.serve_forever, args=(0.02,), daemon=True).start()
-        self.addCleanup(node.shutdown)
-        return node
+        self.cluster.append(self.serve(ScriptedNode(self.cluster, zone)))
+        return self.cluster[-1]
+
+    def serve(self, server):
+        self.enterContext(server)
+        threading.Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
+        self.addCleanup(server.shutdown)
+        return server
 
     def client(self, *nodes, **options):
         options = {"tls": False, "namespace": "default", "token": "", "timeout_seconds": 30} | options
@@ -237,3 +259,34 @@ class RecoveryTest(unittest.TestCase):
         self.assertEqual([1, 0], self.lookups_per_node([client]))
         far.has_majority = True
         until(lambda: self.lookups_per_node([client]) == [0, 1])
+
+    def test_watches_and_leases_find_the_majority_behind_a_balancer(self):
+        cut_off, other = self.node(), self.node()
+        balancer = self.serve(Balancer(cut_off))
+        client = self.client(balancer)
+        client.register("cards", ADDRESS)
+        for _ in range(3):
+            client.watch("wallet")
+        until(lambda: cut_off.calls.count("watch") >= 6)
+        balancer.lead_to(cut_off, other)
+        cut_off.has_majority = False
+        until(lambda: "advertise" in other.calls and other.calls.count("watch") >= 6)
+        until(lambda: self.lookups_per_node([client]) == [0, 1])
+
+    def test_the_search_behind_one_address_backs_off_and_needs_no_calls(self):
+        survivor, other = self.node(), self.node()
+        survivor.has_majority = False
+        balancer = self.serve(Balancer(survivor))
+        client = self.client(balancer)
+        began = time.monotonic()
+        client.register("cards", ADDRESS)
+        until(lambda: gets_fresh_result(client) and [each.fileno() for each in survivor.sockets].count(-1) >= 4)
+        balancer.lead_to(other)
+        until(lambda: "heartbeat" in other.calls)
+        self.assertGreater(time.monotonic() - began, 0.5 + 1)
+
+    def test_a_registration_with_too_few_copies_is_renewed_early(self):
+        node = self.node()
+        node.copies_wanted = 2
+        self.client(node).register("cards", ADDRESS)
+        until(lambda: "heartbeat" in node.calls)

@@ -13,6 +13,7 @@ const { Discovery } = require('./wire.js');
 
 /** The time that a node allows for a handshake by default. */
 const HANDSHAKE_MILLIS = 10_000;
+const DRAIN_MILLIS = 1000;
 
 /** A call has got no response in time, but its connection stays open. */
 class Timeout extends Unavailable {
@@ -251,10 +252,25 @@ class Connection {
     }
   }
 
-  /** Makes the next connection try the host's other IP addresses first, if it has any. */
+  /** Makes the next connection try the host's other IP addresses first. */
+  avoidIpAddress() {
+    if (this.#ipAddress) {
+      this.#host.failed(this.#ipAddress);
+    }
+  }
+
+  /** Lets the calls in flight finish. */
+  async closeWhenIdle() {
+    do {
+      await pause(DRAIN_MILLIS);
+    } while (this.#pending.size > 0);
+    this.close();
+  }
+
+  /** Gives way to a connection to another IP address of the host, if it has any. */
   failed() {
     if (this.#ipAddress && this.#host.addressCount > 1) {
-      this.#host.failed(this.#ipAddress);
+      this.avoidIpAddress();
       if (this.isEstablished) {
         this.close();
       }

@@ -2,6 +2,7 @@
 'use strict';
 
 const { Timeout } = require('./connection.js');
+const { Dialer } = require('./dialer.js');
 const { RegistryError, Unavailable } = require('./errors.js');
 const { MajoritySearch, SEARCH_MILLIS } = require('./majority.js');
 const { Pool } = require('./pool.js');
@@ -61,6 +62,8 @@ class Nodes {
   #connections = new Map();
   /** @type {Map<string, Pool>} */
   #pools = new Map();
+  /** @type {Map<string, Dialer>} */
+  #dialers = new Map();
   /** @type {string | undefined} */
   #service;
   #responses = 0;
@@ -73,6 +76,12 @@ class Nodes {
   constructor(settings) {
     this.#settings = settings;
     this.#addresses = [...settings.seeds].sort((one, other) => this.#pool(one).host.rank - this.#pool(other).host.rank);
+    for (const seed of settings.seeds) {
+      this.#dialers.set(seed, new Dialer(seed, this.#pool(seed), this.#connections, (nodeId) => {
+        settings.logger.info(`moving a connection to ${seed} to node ${nodeId}, which has a majority`);
+        settings.onRestart();
+      }));
+    }
   }
 
   get timeoutMillis() {
@@ -202,11 +211,12 @@ class Nodes {
         this.#following = true;
         this.#followMembers();
       }
-      const hasMoved = this.#leaves.bind(this, address, connection);
-      if (mayMove && this.#addresses.length > 1) {
-        await connection.refreshStatus(readyBy, performance.now() - this.#pool(address).host.pace.intervalMillis);
+      const hasMoved = this.#moves.bind(this, connections, address, connection);
+      if (mayMove) {
+        const movedAt = this.#dialers.get(address)?.movedAt ?? -Infinity;
+        await connection.refreshStatus(readyBy, Math.max(movedAt, performance.now() - this.#pool(address).host.pace.intervalMillis));
         // A watch that was closed meanwhile must open no other connection.
-        if (await hasMoved((readyBy - performance.now()) / 2) && connection.isOpen) {
+        if (await hasMoved((readyBy - performance.now()) / 2) && connections.get(address)?.isOpen) {
           const deadlineMillis = Math.max(1, Math.floor(deadline - performance.now()));
           // Without `await`, because a failure of that attempt is not this node's.
           return this.#attempt(connections, kind, method, request, { ...context, deadlineMillis }, false);
@@ -236,12 +246,29 @@ class Nodes {
   }
 
   /**
+   * Returns true if the client has left the connection for another address, or for another connection to the same address.
+   *
+   * @param {Map<string, Connection>} connections
+   * @param {string} address
+   * @param {Connection} connection
+   */
+  async #moves(connections, address, connection, waitMillis = SEARCH_MILLIS) {
+    const waitUntil = performance.now() + waitMillis;
+    if (connections.get(address) !== connection || await this.#leaves(address, connection, waitMillis)) {
+      return true;
+    }
+    await this.#dialers.get(address)?.seekMajority(connections, waitUntil - performance.now());
+    return connections.get(address) !== connection;
+  }
+
+  /**
    * Returns true if the connection's node has no majority, and the client has moved to another one.
    *
    * @param {string} address
    * @param {Connection} connection
+   * @param {number} waitMillis
    */
-  async #leaves(address, connection, waitMillis = SEARCH_MILLIS) {
+  async #leaves(address, connection, waitMillis) {
     const [first, ...others] = this.#addresses;
     if (first === address && connection.nodeHasMajority) {
       this.#search.end();

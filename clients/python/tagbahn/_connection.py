@@ -27,6 +27,10 @@ class CannotRun(ConnectionError):
     """The node responded, but does not know the method or failed in it."""
 
 
+class Moved(ConnectionError):
+    """A long poll was given up, because the client has found a node with a majority."""
+
+
 class Connection:
     """A connection to one node, for one thread at a time. Deadlines are times of `time.monotonic`.
 
@@ -38,7 +42,7 @@ class Connection:
         self.endpoint = endpoint
         self.node_is_ready = False
         self.node_has_majority = True
-        self._status_at = -math.inf
+        self.status_at = -math.inf
         self._host = host
         self._tls = tls
         self._socket = host.open(endpoint, connect_seconds)
@@ -87,7 +91,7 @@ class Connection:
 
     def refresh_status(self, deadline: float, since: float) -> None:
         """Asks for the node's status, unless it has sent one since that time."""
-        if self._status_at < since:
+        if self.status_at < since:
             self._pinged_at = time.monotonic()
             self._ping_answered(self.call("status", ttypes.CallContext(), deadline))
 
@@ -105,7 +109,7 @@ class Connection:
                     if stop.is_stopped or now >= deadline:
                         raise
                     if has_moved():
-                        raise ConnectionError("the node reaches no majority of its cluster") from None
+                        raise Moved("the node reaches no majority of its cluster") from None
                     if self._ping is None and now - self._pinged_at >= pace.interval_seconds:
                         self._ping, self._pinged_at = self._send("status", ttypes.CallContext(), deadline), now
                     elif self._ping is not None and now - max(self._pinged_at, self._heard_at) >= pace.timeout_seconds:
@@ -124,7 +128,7 @@ class Connection:
     def _ping_answered(self, status: Any) -> None:
         self._ping = None
         if status:
-            self._status_at, self.node_is_ready = time.monotonic(), status.ready
+            self.status_at, self.node_is_ready = time.monotonic(), status.ready
             self.node_has_majority = status.hasMajority is not False  # Earlier releases do not tell.
         requested_millis = getattr(status, "pingMillis", None) or 0
         self._host.pace.responded(time.monotonic() - self._pinged_at, requested_millis / 1000)

@@ -15,7 +15,8 @@ from typing import Any
 
 from . import _checks, ttypes
 from ._checks import Address
-from ._connection import CannotRun, Connection
+from ._connection import CannotRun, Connection, Moved
+from ._dialer import Dialer
 from ._errors import InvalidArgument, RegistryError, Unavailable, log
 from ._majority import SEARCH_SECONDS, MajoritySearch
 from ._pool import Pool
@@ -71,6 +72,7 @@ class Nodes:
         self._follower_started = threading.Lock()  # The first thread that acquires it keeps it; none waits for it.
         self._addresses = list(self._seeds)  # The first one is in use.
         self._search = MajoritySearch(lambda address: self._has_majority(address, SEARCH_SECONDS), self._move)
+        self._dialers = {seed: Dialer(self._pools[seed], self._is_in_use, on_restart) for seed in seeds}
 
     def call(self, method: str, request: Any, timeout_seconds: float = math.inf, namespace: str | None = None) -> Any:
         """Calls a method, and retries within one deadline while another attempt can help."""
@@ -125,6 +127,8 @@ class Nodes:
 
     def close(self) -> None:
         self._follower.stop()
+        for dialer in self._dialers.values():
+            dialer.stop()
         for pool in self._pools.copy().values():
             pool.close()
 
@@ -153,11 +157,11 @@ class Nodes:
             argument.context = context
         try:
             address = self._prefer_majority(address, ready_by, stop)
-            with self._connection(address, ready_by, stop) as connection:
+            with self._connection(address, ready_by, stop, seeks_majority=True) as connection:
                 check_namespaces(connection, context, ready_by)
                 self._connected(connection)
                 if stop:
-                    has_moved = functools.partial(self._leaves, address, connection)
+                    has_moved = functools.partial(self._poll_moves, address, connection)
                     response = connection.poll(method, argument, deadline, stop, has_moved)
                 else:
                     response = connection.call(method, argument, deadline)
@@ -169,7 +173,7 @@ class Nodes:
         except OSError as error:
             if isinstance(error, CannotRun):
                 self._responded()
-            if not (stop and stop.is_stopped):
+            if not (isinstance(error, Moved) or (stop and stop.is_stopped)):
                 self._move_on_from(address)
             raise Unavailable(f"{address}: {error}") from None
         self._responded()
@@ -192,6 +196,17 @@ class Nodes:
             self._search.look_for_replacement(address, others, wait_until)
         return not connection.node_has_majority and self._addresses[0] != address
 
+    def _poll_moves(self, address: Address, connection: Connection) -> bool:
+        if self._leaves(address, connection):
+            return True
+        if address in self._dialers and (found := self._dialers[address].replacement(connection, -math.inf)):
+            self._pool(address).release(found)
+            return True
+        return False
+
+    def _is_in_use(self, pool: Pool) -> bool:
+        return pool.host.address == self._addresses[0] and not self._follower.is_stopped
+
     def _has_majority(self, address: Address, seconds: float | None = None) -> bool:
         probed = self._probe(address, seconds or self.timeout_seconds / 2)
         return probed is not None and probed.node_is_ready and probed.node_has_majority
@@ -204,11 +219,18 @@ class Nodes:
             self._on_restart()  # The majority has missed the latest heartbeats.
 
     @contextlib.contextmanager
-    def _connection(self, address: Address, deadline: float, stop: Wakeup | None = None) -> Iterator[Connection]:
+    def _connection(
+        self, address: Address, deadline: float, stop: Wakeup | None = None, seeks_majority: bool = False
+    ) -> Iterator[Connection]:
         """Lends a connection, and keeps it afterwards if it is still of use. Only a long poll has a `stop`."""
         pool = self._pool(address)
         connection = pool.acquire(deadline)
         try:
+            if seeks_majority and address in self._dialers:
+                connection.refresh_status(deadline, since=self._dialers[address].current_since)
+                if found := self._dialers[address].replacement(connection, (time.monotonic() + deadline) / 2):
+                    connection.close()
+                    connection = found
             yield connection
         except RegistryError as error:
             if is_refusal_of_one_node(error) and pool.host.has_several_endpoints:
@@ -217,7 +239,7 @@ class Nodes:
                 pool.release(connection)
             raise
         except BaseException as error:
-            if not isinstance(error, OSError) or (stop and stop.is_stopped):
+            if not isinstance(error, OSError) or isinstance(error, Moved) or (stop and stop.is_stopped):
                 connection.close()
             elif isinstance(error, TimeoutError) and not stop and connection.node_may_be_busy:
                 pool.release(connection)

@@ -79,9 +79,16 @@ class Pool:
         self._failure = ""
 
     def acquire(self, deadline: float) -> Connection:
-        connection = self._take() or self._connect(deadline)
+        connection = self._take() or self.connect(deadline)
         self.node_id = connection.node_id
         return connection
+
+    def take_if(self, condition: Callable[[Connection], bool]) -> Connection | None:
+        for connection in filter(condition, self._idle.copy()):
+            with contextlib.suppress(ValueError):  # Another thread has taken it.
+                self._idle.remove(connection)
+                return connection
+        return None
 
     def release(self, connection: Connection) -> None:
         self._idle.append(connection)
@@ -117,7 +124,9 @@ class Pool:
         except IndexError:
             return None
 
-    def _connect(self, deadline: float) -> Connection:
+    def connect(self, deadline: float) -> Connection:
+        """Returns a new connection, even if others are idle."""
+
         def resume_or_start(endpoint: Endpoint, seconds: float) -> Handshake:
             for handshake in self._unclaimed.copy():
                 fits = handshake.connection.endpoint == endpoint and not handshake.error

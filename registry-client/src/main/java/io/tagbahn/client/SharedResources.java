@@ -10,10 +10,11 @@ import io.tagbahn.client.internal.transport.PollingContext;
 import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.client.internal.transport.RegistryNode;
 import io.tagbahn.client.internal.transport.RestartDetector;
-import io.tagbahn.client.internal.transport.ThriftConnection;
+import io.tagbahn.client.internal.transport.ThriftChannel;
+import io.tagbahn.client.internal.transport.ThriftChannel.Traffic;
+import io.tagbahn.client.internal.transport.ThriftDialer;
 import io.tagbahn.client.internal.transport.ThriftNode;
 import io.tagbahn.client.internal.transport.ThriftPolls;
-import io.tagbahn.client.internal.transport.ThriftStatusFeed;
 import io.tagbahn.client.internal.transport.ThriftWarmUp;
 import io.tagbahn.concurrent.ElasticExecutor;
 import io.tagbahn.concurrent.ThreadScheduler;
@@ -135,11 +136,19 @@ final class SharedResources implements AutoCloseable {
 
     private RegistryNode node(HostPort address) {
         PingPace pace = new PingPace();
+        ThriftDialer dialer = new ThriftDialer(
+                address,
+                config.registries().contains(address),
+                () -> connection(address, pace),
+                () -> calls.majority(),
+                timer,
+                nanos,
+                random);
         return new ThriftNode(
                 address,
-                connection(address, pace),
+                new ThriftChannel(dialer, Traffic.CALLS, nanos),
                 new ThriftPolls(
-                        () -> connection(address, pace),
+                        () -> new ThriftChannel(dialer, Traffic.LONG_POLLS, nanos),
                         config.connection().callsPendingMax(),
                         pace,
                         timer,
@@ -148,13 +157,12 @@ final class SharedResources implements AutoCloseable {
     }
 
     /** Creates a connection that opens on the first call. */
-    private ThriftConnection connection(HostPort address, PingPace pace) {
+    private RpcClient connection(HostPort address, PingPace pace) {
         RpcClient rpc = RpcClient.create(
                 loops, socketAddress(address), rpc(config.connection()), tls.map(each -> each.to(address)), random);
         rpc.onConnectionLost(() -> restarts.connectionLost());
         rpc.tolerateSilence(pace::busySilence);
-        return new ThriftConnection(
-                rpc, Optional.of(new ThriftStatusFeed(address, rpc, () -> calls.majority(), nanos)), nanos);
+        return rpc;
     }
 
     private static InetSocketAddress socketAddress(HostPort address) {

@@ -88,7 +88,7 @@ class DocumentedExamplesTest {
             System.out.println("card payments at " + peers.instances());
         }
         // [end]
-        assertThat(node.rpcStats().calls()).isEqualTo(4);
+        assertThat(ServedCalls.of(node)).isEqualTo(4);
         assertThat(node.status().instances()).isZero();
     }
 

@@ -181,11 +181,11 @@ class RegistryClientTest {
         String[] thousand =
                 IntStream.range(0, 1_000).mapToObj(i -> "urn:a:" + i).toArray(String[]::new);
         String[] many = IntStream.range(0, 30_000).mapToObj(i -> "urn:b:" + i).toArray(String[]::new);
-        long callsBefore = node.rpcStats().calls();
+        long callsBefore = ServedCalls.of(node);
         client.register("a", "10.0.0.5:1", thousand);
-        assertThat(node.rpcStats().calls() - callsBefore).isEqualTo(1);
+        assertThat(ServedCalls.of(node) - callsBefore).isEqualTo(1);
         client.register("b", "10.0.0.5:2", many);
-        assertThat(node.rpcStats().calls() - callsBefore).isEqualTo(4);
+        assertThat(ServedCalls.of(node) - callsBefore).isEqualTo(4);
         assertThat(client.allNames().names()).hasSize(31_002);
         assertThat(client.tagDiscover("urn:a:999", "urn:b:0", "urn:b:29999").instances())
                 .hasSize(3);

@@ -184,9 +184,9 @@ class SemanticIndexTest {
                 RegistryClient.connect(config.withInference(config.inference().withTagsMaxAge(Duration.ofHours(1))))) {
             SemanticIndex index = SemanticIndex.over(reusing, obras);
             assertThat(index.discover(HORROR_WORKS).matches()).hasSize(2);
-            long callsBefore = node.rpcStats().calls();
+            long callsBefore = ServedCalls.of(node);
             assertThat(index.discover(HORROR_WORKS).matches()).hasSize(2);
-            assertThat(node.rpcStats().calls() - callsBefore).isEqualTo(1); // tagDiscover
+            assertThat(ServedCalls.of(node) - callsBefore).isEqualTo(1); // tagDiscover
         }
     }
 
@@ -226,9 +226,9 @@ class SemanticIndexTest {
         try (RegistryClient batching =
                 RegistryClient.connect(config.withInference(config.inference().withTagsPerCallMax(4)))) {
             SemanticIndex index = SemanticIndex.over(batching, books);
-            long callsBefore = node.rpcStats().calls();
+            long callsBefore = ServedCalls.of(node);
             List<SemanticMatch> matches = index.discover(NS + "Obra").matches();
-            assertThat(node.rpcStats().calls() - callsBefore).isEqualTo(9); // the tags, 7 batches, new tags
+            assertThat(ServedCalls.of(node) - callsBefore).isEqualTo(9); // the tags, 7 batches, new tags
             assertThat(matches).hasSize(25).extracting(SemanticMatch::tag).isSortedAccordingTo(Tag.SPELLING_ORDER);
             assertThat(index.discover(
                                     MatchQuery.of(TagPattern.parse(NS + "Obra")).limitedTo(3))

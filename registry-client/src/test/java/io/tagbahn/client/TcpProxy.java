@@ -9,27 +9,39 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A link to a server that can be cut, frozen and restored. */
 final class TcpProxy implements AutoCloseable {
 
-    private final InetSocketAddress target;
+    private final AtomicInteger connections = new AtomicInteger();
     private final ServerSocket server;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+    private volatile List<InetSocketAddress> targets;
     private volatile boolean cut;
     private volatile CompletableFuture<Void> thawed = CompletableFuture.completedFuture(null);
 
     TcpProxy(InetSocketAddress target) throws IOException {
-        this.target = target;
+        this.targets = List.of(target);
         this.server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         start(this::accept);
     }
 
     String address() {
         return "127.0.0.1:" + server.getLocalPort();
+    }
+
+    /** Gives new connections to these servers in turn, as a load balancer does. */
+    void leadTo(InetSocketAddress... servers) {
+        targets = List.of(servers);
+    }
+
+    int connections() {
+        return connections.get();
     }
 
     /** Breaks all current and new connections. */
@@ -70,6 +82,8 @@ final class TcpProxy implements AutoCloseable {
     }
 
     private Socket connectFor(Socket inbound) throws IOException {
+        List<InetSocketAddress> servers = targets;
+        InetSocketAddress target = servers.get(connections.getAndIncrement() % servers.size());
         try {
             return new Socket(target.getAddress(), target.getPort());
         } catch (IOException e) {

@@ -18,6 +18,8 @@ import io.tagbahn.net.HostLookup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +84,9 @@ final class Connector {
                 return;
             }
             if (resolved.isSuccess()) {
-                addresses.startRound(resolved.getNow());
+                List<InetSocketAddress> rotated = new ArrayList<>(resolved.getNow());
+                Collections.rotate(rotated, -client.addressesSkipped);
+                addresses.startRound(rotated);
                 tryNextAddress();
             } else {
                 failRound(resolved.cause());

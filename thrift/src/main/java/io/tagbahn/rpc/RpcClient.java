@@ -51,6 +51,7 @@ public final class RpcClient implements AutoCloseable {
 
     final AtomicLong connectionsLost = new AtomicLong();
 
+    volatile int addressesSkipped;
     volatile Runnable lossListener = () -> {};
     private volatile Supplier<Duration> toleratedSilence = () -> Duration.ZERO;
 
@@ -116,6 +117,11 @@ public final class RpcClient implements AutoCloseable {
     /** Lets a connection on which calls time out stay silent for longer than the connect timeout, as for a busy server. */
     public void tolerateSilence(Supplier<Duration> silence) {
         toleratedSilence = silence;
+    }
+
+    /** Moves this many IP addresses of the host name to the end of their list, so that clients can reach different servers. */
+    public void skipAddresses(int count) {
+        addressesSkipped = count;
     }
 
     long silenceNanosMax() {

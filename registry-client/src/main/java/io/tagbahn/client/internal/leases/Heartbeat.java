@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * Renews all leases of a client together, at the shortest heartbeat interval granted to any of them.
  *
  * <p>Each delay is a random 80 to 100% of the interval, so that clients that started together drift apart. After a
- * failure it is 0 to 50%. When the client learns that the registry has restarted, the next heartbeat goes out at once, so
- * that lost leases are registered again early. Confined to the timer thread.
+ * failure it is 0 to 50%. When the client learns that the registry has restarted, or moves to the majority, the next heartbeat
+ * goes out at once, so that lost leases are registered again early. Confined to the timer thread.
  *
  * <p>A registration on standby uses the same calls to probe whether its instance id is free. A probe has generation 0,
  * so it renews nothing. The registry reports it as unknown only if no other process holds the id.
@@ -50,7 +50,7 @@ public final class Heartbeat {
     private final ActiveLeases leases;
     private final Registrar registrar;
 
-    private final Runnable restartListener = this::onRestart;
+    private final Runnable lossListener = this::onPossibleLoss;
 
     private Optional<Scheduler.Scheduled> next = Optional.empty();
     private long nextAtNanos;
@@ -81,7 +81,8 @@ public final class Heartbeat {
 
     /** Ensures a heartbeat within the interval of a newly granted lease, even if the next one was due later. */
     void scheduleFor(LeaseGrant grant) {
-        calls.restarts().addListener(restartListener);
+        calls.restarts().addListener(lossListener);
+        calls.majority().addListener(lossListener);
         if (callsInFlight == 0) { // otherwise it is scheduled when the current heartbeat ends
             schedule(randomFraction(interval(grant), 0.5, 1.0));
         }
@@ -111,16 +112,17 @@ public final class Heartbeat {
         }
     }
 
-    private void onRestart() {
+    private void onPossibleLoss() {
         try {
             timer.execute(this::beatEarly);
         } catch (RejectedExecutionException e) {
-            log.debug("client closed before it noticed a restart", e);
+            log.debug("client closed before an early heartbeat", e);
         }
     }
 
     void stop() {
-        calls.restarts().removeListener(restartListener);
+        calls.restarts().removeListener(lossListener);
+        calls.majority().removeListener(lossListener);
         stopped = true;
         next.ifPresent(Scheduler.Scheduled::cancel);
         next = Optional.empty();

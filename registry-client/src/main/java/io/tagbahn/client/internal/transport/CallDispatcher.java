@@ -316,7 +316,7 @@ final class CallDispatcher {
             stage.whenComplete((value, error) -> {
                 if (result.isCancelled()) {
                     pick.released();
-                } else if (error instanceof CancellationException) {
+                } else if (error != null && Futures.cause(error) instanceof CancellationException) {
                     pick.released();
                     next();
                 } else if (error == null) {

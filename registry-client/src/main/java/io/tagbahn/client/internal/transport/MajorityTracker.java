@@ -6,10 +6,11 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.HostPort;
-import io.tagbahn.model.NodeStatus;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -34,6 +35,8 @@ public final class MajorityTracker {
     private final Scheduler timer;
     private final LongSupplier nanos;
     private final AtomicBoolean rechecking = new AtomicBoolean();
+    private final AtomicBoolean metMinority = new AtomicBoolean();
+    private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
     private volatile long askedNanos;
 
     /** Pending from a node's loss of its majority until another node has reported one, or all have been asked. */
@@ -46,22 +49,33 @@ public final class MajorityTracker {
         this.nanos = nanos;
     }
 
-    /** Returns whether the client has a choice of nodes. */
-    boolean needsStatus() {
-        return nodes.size() > 1;
+    /** Runs a task, which must not block, whenever the client reaches a majority that may have missed its calls. */
+    public void addListener(Runnable listener) {
+        listeners.add(listener);
     }
 
-    void record(HostPort address, NodeStatus status) {
-        nodes.allNodes()
-                .filter(known -> known.node().address().equals(address))
-                .forEach(known -> record(known, Side.of(status)));
+    public void removeListener(Runnable listener) {
+        listeners.remove(listener);
+    }
+
+    void reachedMajority() {
+        metMinority.set(false);
+        listeners.forEach(Runnable::run);
+    }
+
+    void record(HostPort address, Side side) {
+        nodes.allNodes().filter(known -> known.node().address().equals(address)).forEach(known -> record(known, side));
     }
 
     private void record(KnownNode known, Side side) {
         Side before = known.changeSide(side);
         if (side == Side.MAJORITY) {
             search.complete(null);
+            if (metMinority.get()) {
+                reachedMajority();
+            }
         } else if (side == Side.MINORITY && before != Side.MINORITY) {
+            metMinority.set(true);
             log.info(
                     "registry node {} reaches no majority of its cluster; preferring nodes that do",
                     known.node().address());

@@ -5,6 +5,7 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NodeStatus;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.Overloaded;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.thrift.TBase;
@@ -30,19 +32,26 @@ import org.jspecify.annotations.Nullable;
  * <p>Before the first call in another namespace, it probes for the method {@code listNamespaces}. The answer holds only
  * for the socket that carried it, because an earlier release may replace the node behind an address.
  */
-public final class ThriftConnection {
+final class ThriftConnection {
 
     /** @param supported whether the node knows namespaces; fails if the node did not tell */
     private record Probe(long connectionId, long deadlineNanos, CompletableFuture<Boolean> supported) {}
 
     private final RpcClient rpc;
-    private final Optional<ThriftStatusFeed> statuses;
+    private final ThriftStatusFeed statuses;
     private final LongSupplier nanos;
     private volatile @Nullable Probe newest;
+    private volatile boolean lacksMajority;
 
-    public ThriftConnection(RpcClient rpc, Optional<ThriftStatusFeed> statuses, LongSupplier nanos) {
+    ThriftConnection(RpcClient rpc, BiConsumer<ThriftConnection, NodeStatus> onStatus, LongSupplier nanos) {
         this.rpc = rpc;
-        this.statuses = statuses;
+        this.statuses = new ThriftStatusFeed(
+                rpc,
+                status -> {
+                    lacksMajority = KnownNode.Side.of(status) == KnownNode.Side.MINORITY;
+                    onStatus.accept(this, status);
+                },
+                nanos);
         this.nanos = nanos;
     }
 
@@ -51,10 +60,10 @@ public final class ThriftConnection {
             String method, TBase<?, ?> arguments, Supplier<R> newResult, CallContext context) {
         Duration timeout =
                 context.deadline().orElseThrow(() -> new IllegalArgumentException("the call has no deadline"));
-        if (statuses.isPresent() && arguments instanceof Discovery.status_args) {
-            return statuses.get().observe(send(method, arguments, newResult, context, timeout));
+        if (arguments instanceof Discovery.status_args) {
+            return statuses.observe(send(method, arguments, newResult, context, timeout));
         }
-        statuses.ifPresent(feed -> feed.beforeCall(timeout));
+        statuses.beforeCall(timeout);
         return send(method, arguments, newResult, context, timeout);
     }
 
@@ -135,6 +144,19 @@ public final class ThriftConnection {
 
     private static LocalLimit limit(Overloaded full) {
         return new LocalLimit(full.getMessage() + "; make fewer calls at once, or raise connection.callsPendingMax");
+    }
+
+    /** Returns whether the connection is open, and its last status came from a node without a majority. */
+    boolean lacksMajority() {
+        return lacksMajority && rpc.connectionsOpen() > 0;
+    }
+
+    void expireStatus() {
+        statuses.expire();
+    }
+
+    boolean isIdle() {
+        return rpc.callsPending() == 0;
     }
 
     /** Closes the connection without waiting for that. */

@@ -54,7 +54,7 @@ public final class ThriftNode implements RegistryNode {
     private static final Pattern UNKNOWN_NAMESPACE = Pattern.compile("namespace '[a-z0-9-]+' does not exist");
 
     private final HostPort address;
-    private final ThriftConnection rpc;
+    private final ThriftChannel rpc;
     private final ThriftPolls longPolls;
     private final SemanticNode semantics;
     private final AccessNode access;
@@ -64,7 +64,7 @@ public final class ThriftNode implements RegistryNode {
      * @param longPolls connections for long polls, whose number and large responses would otherwise delay other calls,
      *     especially heartbeats
      */
-    public ThriftNode(HostPort address, ThriftConnection rpc, ThriftPolls longPolls) {
+    public ThriftNode(HostPort address, ThriftChannel rpc, ThriftPolls longPolls) {
         this.address = address;
         this.rpc = rpc;
         this.longPolls = longPolls;

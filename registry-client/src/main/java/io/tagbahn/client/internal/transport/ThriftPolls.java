@@ -36,18 +36,18 @@ public final class ThriftPolls {
 
     /** One connection and its polls. The counts are guarded by the enclosing object. */
     private static final class Lane {
-        private final ThriftConnection connection;
+        private final ThriftChannel connection;
         /** Polls that the node holds. */
         private int sent;
         /** Those of them that have not been cancelled. */
         private int awaited;
 
-        Lane(ThriftConnection connection) {
+        Lane(ThriftChannel connection) {
             this.connection = connection;
         }
     }
 
-    private final Supplier<ThriftConnection> connect;
+    private final Supplier<ThriftChannel> connect;
     private final int pollsPerConnectionMax;
     private final PingPace pace;
     private final Scheduler timer;
@@ -65,7 +65,7 @@ public final class ThriftPolls {
 
     /** @param callsPendingMax calls in flight per connection, of which one is reserved for the ping */
     public ThriftPolls(
-            Supplier<ThriftConnection> connect,
+            Supplier<ThriftChannel> connect,
             int callsPendingMax,
             PingPace pace,
             Scheduler timer,
@@ -163,7 +163,7 @@ public final class ThriftPolls {
         }
     }
 
-    private void ping(ThriftConnection connection) {
+    private void ping(ThriftChannel connection) {
         CallContext context = CallContext.NONE.withDeadline(pace.timeout());
         var arguments = new Discovery.status_args(WireContext.toWire(context));
         long sentNanos = nanos.getAsLong();

@@ -3,10 +3,12 @@ package io.tagbahn.client.internal.transport;
 
 import static io.tagbahn.testsupport.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.client.SteppedTimer;
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.HostPort;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.rpc.PingPace;
 import io.tagbahn.rpc.RpcClient;
@@ -23,7 +25,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -59,14 +61,27 @@ class ThriftPollsTest {
                         (arguments, call) -> new CompletableFuture<Discovery.members_result>())
                 .method("status", Discovery.status_args::new, (arguments, call) -> {
                     Ping ping = new Ping(arguments.getContext().getDeadlineMillis(), new CompletableFuture<>());
-                    pings.add(ping);
+                    if (ping.deadlineMillis() > 0) { // The request ahead of the poll has no deadline.
+                        pings.add(ping);
+                    }
                     return ping.response();
                 })
                 .build();
         RpcServer server = RpcServer.start(
                 loops, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), service, RpcLimits.defaults());
+        NodePicker noNodes =
+                new NodePicker(Map.of(), address -> fail("connected"), Duration.ZERO, Duration.ZERO, timer, random);
+        MajorityTracker tracker = new MajorityTracker(noNodes, PATIENCE, timer, timer);
+        ThriftDialer dialer = new ThriftDialer(
+                HostPort.parse("127.0.0.1:" + server.address().getPort()),
+                true,
+                () -> connect(server.address()),
+                () -> tracker,
+                timer,
+                timer,
+                random);
         new ThriftPolls(
-                        () -> new ThriftConnection(connect(server.address()), Optional.empty(), timer),
+                        () -> new ThriftChannel(dialer, ThriftChannel.Traffic.LONG_POLLS, timer),
                         10,
                         pace,
                         timer,
