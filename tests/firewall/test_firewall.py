@@ -149,3 +149,11 @@ class FirewallTest(unittest.TestCase):
             for host in hosts:
                 self.assertFalse("-> DEAD" in host.log(), f"{host.name} has declared a member dead")
             first.expect_log(f"{paused.ip}:21301 answers over TCP but not over UDP")
+
+    def test_long_timeout_of_a_command_does_not_apply_to_its_tcp_connection(self):
+        with Workspace() as workspace:
+            silent = Host(workspace)
+            silent.drop("tcp dport 21300")
+            command = [LAUNCHER, "deregister", "blue", "--if-safe", "--tls", f"--registry={silent.ip}:21300"]
+            with self.assertRaisesRegex(AssertionError, "exited with 3"):
+                workspace.run(command, seconds=2 * BOUND_SECONDS)

@@ -2,6 +2,7 @@
 package io.tagbahn.client;
 
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Settings of the connections to registry nodes. Calls to a node share one connection, and long polls share as many
@@ -17,6 +18,8 @@ import java.time.Duration;
  *     another connection. It should not exceed the nodes' {@code rpc.calls-per-connection}; 1 to 100,000, default 1,024
  * @param frameBytesMax maximum size of a request or response in bytes; 1,024 to 268,435,456, default 16,384,000
  * @param compact whether to use Thrift's compact protocol instead of the binary protocol; default false
+ * @param handshakeTimeout how long a call waits for the TLS handshake once the socket is connected, unless the host has another IP address
+ *     to try; 1 ms to 1 min, or by default empty, which means {@code connectTimeout}
  */
 public record ConnectionConfig(
         Duration connectTimeout,
@@ -24,7 +27,8 @@ public record ConnectionConfig(
         Duration reconnectDelayMax,
         int callsPendingMax,
         int frameBytesMax,
-        boolean compact) {
+        boolean compact,
+        Optional<Duration> handshakeTimeout) {
 
     private static final Duration MIN = Duration.ofMillis(1);
     private static final Duration MAX = Duration.ofMinutes(1);
@@ -35,6 +39,25 @@ public record ConnectionConfig(
         Ranges.check("connection.reconnectDelayMax", reconnectDelayMax, reconnectDelayMin, MAX);
         Ranges.check("connection.callsPendingMax", callsPendingMax, 1, 100_000);
         Ranges.check("connection.frameBytesMax", frameBytesMax, 1_024, 268_435_456);
+        handshakeTimeout.ifPresent(timeout -> Ranges.check("connection.handshakeTimeout", timeout, MIN, MAX));
+    }
+
+    /** Creates settings in which {@code connectTimeout} also applies to the TLS handshake. */
+    public ConnectionConfig(
+            Duration connectTimeout,
+            Duration reconnectDelayMin,
+            Duration reconnectDelayMax,
+            int callsPendingMax,
+            int frameBytesMax,
+            boolean compact) {
+        this(
+                connectTimeout,
+                reconnectDelayMin,
+                reconnectDelayMax,
+                callsPendingMax,
+                frameBytesMax,
+                compact,
+                Optional.empty());
     }
 
     /** Returns the defaults, which are listed with the record's components. */
@@ -45,20 +68,49 @@ public record ConnectionConfig(
 
     public ConnectionConfig withConnectTimeout(Duration newTimeout) {
         return new ConnectionConfig(
-                newTimeout, reconnectDelayMin, reconnectDelayMax, callsPendingMax, frameBytesMax, compact);
+                newTimeout,
+                reconnectDelayMin,
+                reconnectDelayMax,
+                callsPendingMax,
+                frameBytesMax,
+                compact,
+                handshakeTimeout);
+    }
+
+    /**
+     * Returns a copy that limits the wait for a TLS handshake separately from the TCP connection.
+     *
+     * @since 0.6.0
+     */
+    public ConnectionConfig withHandshakeTimeout(Duration newTimeout) {
+        return new ConnectionConfig(
+                connectTimeout,
+                reconnectDelayMin,
+                reconnectDelayMax,
+                callsPendingMax,
+                frameBytesMax,
+                compact,
+                Optional.of(newTimeout));
     }
 
     public ConnectionConfig withReconnectDelay(Duration newMin, Duration newMax) {
-        return new ConnectionConfig(connectTimeout, newMin, newMax, callsPendingMax, frameBytesMax, compact);
+        return new ConnectionConfig(
+                connectTimeout, newMin, newMax, callsPendingMax, frameBytesMax, compact, handshakeTimeout);
     }
 
     public ConnectionConfig withCallsPendingMax(int newMax) {
         return new ConnectionConfig(
-                connectTimeout, reconnectDelayMin, reconnectDelayMax, newMax, frameBytesMax, compact);
+                connectTimeout, reconnectDelayMin, reconnectDelayMax, newMax, frameBytesMax, compact, handshakeTimeout);
     }
 
     public ConnectionConfig withCompact(boolean newCompact) {
         return new ConnectionConfig(
-                connectTimeout, reconnectDelayMin, reconnectDelayMax, callsPendingMax, frameBytesMax, newCompact);
+                connectTimeout,
+                reconnectDelayMin,
+                reconnectDelayMax,
+                callsPendingMax,
+                frameBytesMax,
+                newCompact,
+                handshakeTimeout);
     }
 }

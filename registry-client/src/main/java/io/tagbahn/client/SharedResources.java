@@ -162,6 +162,7 @@ final class SharedResources implements AutoCloseable {
                 loops, socketAddress(address), rpc(config.connection()), tls.map(each -> each.to(address)), random);
         rpc.onConnectionLost(() -> restarts.connectionLost());
         rpc.tolerateSilence(pace::busySilence);
+        config.connection().handshakeTimeout().ifPresent(rpc::awaitHandshakesFor);
         return rpc;
     }
 

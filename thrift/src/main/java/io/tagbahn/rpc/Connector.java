@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Opens the channels of one {@link ClientConnection}, in rounds that try each address of the server once. Confined to one event loop.
  *
- * <p>A round waits for a TLS handshake only for the connect timeout, but the handshake goes on, and the next round waits for the same one. A
+ * <p>A round waits for a TLS handshake only for a limited time, but the handshake goes on, and the next round waits for the same one. A
  * server that is short of CPU would otherwise spend it all on handshakes that its clients have abandoned.
  */
 // Channel failures reach the handlers, so the returned futures can be ignored.
@@ -149,7 +149,7 @@ final class Connector {
         void connect() {
             RpcClientConfig config = client.config();
             Duration timeout = config.connectTimeout();
-            Duration handshakeTimeout = timeout.compareTo(HANDSHAKE_TIMEOUT_MIN) > 0 ? timeout : HANDSHAKE_TIMEOUT_MIN;
+            Duration handshakeTimeout = Collections.max(List.of(timeout, client.handshakeWait, HANDSHAKE_TIMEOUT_MIN));
             ChannelFuture connected = new Bootstrap()
                     .group(loop)
                     .channel(NioSocketChannel.class)
@@ -184,7 +184,8 @@ final class Connector {
         }
 
         void awaitHandshake() {
-            long millis = client.config().connectTimeout().toMillis();
+            Duration wait = addresses.hasNext() ? client.config().connectTimeout() : client.handshakeWait;
+            long millis = wait.toMillis();
             loop.schedule(
                     () -> stopWaitingFor(
                             this,

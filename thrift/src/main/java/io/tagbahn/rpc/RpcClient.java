@@ -51,6 +51,7 @@ public final class RpcClient implements AutoCloseable {
 
     final AtomicLong connectionsLost = new AtomicLong();
 
+    volatile Duration handshakeWait;
     volatile int addressesSkipped;
     volatile Runnable lossListener = () -> {};
     private volatile Supplier<Duration> toleratedSilence = () -> Duration.ZERO;
@@ -76,6 +77,7 @@ public final class RpcClient implements AutoCloseable {
         this.tls = tls;
         this.config = config;
         this.random = random;
+        handshakeWait = config.connectTimeout();
         nanoTicker = loops.nanoTicker();
         connections = new ClientConnection[config.connections()];
         for (int i = 0; i < connections.length; i++) {
@@ -117,6 +119,11 @@ public final class RpcClient implements AutoCloseable {
     /** Lets a connection on which calls time out stay silent for longer than the connect timeout, as for a busy server. */
     public void tolerateSilence(Supplier<Duration> silence) {
         toleratedSilence = silence;
+    }
+
+    /** Replaces the connect timeout as the time that calls wait for the TLS handshake at the server's last address. */
+    public void awaitHandshakesFor(Duration time) {
+        handshakeWait = time;
     }
 
     /** Moves this many IP addresses of the host name to the end of their list, so that clients can reach different servers. */

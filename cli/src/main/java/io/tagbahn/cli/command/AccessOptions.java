@@ -28,6 +28,8 @@ public final class AccessOptions {
     static final String TLS = "TAGBAHN_TLS";
     static final String TLS_CA = "TAGBAHN_TLS_CA";
 
+    private static final Duration TLS_CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
     /** The first handshake also loads the TLS classes, possibly on a busy machine. */
     private static final Duration HANDSHAKE_TIMEOUT_MIN = Duration.ofSeconds(5);
 
@@ -78,7 +80,9 @@ public final class AccessOptions {
         Optional<TlsConfig> encrypted = tls(environment);
         return encrypted.isPresent()
                 ? applied.withTls(encrypted.get())
-                        .withConnection(applied.connection().withConnectTimeout(handshakeTimeout(applied)))
+                        .withConnection(applied.connection()
+                                .withConnectTimeout(TLS_CONNECT_TIMEOUT)
+                                .withHandshakeTimeout(handshakeTimeout(applied)))
                 : applied;
     }
 

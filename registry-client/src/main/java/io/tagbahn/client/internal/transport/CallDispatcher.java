@@ -93,6 +93,7 @@ final class CallDispatcher {
     private final CallConfig config;
     private final RestartDetector restarts;
     private final MajorityTracker majority;
+    private final NodeRace race;
     private final Scheduler timer;
     private final LongSupplier nanos;
     private final RandomGenerator random;
@@ -122,6 +123,7 @@ final class CallDispatcher {
         this.config = config;
         this.restarts = restarts;
         this.majority = new MajorityTracker(nodes, NodeListRefresher.timeout(config), timer, nanos);
+        this.race = new NodeRace(nodes, timer);
         this.timer = timer;
         this.nanos = nanos;
         this.random = random;
@@ -254,7 +256,7 @@ final class CallDispatcher {
                             Signal.RETRY_AFTER,
                             Optional.empty())));
                 } else {
-                    send(leftNanos);
+                    pickNode(leftNanos);
                 }
             }
         }
@@ -291,10 +293,21 @@ final class CallDispatcher {
             return throttle != null && !throttle.admits();
         }
 
-        private void send(long leftNanos) {
+        private void pickNode(long leftNanos) {
             NodePicker.Pick pick = mode == CallMode.ON_CHANGE
                     ? nodes.pickForPoll(tried, mayMove && attemptsMade == 0 ? Optional.empty() : pin.node)
                     : nodes.pick(tried, pin.node);
+            if (mode == CallMode.ON_CHANGE || !race.isNeeded(pick.known(), leftNanos)) {
+                send(pick, leftNanos);
+                return;
+            }
+            race.run(pick.known(), Duration.ofNanos(leftNanos / 2)).thenAccept(winner -> {
+                send(nodes.take(winner), deadlineNanos - nanos.getAsLong());
+                pick.released();
+            });
+        }
+
+        private void send(NodePicker.Pick pick, long leftNanos) {
             tried.add(pick.known());
             int attempt = attemptsMade++;
             counters.attempts.increment();

@@ -218,6 +218,12 @@ public final class NodePicker {
         return new Pick(best, now);
     }
 
+    /** Picks this node, whatever its health. */
+    Pick take(KnownNode known) {
+        known.picked(turn.getAndIncrement());
+        return new Pick(known, nanos.getAsLong());
+    }
+
     /**
      * Like {@link #pick}, for a long poll, which is a poor probe of an ejected node because its outcome arrives late.
      * Without a preferred node, the poll takes the nearest healthy one in this client's own order. The polls of one
