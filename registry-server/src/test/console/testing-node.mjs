@@ -29,6 +29,11 @@ export async function tagbahn(...args) {
   return { code, out };
 }
 
+/** Starts a command that runs until the test kills it. */
+export function startTagbahn(...args) {
+  return spawn(COMMAND, args, { stdio: ['ignore', 'ignore', 'inherit'] });
+}
+
 export class TestingNode {
   /** @param {string[]} settings `key=value` */
   static async start(...settings) {

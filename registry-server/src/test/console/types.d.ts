@@ -36,6 +36,8 @@ type QueryResult = Degradable & { instances: Ranked[]; total: number; diagnostic
 type CallerRow = {
   caller: string; namespace: string; interface: string; query: string; services: string[]; unavailableServices: string[];
   lastSeenMillis: number; watching: boolean; unmet: boolean; interactive: boolean; monitor?: boolean; infers?: boolean;
+  /** Only in the merged row of a selector. */
+  bindings?: { values: string; unmet: boolean }[];
 };
 type Verdict = { strandedCallers: CallerRow[]; doubts: { summary: string }[] };
 type Callers = { knownSinceMillis: number; incomplete: string[]; total: number; callers: CallerRow[] };

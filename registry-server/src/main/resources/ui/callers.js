@@ -13,6 +13,39 @@ const NAMES_SHOWN_MAX = 10;
 /** A slow check must not keep an operator from confirming for longer than this. */
 const HOLD_MILLIS_MAX = 5_000;
 
+/** The field `query` of a selector: its name, and then its values or the marker of a row that stands for many. */
+const SELECTOR = /^--sparql (.+?)(?: (--bind \S+?=.*|\(other values\)|\(only the last [^()]*\)))?$/s;
+
+/**
+ * Merges the rows of each selector into one, which lists their values in `bindings`. The registry has a row for each set of values.
+ * @param {CallerRow[]} rows
+ */
+export function mergeValues(rows) {
+  /** @type {Map<CallerRow | string, CallerRow>} */
+  const merged = new Map();
+  for (const row of rows) {
+    const [, query, values] = (row.infers && SELECTOR.exec(row.query)) || [];
+    if (!query) {
+      merged.set(row, row);
+      continue;
+    }
+    const key = JSON.stringify([row.caller, row.namespace, row.interface, row.interactive, query]);
+    const earlier = merged.get(key) ?? row;
+    const services = [...new Set([...earlier.services, ...row.services])].sort();
+    merged.set(key, {
+      ...row,
+      query,
+      services,
+      unavailableServices: [...new Set([...earlier.unavailableServices, ...row.unavailableServices])].filter(each => !services.includes(each)),
+      lastSeenMillis: Math.max(earlier.lastSeenMillis, row.lastSeenMillis),
+      watching: earlier.watching || row.watching,
+      unmet: earlier.unmet || row.unmet,
+      bindings: (earlier.bindings ?? []).concat(values ? { values, unmet: row.unmet } : []),
+    });
+  }
+  return [...merged.values()];
+}
+
 /**
  * Returns a caller's name, with its namespace if it comes here through a fallback.
  * @param {CallerRow} row
@@ -33,9 +66,11 @@ export function coverage({ knownSinceMillis, incomplete, total, callers }) {
 }
 
 /** @param {CallerRow} row */
-function question({ query, unmet, infers, services }) {
+function question({ query, unmet, infers, services, bindings = [] }) {
   return [query === '*' ? 'everything' : said(query), ' ', unmet && pill('unmet'),
-    infers && h('small', { class: 'whole' }, 'infers with Jena, and finds ', services.length > 0 ? serviceLinks(services) : 'nothing')];
+    infers && h('small', { class: 'whole' }, 'infers with Jena, and finds ', services.length > 0 ? serviceLinks(services) : 'nothing'),
+    bindings.length > 0 && h('details', null, h('summary', null, 'Values'),
+      h('ul', { class: 'plain' }, bindings.map(each => h('li', null, said(each.values, 'code'), ' ', each.unmet && pill('unmet')))))];
 }
 
 /** @param {string[]} names */
@@ -47,7 +82,7 @@ function serviceLinks(names) {
 /** @type {Column<CallerRow>[]} */
 const COLUMNS = [
   { head: 'Caller', cell: each => [said(callerName(each)), each.interactive && h('small', null, ' (a person)'), each.monitor && h('small', null, ' (a monitor)')], sort: each => `${each.interactive} ${each.caller}` },
-  { head: 'Asks for', cell: question, sort: each => each.query },
+  { head: 'Asks for', cell: question, mark: each => JSON.stringify([each.unmet, each.bindings]), sort: each => each.query },
   { head: 'Interface', cell: each => each.interface, sort: each => each.interface },
   {
     head: 'Last seen',
@@ -74,7 +109,7 @@ export function calledBy(subject, signal, listed) {
     /** @type {Callers} */
     const found = await get('/v1/callers', { ...subject, limit: ROWS_MAX }, signal);
     table.nothing = found.incomplete.length > 0 ? 'No caller is known.' : 'Nobody has looked it up.';
-    rows.show(found.callers);
+    rows.show(mergeValues(found.callers));
     listed?.(found.callers);
     put(note, coverage(found));
   }, problem => trouble.show(problem));

@@ -5,7 +5,7 @@ import { follow } from './api.js';
 import { count, field, h, pill, put, said, select } from './dom.js';
 import { button, form, input } from './forms.js';
 import { fallbackNote } from './namespaces.js';
-import { expanded, expandedStatement, expandedTag } from './terms.js';
+import { expanded, expandedStatement, expandedTag, providerOf, shortTag } from './terms.js';
 import { Trouble, go, link } from './ui.js';
 
 /** @typedef {{ tag: string, instances: { id: string, namespace?: string }[] }} Found */
@@ -106,7 +106,7 @@ function catalogue(state, add) {
 
 /** @param {string} tag */
 function entry(tag) {
-  return h('a', { href: link('query', { all: tag }) }, said(tag));
+  return h('a', { href: link('query', { all: tag }) }, said(providerOf(tag) ? shortTag(tag) : tag));
 }
 
 /**

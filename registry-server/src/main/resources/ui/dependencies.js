@@ -2,7 +2,7 @@
 // Who depends on what: a map of a small namespace, or of one service and its neighbours, and a table of all of them.
 
 import { get, poll } from './api.js';
-import { callerName, coverage } from './callers.js';
+import { callerName, coverage, mergeValues } from './callers.js';
 import { count, field, h, put, said, select } from './dom.js';
 import { form, input, remember } from './forms.js';
 import { drawing, graphOf } from './map.js';
@@ -59,11 +59,11 @@ export const dependencies = {
       const [found, summary] = await Promise.all([
         get('/v1/callers', { limit: ROWS_MAX, ...minutes && { sinceMillis: Date.now() - Number(minutes) * MINUTE_MILLIS } }, signal),
         get('/v1/summary', { limit: SERVICES_MAX }, signal)]);
-      all = vertices(found.callers, summary.services, minutes);
+      all = vertices(mergeValues(found.callers), summary.services, minutes);
       put(note, coverage(found));
       list();
       // Drawing an equal map again would take the focus from its links.
-      const mark = JSON.stringify(all.map(each => [each.name, each.service?.counts, each.rows.map(row => [row.query, row.services, row.unavailableServices])]));
+      const mark = JSON.stringify(all.map(each => [each.name, each.service?.counts, each.rows.map(row => [row.query, row.unmet, row.services, row.unavailableServices])]));
       if (mark !== drawn) {
         drawn = mark;
         put(map, all.length > 0 ? figure(all, selected, minutes) : []);

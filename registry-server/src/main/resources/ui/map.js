@@ -12,6 +12,9 @@ const ROW = 40;
 const GAP = 56;
 const MARGIN = 12;
 
+/** A selector without a file is named by its text, whose start does not tell it from others. */
+const SELECT_CLAUSE = /^SELECT\s[^{]*\{\s*(?:\?provider\s+)?/i;
+
 /** @typedef {import('./dependencies.js').Vertex} Vertex */
 /**
  * A service or a caller, or else a query. `sources` tells for each arrow that ends here whether it finds an instance.
@@ -41,11 +44,11 @@ export function graphOf(pairs, focus) {
   }
   for (const [caller, service] of pairs) {
     for (const row of caller.rows.filter(each => leadsTo(each, service)).slice(0, QUERIES_PER_ARROW_MAX)) {
-      if (row.query.split(' ')[0].toLowerCase() === service.name.toLowerCase()) {
+      if (!row.bindings && row.query.split(' ')[0].toLowerCase() === service.name.toLowerCase()) {
         connect(boxOf(caller), boxOf(service), row.services.includes(service.name));
         continue;
       }
-      connect(boxOf(caller), boxOf(row.query), row.services.length > 0);
+      connect(boxOf(caller), boxOf(row.query), row.services.length > 0 && !row.unmet);
       const alternatives = service === focus ? [...caller.calls].filter(each => each !== focus && leadsTo(row, each)) : [];
       for (const each of [service, ...alternatives.slice(0, ALTERNATIVES_MAX)]) {
         connect(boxOf(row.query), boxOf(each), row.services.includes(each.name));
@@ -108,7 +111,8 @@ function routed(boxes) {
 /** @param {Box} box */
 function label({ name, vertex }) {
   const counts = vertex?.service?.counts;
-  return (name.length > TEXT_MAX ? name.slice(0, TEXT_MAX - 1) + '…' : name) + (counts ? ` ${counts.up - (counts.zeroWeight ?? 0)}/${counts.instances}` : '');
+  const text = vertex ? name : name.replace(SELECT_CLAUSE, '… ');
+  return (text.length > TEXT_MAX ? text.slice(0, TEXT_MAX - 1) + '…' : text) + (counts ? ` ${counts.up - (counts.zeroWeight ?? 0)}/${counts.instances}` : '');
 }
 
 /**

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-// The query page's list of registered names and tags.
+// The query page's list of registered names and tags. The tags of a description share one row, which shows it as Turtle.
 
 import { get, poll } from './api.js';
-import { Table, field, h, said, select } from './dom.js';
+import { Table, field, h, put, said, select } from './dom.js';
 import { form, input } from './forms.js';
+import { providerOf, short } from './terms.js';
 import { Paged, Trouble, go, link } from './ui.js';
 
 const ENTRIES_MILLIS = 5_000;
@@ -11,6 +12,10 @@ const SCAN_MILLIS = 60_000;
 const PAGE = 100;
 const SCAN = 5_000;
 const SCANS_MAX = 10;
+const STATEMENTS_MAX = 10_000;
+
+/** Reading a description takes a request, so further ones are read only when the user opens them. */
+const OPEN_DESCRIPTIONS_MAX = 10;
 
 /** @type {import('./ui.js').Content} */
 export const tags = {
@@ -23,8 +28,13 @@ export const tags = {
 
     const anywhere = how.value === 'search' && asked !== '';
     const trouble = new Trouble();
-    const cell = (/** @type {string} */ each) => h('a', { href: link('query', { all: each }) }, said(each, 'code'));
-    const table = new Table('Tags', [{ head: 'Name or tag', cell, mark: () => '' }], each => each,
+    let descriptions = 0;
+    const cell = (/** @type {string} */ each) => {
+      const provider = providerOf(each);
+      return provider ? description(provider, each, descriptions++ < OPEN_DESCRIPTIONS_MAX, signal)
+        : h('a', { href: link('query', { all: each }) }, said(each, 'code'));
+    };
+    const table = new Table('Tags', [{ head: 'Name or tag', cell, mark: () => '' }], each => providerOf(each) ?? each,
       anywhere ? 'No name or tag that was read contains this text.' : asked ? 'No name or tag starts with this prefix. Statements start with “<”.' : 'Nothing is registered.');
     const paged = new Paged(async cursor => {
       const page = anywhere ? await entriesContaining(asked, cursor, signal) : await get('/v1/entries', { prefix: asked, limit: PAGE, cursor }, signal);
@@ -34,6 +44,34 @@ export const tags = {
     void poll(signal, anywhere ? SCAN_MILLIS : ENTRIES_MILLIS, () => paged.refresh(), problem => trouble.show(problem));
   },
 };
+
+/**
+ * @param {string} provider its generated IRI
+ * @param {string} tag any tag of the description
+ * @param {boolean} open
+ * @param {AbortSignal} signal
+ */
+function description(provider, tag, open, signal) {
+  const trouble = new Trouble();
+  const content = h('div');
+  const element = h('details', { open }, h('summary', null, 'Description of ', said(short(provider), 'code')), trouble.element, content);
+  element.addEventListener('toggle', async () => {
+    if (!element.hasAttribute('open')) {
+      return;
+    }
+    try {
+      // The list may have only some of its tags.
+      const page = await get('/v1/entries', { prefix: '<' + provider, limit: STATEMENTS_MAX }, signal);
+      put(content, page.description ? h('pre', { tabindex: 0 }, page.description) : h('p', { class: 'note' }, 'It is no longer registered.'),
+        page.nextCursor && h('p', { class: 'note' }, 'This is only a part. Open one of its instances to see the whole description.'),
+        h('a', { class: 'chip', href: link('query', { all: tag }) }, 'Find its instances'));
+      trouble.show(null);
+    } catch (error) {
+      trouble.show(signal.aborted ? null : error);
+    }
+  });
+  return element;
+}
 
 /**
  * Scans entries from a cursor until enough of them contain the text, ignoring case. The node finds only prefixes.

@@ -5,6 +5,9 @@ import { keptPrefixes } from './kept.js';
 
 const TYPE = 'http://www.w3.org/1999/02/22-rdf-syntax-ns#type';
 
+/** A literal that Turtle writes without quotes. */
+const UNQUOTED = /^"(?:(-?\d+)"\^\^xsd:integer|(-?\d+\.\d+)"\^\^xsd:decimal|(true|false)"\^\^xsd:boolean)$/;
+
 const UNNAMED_PROVIDER = /^urn:tagbahn:provider(?:-r(.*))?$/;
 
 /** An IRI that a description has generated, as OwnedIri.java defines it. */
@@ -95,7 +98,10 @@ export function expandedTag(text) {
  * @returns {string}
  */
 export function short(term) {
-  if (term.startsWith('"') || term === '*' || term.startsWith('_:')) {
+  if (term.startsWith('"')) {
+    return term.replace(/(?<="\^\^)<[^<>]*>$/, short).replace(UNQUOTED, '$1$2$3');
+  }
+  if (term === '*' || term.startsWith('_:')) {
     return term;
   }
   const iri = term.replace(/^<|>$/g, '');
@@ -117,6 +123,15 @@ export function short(term) {
   }
   const last = /[#/:]([^#/:]+)[#/:]?$/.exec(iri);
   return last && iri !== last[1] ? last[1] : iri;
+}
+
+/**
+ * Returns the generated IRI of the provider whose description owns a tag, or undefined for any other tag.
+ * @param {string} tag
+ */
+export function providerOf(tag) {
+  const subject = /^<([^<>]*)> /.exec(tag)?.[1] ?? '';
+  return OWNED.test(subject) ? subject.replace(/(~\w+-\d+)[^~]*$/, '$1') : undefined;
 }
 
 /** @param {string} encoded a percent-encoded relative IRI */

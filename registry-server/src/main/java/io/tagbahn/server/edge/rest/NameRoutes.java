@@ -6,6 +6,9 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NamesPage;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.Description;
+import io.tagbahn.semantics.description.DescriptionText;
+import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
 import io.tagbahn.server.edge.http.HttpReply;
@@ -14,6 +17,7 @@ import io.tagbahn.server.service.lookup.DiscoveryService;
 import io.tagbahn.server.service.lookup.NamesQuery;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -45,7 +49,19 @@ final class NameRoutes {
     private CompletionStage<HttpReply> entries(HttpCall call) {
         NamesQuery query =
                 new NamesQuery(call.parameter("prefix").orElse(""), call.integer("limit"), call.parameter("cursor"));
-        return discovery.serviceNames(query, call.context()).thenApply(page -> page("entries", page));
+        return discovery
+                .serviceNames(query, call.context())
+                .thenApply(page -> page("entries", page, description(query.prefix(), page)));
+    }
+
+    /** Returns a page as Turtle, if its prefix selects the tags of one description. */
+    private static Optional<String> description(String prefix, NamesPage page) {
+        boolean isProvider = OwnedIri.subjectOf(prefix + ">")
+                .filter(subject -> prefix.equals("<" + subject.description()))
+                .isPresent();
+        return isProvider && page.names().size() <= Description.STATEMENTS_MAX
+                ? DescriptionText.turtle(page.names(), Map.of())
+                : Optional.empty();
     }
 
     private CompletionStage<HttpReply> services(HttpCall call) {
@@ -60,7 +76,7 @@ final class NameRoutes {
                         SCANS_MAX,
                         new NamesPage(List.of(), Optional.empty(), false),
                         call.context())
-                .thenApply(page -> page("services", page));
+                .thenApply(page -> page("services", page, Optional.empty()));
     }
 
     /**
@@ -94,10 +110,11 @@ final class NameRoutes {
         }
     }
 
-    private static HttpReply page(String name, NamesPage page) {
+    private static HttpReply page(String name, NamesPage page, Optional<String> description) {
         return HttpReply.json(json -> {
             json.writeStartObject();
             JsonViews.texts(json, name, page.names());
+            JsonViews.optional(json, "description", description);
             JsonViews.optional(json, "nextCursor", page.nextCursor());
             JsonViews.degraded(json, page);
             json.writeEndObject();
