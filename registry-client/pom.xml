@@ -79,4 +79,29 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <!-- Descriptions, selectors and the value types are part of the client's API, so its Javadoc includes them. -->
+              <sourcepath>${project.build.sourceDirectory};${project.basedir}/../ontology/src/main/java</sourcepath>
+              <additionalDependencies>
+                <additionalDependency>
+                  <groupId>org.yaml</groupId>
+                  <artifactId>snakeyaml</artifactId>
+                  <version>${snakeyaml.version}</version>
+                </additionalDependency>
+              </additionalDependencies>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

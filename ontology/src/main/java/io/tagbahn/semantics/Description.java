@@ -31,6 +31,13 @@ import org.slf4j.LoggerFactory;
  * registry.register(instance, Description.read(Path.of("acme.ttl")).tags());
  * }</pre>
  *
+ * <p>A description needs no file. It can also come from {@linkplain #of(Model) a Jena model}, or from text in memory:
+ *
+ * <pre>{@code
+ * String turtle = "PREFIX : <https://shop.example/ns#> :acme-pay a :card-payment ; :fee 0.25 .";
+ * Description description = Description.read("acme.ttl", turtle.getBytes(StandardCharsets.UTF_8));
+ * }</pre>
+ *
  * <p>The provider is the resource that you name, or else {@code <>}, or else the only resource that no other refers to, or else the
  * declared base. It needs a type, and only its types make the host match a concept.
  *

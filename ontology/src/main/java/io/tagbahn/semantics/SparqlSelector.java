@@ -33,8 +33,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * SparqlSelector cheapest = SparqlSelector.read(Path.of("cheapest.rq"));
- * copy.select(cheapest.with("days", 2).withTurtle("currency", ":EUR"));
+ * SparqlSelector inEuros = cheapest.with("currency", new Iri("https://shop.example/ns#EUR"));
  * }</pre>
+ *
+ * <p>Read the query once, and pass it to {@code Caller.of}. Then bind each request's values with {@link #with}, and pass the result to
+ * {@code HttpCaller.send}. Values are reported to the registry, whose readers can see them, so bind no personal data or secrets.
  *
  * <p>Jena's ARQ runs the query in the client, over the ontologies, the facts and the conclusions of a reasoner that {@linkplain
  * Reasoning#withTags reads the tags}. Each value of {@code ?provider} selects the hosts that a lookup of that term finds.

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Semantic matching: reads ontologies with {@link OntologyReader}, compiles their axioms into a {@link Closure}, and
- * finds the tags that match a query.
+ * Describes providers in RDF, and selects among them with Apache Jena.
+ *
+ * <p>A provider registers a {@link Description}. A caller chooses providers with a {@link SparqlSelector}, or asks for a concept with a
+ * {@link MatchQuery}. {@link Reasoning} says whether Jena infers with RDFS, OWL or your own rules. Most services need no other type of this package.
+ *
+ * <h2>Implementation</h2>
  *
  * <p>The package has four parts. Read the classes of each in this order:
  *

@@ -113,7 +113,15 @@ public final class Registration implements AutoCloseable {
         return keeper.callbacks().on(keeper.update(lease, checked(instance)));
     }
 
-    /** Replaces the tags; see {@link #update(Instance, List)}. */
+    /**
+     * Replaces all tags, for example with those of a new {@link io.tagbahn.semantics.Description}, and waits up to {@code
+     * call.writeTimeout} for the registry.
+     *
+     * <p>During an outage this method throws, but the update is not undone. The client registers the new tags as soon as the
+     * registry is back, so you need not repeat the call. Until then, callers select this instance by its former tags.
+     *
+     * @throws RegistryException if the registry has not accepted the tags; see {@link #update(Instance, List)}
+     */
     public LeaseGrant updateTags(List<Tag> tags) {
         return keeper.await(keeper.updateTags(lease, tags));
     }

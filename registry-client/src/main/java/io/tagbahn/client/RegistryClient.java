@@ -24,6 +24,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.rpc.Libraries;
+import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.MatchQuery;
 import java.time.Duration;
 import java.util.List;
@@ -36,14 +37,39 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
- * The Tagbahn client: registers instances, renews their leases, and discovers other services.
+ * A connection to the registry, through which a service describes itself and finds others. Most services need only these methods:
+ *
+ * <ol>
+ *   <li>{@link #connect(String...) connect} creates the client.
+ *   <li>{@link #register(Instance, List) register} keeps an instance registered, with the tags of its {@link Description}.
+ *   <li>{@link #closeOnShutdown(Duration, Runnable) closeOnShutdown} deregisters it before its server stops, so that a deploy loses no call.
+ * </ol>
  *
  * <pre>{@code
- * try (RegistryClient registry = RegistryClient.connect("127.0.0.1:21300")) {
- *     registry.register("books", "10.0.0.5:8080", "http://example.org/shop#Book");
- *     List<Instance> instances = registry.discover("books").instances();
- * }
+ * RegistryClient registry = RegistryClient.connect("127.0.0.1:21300");
+ * Instance instance = Instance.of(new ServiceName("acme"), HostPort.parse("10.0.0.5:8080"));
+ * registry.register(instance, Description.read(Path.of("acme.ttl")).tags());
+ * registry.closeOnShutdown(Duration.ofSeconds(5), () -> server.stop(5));
  * }</pre>
+ *
+ * <p>To select providers with Apache Jena and call them, pass the client and a SPARQL query to {@link
+ * io.tagbahn.client.calls.Caller#of(RegistryClient, io.tagbahn.semantics.SparqlSelector) Caller.of}. The <a
+ * href="{@docRoot}/index.html">overview</a> shows both sides.
+ *
+ * <p>The other methods serve these tasks:
+ *
+ * <ul>
+ *   <li>Register in other ways: {@link #keepRegistered keepRegistered}, {@link #registerPersistent registerPersistent}
+ *   <li>Look up names and tags: {@link #discover discover}, {@link #tagDiscover tagDiscover}, {@link #near near}
+ *   <li>Let the registry infer: {@link #semanticDiscover semanticDiscover}, {@link #query query}
+ *   <li>Follow a lookup: {@link #watch watch}
+ *   <li>List what is registered: {@link #serviceNames serviceNames}, {@link #allNames allNames}, {@link #inventory inventory}
+ *   <li>Derive a view of this client: {@link #inNamespace inNamespace}, {@link #withoutFallback withoutFallback}, {@link #withCallbackExecutor withCallbackExecutor}
+ *   <li>Operate on instances: {@link #setStatus setStatus}, {@link #setWeight setWeight}, {@link #deregister deregister}
+ *   <li>Administer the registry: {@link #ontologies ontologies}, {@link #namespaces namespaces}, {@link #tokens tokens}, {@link #backup backup}
+ *   <li>Monitor: {@link #members members}, {@link #status status}, {@link #owners owners}, {@link #counters counters}
+ *   <li>Manage leases yourself: {@link #advertise advertise}, {@link #heartbeat heartbeat}
+ * </ul>
  *
  * <p>Methods whose names end in {@code Async} return immediately. Their stages complete on a
  * callback thread, where your code may block and delays only itself. The other methods block at most until the call's

@@ -44,8 +44,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Semantic discovery from a local replica. It mirrors all tags of the registry, matches queries against them in memory,
+ * Selects hosts with Apache Jena from a local copy of the registry's tags. It follows their changes, runs queries in memory,
  * and watches the hosts of every query that it has answered. A repeated query waits for no remote call.
+ *
+ * <p>A {@link io.tagbahn.client.calls.Caller} creates a copy with RDFS by itself. Create your own for another {@link Reasoning}, such as
+ * OWL or rules, or to get the hosts without calling them.
  *
  * <pre>{@code
  * try (SemanticCopy payments = SemanticCopy.of(registry)) {

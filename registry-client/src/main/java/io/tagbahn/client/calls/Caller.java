@@ -42,6 +42,9 @@ import org.slf4j.LoggerFactory;
  * String page = books.call(Idempotency.IDEMPOTENT, host -> http.get(host.address(), "/page/7", host.remaining()));
  * }</pre>
  *
+ * <p>To choose among providers by their descriptions, create it {@linkplain #of(RegistryClient, SparqlSelector) with a SPARQL query},
+ * which Apache Jena runs in this process.
+ *
  * <p>Use one caller per service and process, because its host statistics and limits cover all of its calls. Close it
  * before the registry client. Thread-safe.
  */

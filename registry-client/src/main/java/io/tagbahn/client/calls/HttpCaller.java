@@ -19,8 +19,9 @@ import org.slf4j.LoggerFactory;
  * <pre>{@code
  * HttpCaller payments = HttpCaller.of(Caller.of(registry, cheapest));
  *
+ * SparqlSelector inEuros = cheapest.with("currency", new Iri("https://shop.example/ns#EUR"));
  * HttpRequest charge = HttpRequest.newBuilder(URI.create("http://payments/charge")).timeout(timeout).POST(body).build();
- * HttpResponse<String> receipt = payments.send(cheapest.with("currency", currency), charge, BodyHandlers.ofString());
+ * HttpResponse<String> receipt = payments.send(inEuros, charge, BodyHandlers.ofString());
  * }</pre>
  *
  * <p>The chosen host's address replaces the host and port of the request's URI. The request's timeout, or else {@link

@@ -260,9 +260,8 @@ public final class InstanceWatch implements AutoCloseable {
     }
 
     /**
-     * Like {@link #of(RegistryClient, CallTarget, Listener)}, but removes the last instance as soon as it is drained or deregistered.
-     * An empty list is still
-     * distrusted if it is incomplete, or arrives within that time after a failed request.
+     * Like {@link #of(RegistryClient, CallTarget, Listener)}, but removes the last instance as soon as the registry no longer lists it.
+     * The instances are still retained if the empty list is incomplete, or arrives within {@code kept.refillTime} after a failed request.
      */
     public static InstanceWatch trustingEmptyLists(RegistryClient registry, CallTarget target, Listener listener) {
         return start(registry, new RegistryFeed(registry, target), target, listener, EmptyList.TRUSTED);

@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Load-balanced, fault-tolerant calls to services. {@link io.tagbahn.client.calls.Caller} finds a service's instances
- * ("hosts") through the registry, picks one for each attempt, and applies deadlines, retries and circuit breakers.
+ * Calls the selected hosts, with load balancing and failover.
+ *
+ * <p>A {@link Caller} follows the instances ("hosts") that a {@link io.tagbahn.semantics.SparqlSelector} or a {@link CallTarget}
+ * selects. It picks one for each attempt, and applies deadlines, retries and circuit breakers. Wrap it in an {@link HttpCaller} to
+ * send HTTP requests. A call without a result throws a {@link CallFailure}. To feed your own load balancer, use {@link InstanceWatch}.
+ *
+ * <h2>Implementation</h2>
  *
  * <p>The circuit breaker, concurrency limit, outlier detector and host picker take time and randomness as inputs.
  * resilience4j is not used: a half-open permit that is never released blocks its breaker, and its decorators wrap a
