@@ -8,7 +8,7 @@ const { Wakeup, between, pause } = require('./retries.js');
 /** @import { Pool } from './pool.js' */
 
 /** @typedef {Map<string, Connection>} Connections Those of the ordinary calls or of one watch, by address. */
-/** @typedef {{wakeup: Wakeup, firstRound: Promise<unknown> | undefined}} Search */
+/** @typedef {{wakeup: InstanceType<typeof Wakeup>, firstRound: Promise<unknown> | undefined}} Search */
 
 const FIRST_ROUND_CONNECTIONS = 3;
 const FIRST_ROUND_MILLIS_MAX = 1000;
