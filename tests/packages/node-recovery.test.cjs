@@ -29,7 +29,8 @@ class ScriptedNode {
   connections = 0;
   queryResult;
   #running;
-  #isPolling = false;
+  /** The state of the connection whose request is being read. */
+  #reading;
   #sockets = [];
   #calls = [];
   #startedAt = performance.now();
@@ -38,19 +39,21 @@ class ScriptedNode {
     const node = new ScriptedNode();
     const handlers = Object.entries(node.#results).map(([method, result]) => [method, async (argument) => {
       node.#calls.push(method);
-      node.#isPolling ||= method === 'watch' && Number(argument.waitMillis) > 0;
+      const connection = node.#reading;
+      connection.isPolling ||= method === 'watch' && Number(argument.waitMillis) > 0;
       if (node.isDropping) {
         node.restart();
       }
       await node.#running;
-      return result(argument);
+      return result(argument, connection);
     }]);
     node.server = thrift.createServer(Discovery, Object.fromEntries(handlers), { transport: thrift.TFramedTransport });
     node.server.on('connection', (socket) => {
       node.connections++;
       node.#sockets.push(socket);
-      socket.on('close', () => {
-        node.#isPolling = false;
+      const connection = { isPolling: false };
+      socket.prependListener('data', () => {
+        node.#reading = connection;
       });
     }).on('error', () => {});
     await once(node.server.listen(0, '127.0.0.1'), 'listening');
@@ -61,7 +64,7 @@ class ScriptedNode {
   }
 
   #results = {
-    status: () => (this.isBusy && this.#isPolling ? new Promise(() => {}) : {
+    status: (_, { isPolling }) => (this.isBusy && isPolling ? new Promise(() => {}) : {
       id: this.address, version: '', ready: this.isReady, replicas: 1, tags: 0, instances: 0, ontologyVersion: '',
       uptimeMillis: Math.floor(performance.now() - this.#startedAt), pingMillis: this.isBusy ? 5000 : 1000, hasMajority: this.hasMajority,
     }),
