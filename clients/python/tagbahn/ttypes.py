@@ -7478,7 +7478,7 @@ class CatalogPage(object):
      - more: More pages are available immediately.
      - reset: True on the first page of a full download: discard the local copy and start a new one from this page.
      - incomplete: Entries may be missing, and arrive as later changes. Only with `allowPartial`.
-     - expired: The page is empty and has no token. Keep the local copy, and ask again with its `digests`. Only with `resumable`.
+     - expired: The page has no token. Keep the local copy, apply any `added`, and ask again with its `digests`. Only with `resumable`.
      - buckets: The numbers of the buckets that differ from `digests`. The entries of this page and the next ones, until `more` is false,
     replace those of the local copy in these buckets.
 

@@ -857,7 +857,7 @@ struct CatalogPage {
   5: required bool reset
   /** Entries may be missing, and arrive as later changes. Only with `allowPartial`. */
   6: optional bool incomplete
-  /** The page is empty and has no token. Keep the local copy, and ask again with its `digests`. Only with `resumable`. */
+  /** The page has no token. Keep the local copy, apply any `added`, and ask again with its `digests`. Only with `resumable`. */
   7: optional bool expired
   /**
    * The numbers of the buckets that differ from `digests`. The entries of this page and the next ones, until `more` is false,

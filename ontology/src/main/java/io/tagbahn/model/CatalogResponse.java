@@ -15,8 +15,12 @@ import java.util.Optional;
 @Internal
 public record CatalogResponse(CatalogPage page, boolean expired, Optional<CatalogDigests.Buckets> buckets) {
 
-    public static final CatalogResponse EXPIRED =
-            new CatalogResponse(new CatalogPage(List.of(), List.of(), "", true, false), true, Optional.empty());
+    public static final CatalogResponse EXPIRED = expiredWith(List.of());
+
+    /** @param added entries that were registered while the node has been loading the catalog */
+    public static CatalogResponse expiredWith(List<String> added) {
+        return new CatalogResponse(new CatalogPage(added, List.of(), "", true, false), true, Optional.empty());
+    }
 
     public static CatalogResponse of(CatalogPage page) {
         return new CatalogResponse(page, false, Optional.empty());

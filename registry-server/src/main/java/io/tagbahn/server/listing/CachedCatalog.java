@@ -47,6 +47,9 @@ final class CachedCatalog {
     /** How often a refresh may start over because the ring has changed or a node has failed. */
     private static final int RETRIES_MAX = 3;
 
+    /** A reader gets the entries that were added during a load at most this often. */
+    private static final Duration ADDITIONS_INTERVAL = Duration.ofSeconds(1);
+
     /** The entries of a view at a position. */
     record Snapshot(CatalogReader.Position position, CatalogReader.Coverage coverage, SortedEntries entries) {}
 
@@ -60,16 +63,19 @@ final class CachedCatalog {
 
     private record Waiter(CatalogView view, CompletableFuture<Optional<Snapshot>> result) {}
 
+    private record AdditionsWaiter(CatalogView view, long askedNanos, CompletableFuture<?> result) {}
+
     private final Namespace namespace;
     private final LongSupplier ticker;
     private final CatalogReader reader;
     private final Executor thread;
     private final LongPredicate reserve;
     private final Map<CatalogView.Filter, Filtered> filters = new LinkedHashMap<>(16, 0.75f, true);
-    private final List<SortedEntries> loading = new ArrayList<>();
 
     /** Bounded by the node's limits on calls in flight. */
     private final List<Waiter> waiting = new ArrayList<>();
+
+    private final List<AdditionsWaiter> waitingForAdditions = new ArrayList<>();
 
     private enum State {
         IDLE,
@@ -80,6 +86,7 @@ final class CachedCatalog {
 
     private State state = State.IDLE;
     private Optional<Snapshot> snapshot = Optional.empty();
+    private CatalogLoad loading = new CatalogLoad();
     private long reservedBytes;
     private long usedNanos;
 
@@ -99,6 +106,13 @@ final class CachedCatalog {
         waiting.add(waiter);
         serveWaiting();
         return waiter.result();
+    }
+
+    /** Ends a reader's wait with {@link StillLoading} if entries are added during a long load. Otherwise it would find no new provider meanwhile. */
+    void interruptForAdditions(CatalogView view, CompletableFuture<?> result) {
+        if (state == State.REFRESHING) {
+            waitingForAdditions.add(new AdditionsWaiter(view, ticker.getAsLong(), result));
+        }
     }
 
     /** Frees the memory if there has been no refresh for this long, and returns whether it did. */
@@ -139,6 +153,8 @@ final class CachedCatalog {
         if (state == State.REFRESHING) {
             state = State.IDLE;
         }
+        waitingForAdditions.removeIf(
+                waiter -> waiting.isEmpty() || waiter.result().isDone());
         serveWaiting();
     }
 
@@ -170,16 +186,52 @@ final class CachedCatalog {
     }
 
     private CompletionStage<Void> addPage(CatalogReader.Position position, CatalogReader.Page page) {
-        loading.add(
+        loading.addPage(
                 SortedEntries.of(page.entries().stream().map(StoreKeys::plain).toList()));
         if (!fitOrDiscard()) {
             return CompletableFuture.completedFuture(null);
         } else if (page.last().isPresent()) {
-            return loadAfter(position, page.last());
+            return followLogs(position, page.last());
         }
-        snapshot = Optional.of(new Snapshot(position, page.coverage(), SortedEntries.concat(loading)));
-        loading.clear();
+        snapshot = Optional.of(new Snapshot(position, page.coverage(), loading.entries()));
+        loading = new CatalogLoad();
         return catchUp(); // the pages were read at different times
+    }
+
+    /** Reads the changes since a position, and then the page after a key. */
+    private CompletionStage<Void> followLogs(CatalogReader.Position position, Optional<String> key) {
+        long beganNanos = ticker.getAsLong();
+        return reader.since(position, BATCH, deadline())
+                .thenComposeAsync(
+                        changes -> {
+                            CatalogReader.Part part = requireValid(changes);
+                            loading.addChanges(ownChanges(part));
+                            if (!fitOrDiscard()) {
+                                return CompletableFuture.completedFuture(null);
+                            } else if (part.more()) {
+                                return followLogs(part.next(), key);
+                            }
+                            offerAdditions(beganNanos);
+                            return loadAfter(part.next(), key);
+                        },
+                        thread);
+    }
+
+    /** @param readNanos when the logs were read. A reader that asked later may already have seen the removal of an entry. */
+    private void offerAdditions(long readNanos) {
+        List<String> added = loading.added();
+        for (AdditionsWaiter waiter : waitingForAdditions) {
+            if (readNanos - waiter.askedNanos() >= ADDITIONS_INTERVAL.toNanos()) {
+                List<String> visible = added.stream()
+                        .filter(waiter.view().isVisible())
+                        .limit(CatalogPages.SMALL_PAGE_MAX)
+                        .toList();
+                if (!visible.isEmpty()) {
+                    thread.execute(() -> waiter.result().completeExceptionally(new StillLoading(visible)));
+                }
+            }
+        }
+        waitingForAdditions.removeIf(waiter -> waiter.result().isDone());
     }
 
     private CompletionStage<Void> catchUp() {
@@ -187,7 +239,7 @@ final class CachedCatalog {
                 .thenComposeAsync(this::apply, thread);
     }
 
-    private CompletionStage<Void> apply(Optional<CatalogReader.Part> changes) {
+    private CatalogReader.Part requireValid(Optional<CatalogReader.Part> changes) {
         if (changes.isEmpty()) {
             clear();
             throw ReadGap.RING_CHANGED.error();
@@ -196,9 +248,18 @@ final class CachedCatalog {
         if (part.coverage() == CatalogReader.Coverage.PARTIAL) {
             throw ReadGap.PARTIAL_DATA.error();
         }
-        Map<String, Boolean> present = part.present().entrySet().stream()
+        return part;
+    }
+
+    private Map<String, Boolean> ownChanges(CatalogReader.Part part) {
+        return part.present().entrySet().stream()
                 .filter(change -> StoreKeys.isIn(namespace, change.getKey()))
                 .collect(Collectors.toMap(change -> StoreKeys.plain(change.getKey()), Map.Entry::getValue));
+    }
+
+    private CompletionStage<Void> apply(Optional<CatalogReader.Part> changes) {
+        CatalogReader.Part part = requireValid(changes);
+        Map<String, Boolean> present = ownChanges(part);
         SortedEntries entries = snapshot.orElseThrow().entries().changed(present, entry -> true);
         snapshot = Optional.of(new Snapshot(part.next(), part.coverage(), entries));
         if (!present.isEmpty()) {
@@ -246,7 +307,7 @@ final class CachedCatalog {
     /** Reserves the memory in use, dropping filters if necessary. Returns false if the entries alone are too large. */
     private boolean fit() {
         long bytes = snapshot.map(all -> all.entries().bytes()).orElse(0L)
-                + loading.stream().mapToLong(SortedEntries::bytes).sum()
+                + loading.bytes()
                 + filters.values().stream().mapToLong(Filtered::bytes).sum();
         Iterator<Filtered> leastRecent = filters.values().iterator();
         while (filters.size() > FILTERS_MAX || !reserve.test(bytes - reservedBytes)) {
@@ -275,7 +336,7 @@ final class CachedCatalog {
 
     private void clear() {
         snapshot = Optional.empty();
-        loading.clear();
+        loading = new CatalogLoad();
         filters.clear();
         fit();
     }

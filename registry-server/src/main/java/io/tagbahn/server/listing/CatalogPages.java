@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -55,7 +54,7 @@ public record CatalogPages(
     private static final int CHANGES_PER_PAGE = 10_000;
 
     /** A page from the cache with at most this many entries does not queue behind downloads. */
-    private static final int SMALL_PAGE_MAX = 2_000;
+    static final int SMALL_PAGE_MAX = 2_000;
 
     private static final Duration COVERAGE_CHECK = Duration.ofMillis(250);
 
@@ -119,6 +118,11 @@ public record CatalogPages(
         return CompletableFuture.completedFuture(CatalogResponse.EXPIRED);
     }
 
+    private CompletionStage<CatalogResponse> expired(List<String> added, int limit) {
+        return CompletableFuture.completedFuture(CatalogResponse.expiredWith(
+                truncateToFit(added.stream().limit(limit).toList(), 0)));
+    }
+
     private static <T, E extends Exception> CompletionStage<T> recover(
             CompletionStage<T> stage, Class<E> type, Function<E, CompletionStage<T>> fallback) {
         return stage.exceptionallyCompose(error -> type.isInstance(Futures.cause(error))
@@ -142,9 +146,9 @@ public record CatalogPages(
         }
         return recover(
                 cached(read).thenCompose(cached -> respondOrQueue(read, cached)),
-                TimeoutException.class,
+                StillLoading.class,
                 stillLoading -> read.request().resumable() && read.token().isEmpty()
-                        ? expired()
+                        ? expired(stillLoading.added(), read.limit())
                         : inTurn(() -> fromOwners(read)));
     }
 
@@ -175,7 +179,11 @@ public record CatalogPages(
 
     /** A later page must come from the nodes of the reader's position; see {@link CatalogReader#page}. */
     private CompletionStage<Optional<CachedCatalog.Snapshot>> cached(Read read) {
-        return shared.current(scope.orElseThrow(), view, patience())
+        return shared.current(
+                        scope.orElseThrow(),
+                        view,
+                        patience(),
+                        read.request().digests().isPresent())
                 .thenApply(cached -> cached.filter(snapshot ->
                                 view.allowsPartial() || snapshot.coverage() == CatalogReader.Coverage.COMPLETE)
                         .filter(snapshot -> read.token().isEmpty()

@@ -9,13 +9,13 @@ import io.tagbahn.model.NotReady;
 import io.tagbahn.server.cluster.read.CatalogReader;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -121,20 +121,26 @@ public final class SharedCatalog implements AutoCloseable {
     }
 
     /**
-     * Returns the current entries of a view, or empty if they do not fit. Fails with {@link TimeoutException} if they are still
-     * loading after {@code patience}. The load then continues for the next request.
+     * Returns the current entries of a view, or empty if they do not fit. Fails with {@link StillLoading} if they are still
+     * loading after {@code patience}.
+     *
+     * @param resumes whether the reader has entries, so that it can use new ones before the load ends
      */
     CompletionStage<Optional<CachedCatalog.Snapshot>> current(
-            Namespace namespace, CatalogView view, Duration patience) {
+            Namespace namespace, CatalogView view, Duration patience, boolean resumes) {
         CompletableFuture<Optional<CachedCatalog.Snapshot>> result = new CompletableFuture<>();
         thread.execute(() -> {
             Scheduler.Scheduled timeout =
-                    thread.after(patience, () -> result.completeExceptionally(new TimeoutException()));
-            caches.computeIfAbsent(namespace, this::newCache).current(view).whenComplete((snapshot, error) -> {
+                    thread.after(patience, () -> result.completeExceptionally(new StillLoading(List.of())));
+            CachedCatalog cache = caches.computeIfAbsent(namespace, this::newCache);
+            cache.current(view).whenComplete((snapshot, error) -> {
                 timeout.cancel();
                 // In a task of its own, because thousands of readers may have waited for the same refresh.
                 thread.execute(() -> Futures.complete(result, snapshot, error));
             });
+            if (resumes) {
+                cache.interruptForAdditions(view, result);
+            }
         });
         return result;
     }

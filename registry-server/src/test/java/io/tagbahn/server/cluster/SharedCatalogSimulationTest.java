@@ -15,6 +15,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -172,6 +173,26 @@ class SharedCatalogSimulationTest {
         reader.catchUp("n0");
         assertThat(reader.incomplete).isFalse();
         assertThat(reader.entries).hasSize(size);
+        assertThat(reader.waste).isEmpty();
+    }
+
+    @Test
+    void readerThatWaitsForALongLoadGetsTheNewEntriesThatItMaySee() {
+        SimulatedShop shop = shop(3);
+        shop.await(shop.register("n0", BLUE, "vault", tags("urn:vault:", 50_000)));
+        SimulatedCatalogReader reader = loaded(shop, "tag-prefix=urn:price:");
+        reader.forgetPosition();
+        shop.cluster.catalogTaskDelay = Duration.ofMillis(200);
+
+        CompletionStage<CatalogResponse> waiting = reader.read("n1", Duration.ofSeconds(3));
+        shop.cluster.run(Duration.ofMillis(700));
+        shop.await(shop.register("n0", BLUE, "late", List.of("urn:price:late", "urn:hidden:late")));
+        shop.await(shop.register("n0", BLUE, "prices", tags("urn:price:", TAGS - 1)));
+
+        assertThat(shop.await(waiting)).isEqualTo(CatalogResponse.expiredWith(List.of("urn:price:late")));
+        shop.cluster.catalogTaskDelay = Duration.ZERO;
+        reader.catchUp("n1");
+        assertThat(List.copyOf(reader.entries)).hasSize(TAGS).isEqualTo(reader.listing("n1"));
         assertThat(reader.waste).isEmpty();
     }
 

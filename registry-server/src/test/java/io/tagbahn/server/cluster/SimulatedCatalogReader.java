@@ -110,6 +110,7 @@ final class SimulatedCatalogReader {
         boolean beginsSnapshot = page.reset() || response.buckets().isPresent();
         isCurrent = !page.more() && (beginsSnapshot || loading.isEmpty());
         if (response.expired()) {
+            entries.addAll(page.added());
             forgetPosition();
             return;
         }

@@ -174,6 +174,7 @@ public final class SimulatedCluster {
 
     boolean servicesNeedTokens;
     long catalogBytesMax = Long.MAX_VALUE;
+    Duration catalogTaskDelay = Duration.ZERO;
 
     /** What callers without a token may do. */
     Optional<TokenRule> anonymous = Optional.empty();
@@ -327,7 +328,7 @@ public final class SimulatedCluster {
                             cluster.coordinator()));
             this.services = withServices
                     ? Optional.of(SimulatedServices.of(
-                            this, servicesNeedTokens ? access : Access.open(), table, catalogBytesMax))
+                            this, servicesNeedTokens ? access : Access.open(), table, SimulatedCluster.this))
                     : Optional.empty();
         }
 

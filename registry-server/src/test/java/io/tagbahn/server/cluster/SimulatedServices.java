@@ -35,7 +35,7 @@ import java.util.SplittableRandom;
 record SimulatedServices(NamespaceReplicator replicator, WatchHub hub, SharedCatalog catalog, Services all) {
 
     /** @param node has all its other parts */
-    static SimulatedServices of(SimulatedNode node, Access access, TokenTable tokens, long catalogBytesMax) {
+    static SimulatedServices of(SimulatedNode node, Access access, TokenTable tokens, SimulatedCluster settings) {
         Cluster cluster = node.cluster;
         ClusterContext context = cluster.context();
         WatchHub hub = new WatchHub(
@@ -46,7 +46,11 @@ record SimulatedServices(NamespaceReplicator replicator, WatchHub hub, SharedCat
                 NodeLoad.IDLE,
                 context.ticker(),
                 node::schedule);
-        SharedCatalog catalog = new SharedCatalog(cluster.catalog(), context.ticker(), node::schedule, catalogBytesMax);
+        SharedCatalog catalog = new SharedCatalog(
+                cluster.catalog(),
+                context.ticker(),
+                (delay, task) -> node.schedule(delay.plus(settings.catalogTaskDelay), task),
+                settings.catalogBytesMax);
         NodeData data = new NodeData(
                 context.local(),
                 () -> cluster,

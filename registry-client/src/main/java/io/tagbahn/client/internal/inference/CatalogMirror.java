@@ -376,7 +376,7 @@ public final class CatalogMirror {
             fallBehind();
         }
         if (content.expired()) {
-            return resume();
+            return resume(page.added());
         }
         position = Optional.of(response.next());
         boolean beginsSnapshot = page.reset() || content.buckets().isPresent();
@@ -398,8 +398,14 @@ public final class CatalogMirror {
         return beginsSnapshot ? replaced : replaced.thenCompose(done -> readPages(Duration.ZERO));
     }
 
-    private CompletionStage<Void> resume() {
+    /** @param added new entries from a node that is still loading its catalog. A copy uses them at once, and stays marked as behind. */
+    private CompletionStage<Void> resume(List<String> added) {
         startOver();
+        if (isLoaded && !added.isEmpty() && state() == State.FOLLOWING) {
+            checkSize(entries.size()
+                    + added.stream().filter(entry -> !contains(entry)).count());
+            return publish(entries.apply(added, List.of())).thenCompose(done -> readPages(Duration.ZERO));
+        }
         if (++expiries > EXPIRIES_MAX) {
             throw new NotReady(
                     "the registry's catalog is still loading, or its nodes keep changing; retry later",

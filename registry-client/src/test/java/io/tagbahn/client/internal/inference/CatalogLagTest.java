@@ -24,6 +24,21 @@ class CatalogLagTest {
     }
 
     @Test
+    void copyFindsNewProvidersWhileItsNodeLoadsTheCatalog() {
+        client.node.register(1, provider("acme", 1));
+        LiveQuery fast = client.follow(FAST_PAYMENT);
+        client.node.offersAdditions = true;
+        client.node.catalogReloaded = new CompletableFuture<>();
+        client.timer.run(Duration.ofSeconds(20));
+
+        client.node.register(2, provider("giro", 1));
+        SemanticAnswer behind = answerAfter(fast, 2_000);
+
+        assertThat(ports(behind)).containsExactly(1, 2);
+        assertThat(behind.freshness().stale()).isTrue();
+    }
+
+    @Test
     void answersAreStaleFromHalfASecondAfterThePositionExpiredUntilTheCopyHasResumed() {
         client.node.register(1, provider("acme", 1));
         LiveQuery fast = client.follow(FAST_PAYMENT);

@@ -69,6 +69,9 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
     /** While this is not done, every position of the catalog has expired, and readers wait for a new one. */
     CompletableFuture<Void> catalogReloaded = CompletableFuture.completedFuture(null);
 
+    /** Whether readers that wait for that get the new entries meanwhile. */
+    boolean offersAdditions;
+
     /** Draws how long a change of one tag takes to reach the catalog, and again how long it takes to reach the tag's hosts. */
     Supplier<Duration> tagDelays = () -> Duration.ZERO;
 
@@ -172,6 +175,13 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
                     CatalogRequest request, Duration wait, CallContext context) {
                 if (!catalogReloaded.isDone() && request.token().isPresent()) {
                     return respond(() -> CatalogResponse.EXPIRED);
+                }
+                if (!catalogReloaded.isDone() && offersAdditions) {
+                    CompletableFuture<CatalogResponse> interim = new CompletableFuture<>();
+                    timer.after(
+                            Duration.ofSeconds(1),
+                            () -> interim.complete(CatalogResponse.expiredWith(List.copyOf(inCatalog.keySet()))));
+                    return interim;
                 }
                 return catalogReloaded.thenCompose(done -> respond(() -> CatalogResponse.of(
                         changesSince(request.token(), context.token().orElse("")))));
