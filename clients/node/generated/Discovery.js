@@ -2759,12 +2759,12 @@ const Discovery_findWithdrawn_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3451 = input.readListBegin();
-          const _size450 = _rtmp3451.size || 0;
-          for (let _i452 = 0; _i452 < _size450; ++_i452) {
-            let elem453 = null;
-            elem453 = input.readString();
-            this.success.push(elem453);
+          const _rtmp3461 = input.readListBegin();
+          const _size460 = _rtmp3461.size || 0;
+          for (let _i462 = 0; _i462 < _size460; ++_i462) {
+            let elem463 = null;
+            elem463 = input.readString();
+            this.success.push(elem463);
           }
           input.readListEnd();
         } else {
@@ -2817,10 +2817,10 @@ const Discovery_findWithdrawn_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter454 in this.success) {
-        if (this.success.hasOwnProperty(iter454)) {
-          iter454 = this.success[iter454];
-          output.writeString(iter454);
+      for (let iter464 in this.success) {
+        if (this.success.hasOwnProperty(iter464)) {
+          iter464 = this.success[iter464];
+          output.writeString(iter464);
         }
       }
       output.writeListEnd();
@@ -3717,12 +3717,12 @@ const Discovery_explain_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3456 = input.readListBegin();
-          const _size455 = _rtmp3456.size || 0;
-          for (let _i457 = 0; _i457 < _size455; ++_i457) {
-            let elem458 = null;
-            elem458 = input.readString();
-            this.success.push(elem458);
+          const _rtmp3466 = input.readListBegin();
+          const _size465 = _rtmp3466.size || 0;
+          for (let _i467 = 0; _i467 < _size465; ++_i467) {
+            let elem468 = null;
+            elem468 = input.readString();
+            this.success.push(elem468);
           }
           input.readListEnd();
         } else {
@@ -3775,10 +3775,10 @@ const Discovery_explain_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter459 in this.success) {
-        if (this.success.hasOwnProperty(iter459)) {
-          iter459 = this.success[iter459];
-          output.writeString(iter459);
+      for (let iter469 in this.success) {
+        if (this.success.hasOwnProperty(iter469)) {
+          iter469 = this.success[iter469];
+          output.writeString(iter469);
         }
       }
       output.writeListEnd();
@@ -4666,13 +4666,13 @@ const Discovery_listOntologies_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3461 = input.readListBegin();
-          const _size460 = _rtmp3461.size || 0;
-          for (let _i462 = 0; _i462 < _size460; ++_i462) {
-            let elem463 = null;
-            elem463 = new ttypes.OntologyInfo();
-            elem463[Symbol.for("read")](input);
-            this.success.push(elem463);
+          const _rtmp3471 = input.readListBegin();
+          const _size470 = _rtmp3471.size || 0;
+          for (let _i472 = 0; _i472 < _size470; ++_i472) {
+            let elem473 = null;
+            elem473 = new ttypes.OntologyInfo();
+            elem473[Symbol.for("read")](input);
+            this.success.push(elem473);
           }
           input.readListEnd();
         } else {
@@ -4717,10 +4717,10 @@ const Discovery_listOntologies_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter464 in this.success) {
-        if (this.success.hasOwnProperty(iter464)) {
-          iter464 = this.success[iter464];
-          iter464[Symbol.for("write")](output);
+      for (let iter474 in this.success) {
+        if (this.success.hasOwnProperty(iter474)) {
+          iter474 = this.success[iter474];
+          iter474[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -5418,13 +5418,13 @@ const Discovery_members_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3466 = input.readListBegin();
-          const _size465 = _rtmp3466.size || 0;
-          for (let _i467 = 0; _i467 < _size465; ++_i467) {
-            let elem468 = null;
-            elem468 = new ttypes.MemberInfo();
-            elem468[Symbol.for("read")](input);
-            this.success.push(elem468);
+          const _rtmp3476 = input.readListBegin();
+          const _size475 = _rtmp3476.size || 0;
+          for (let _i477 = 0; _i477 < _size475; ++_i477) {
+            let elem478 = null;
+            elem478 = new ttypes.MemberInfo();
+            elem478[Symbol.for("read")](input);
+            this.success.push(elem478);
           }
           input.readListEnd();
         } else {
@@ -5469,10 +5469,10 @@ const Discovery_members_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter469 in this.success) {
-        if (this.success.hasOwnProperty(iter469)) {
-          iter469 = this.success[iter469];
-          iter469[Symbol.for("write")](output);
+      for (let iter479 in this.success) {
+        if (this.success.hasOwnProperty(iter479)) {
+          iter479 = this.success[iter479];
+          iter479[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -5622,12 +5622,12 @@ const Discovery_owners_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3471 = input.readListBegin();
-          const _size470 = _rtmp3471.size || 0;
-          for (let _i472 = 0; _i472 < _size470; ++_i472) {
-            let elem473 = null;
-            elem473 = input.readString();
-            this.success.push(elem473);
+          const _rtmp3481 = input.readListBegin();
+          const _size480 = _rtmp3481.size || 0;
+          for (let _i482 = 0; _i482 < _size480; ++_i482) {
+            let elem483 = null;
+            elem483 = input.readString();
+            this.success.push(elem483);
           }
           input.readListEnd();
         } else {
@@ -5680,10 +5680,10 @@ const Discovery_owners_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter474 in this.success) {
-        if (this.success.hasOwnProperty(iter474)) {
-          iter474 = this.success[iter474];
-          output.writeString(iter474);
+      for (let iter484 in this.success) {
+        if (this.success.hasOwnProperty(iter484)) {
+          iter484 = this.success[iter484];
+          output.writeString(iter484);
         }
       }
       output.writeListEnd();
@@ -6673,12 +6673,12 @@ const Discovery_importConceptHistory_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3476 = input.readListBegin();
-          const _size475 = _rtmp3476.size || 0;
-          for (let _i477 = 0; _i477 < _size475; ++_i477) {
-            let elem478 = null;
-            elem478 = input.readString();
-            this.success.push(elem478);
+          const _rtmp3486 = input.readListBegin();
+          const _size485 = _rtmp3486.size || 0;
+          for (let _i487 = 0; _i487 < _size485; ++_i487) {
+            let elem488 = null;
+            elem488 = input.readString();
+            this.success.push(elem488);
           }
           input.readListEnd();
         } else {
@@ -6731,10 +6731,10 @@ const Discovery_importConceptHistory_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter479 in this.success) {
-        if (this.success.hasOwnProperty(iter479)) {
-          iter479 = this.success[iter479];
-          output.writeString(iter479);
+      for (let iter489 in this.success) {
+        if (this.success.hasOwnProperty(iter489)) {
+          iter489 = this.success[iter489];
+          output.writeString(iter489);
         }
       }
       output.writeListEnd();
@@ -6876,13 +6876,13 @@ const Discovery_listNamespaces_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3481 = input.readListBegin();
-          const _size480 = _rtmp3481.size || 0;
-          for (let _i482 = 0; _i482 < _size480; ++_i482) {
-            let elem483 = null;
-            elem483 = new ttypes.NamespaceStatus();
-            elem483[Symbol.for("read")](input);
-            this.success.push(elem483);
+          const _rtmp3491 = input.readListBegin();
+          const _size490 = _rtmp3491.size || 0;
+          for (let _i492 = 0; _i492 < _size490; ++_i492) {
+            let elem493 = null;
+            elem493 = new ttypes.NamespaceStatus();
+            elem493[Symbol.for("read")](input);
+            this.success.push(elem493);
           }
           input.readListEnd();
         } else {
@@ -6935,10 +6935,10 @@ const Discovery_listNamespaces_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter484 in this.success) {
-        if (this.success.hasOwnProperty(iter484)) {
-          iter484 = this.success[iter484];
-          iter484[Symbol.for("write")](output);
+      for (let iter494 in this.success) {
+        if (this.success.hasOwnProperty(iter494)) {
+          iter494 = this.success[iter494];
+          iter494[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7185,13 +7185,13 @@ const Discovery_putNamespaces_args = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.definitions = [];
-          const _rtmp3486 = input.readListBegin();
-          const _size485 = _rtmp3486.size || 0;
-          for (let _i487 = 0; _i487 < _size485; ++_i487) {
-            let elem488 = null;
-            elem488 = new ttypes.NamespaceDefinition();
-            elem488[Symbol.for("read")](input);
-            this.definitions.push(elem488);
+          const _rtmp3496 = input.readListBegin();
+          const _size495 = _rtmp3496.size || 0;
+          for (let _i497 = 0; _i497 < _size495; ++_i497) {
+            let elem498 = null;
+            elem498 = new ttypes.NamespaceDefinition();
+            elem498[Symbol.for("read")](input);
+            this.definitions.push(elem498);
           }
           input.readListEnd();
         } else {
@@ -7220,10 +7220,10 @@ const Discovery_putNamespaces_args = class {
     if (this.definitions !== null && this.definitions !== undefined) {
       output.writeFieldBegin('definitions', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.definitions.length);
-      for (let iter489 in this.definitions) {
-        if (this.definitions.hasOwnProperty(iter489)) {
-          iter489 = this.definitions[iter489];
-          iter489[Symbol.for("write")](output);
+      for (let iter499 in this.definitions) {
+        if (this.definitions.hasOwnProperty(iter499)) {
+          iter499 = this.definitions[iter499];
+          iter499[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7839,13 +7839,13 @@ const Discovery_listTokens_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3491 = input.readListBegin();
-          const _size490 = _rtmp3491.size || 0;
-          for (let _i492 = 0; _i492 < _size490; ++_i492) {
-            let elem493 = null;
-            elem493 = new ttypes.TokenInfo();
-            elem493[Symbol.for("read")](input);
-            this.success.push(elem493);
+          const _rtmp3501 = input.readListBegin();
+          const _size500 = _rtmp3501.size || 0;
+          for (let _i502 = 0; _i502 < _size500; ++_i502) {
+            let elem503 = null;
+            elem503 = new ttypes.TokenInfo();
+            elem503[Symbol.for("read")](input);
+            this.success.push(elem503);
           }
           input.readListEnd();
         } else {
@@ -7890,10 +7890,10 @@ const Discovery_listTokens_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRUCT, this.success.length);
-      for (let iter494 in this.success) {
-        if (this.success.hasOwnProperty(iter494)) {
-          iter494 = this.success[iter494];
-          iter494[Symbol.for("write")](output);
+      for (let iter504 in this.success) {
+        if (this.success.hasOwnProperty(iter504)) {
+          iter504 = this.success[iter504];
+          iter504[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -8038,12 +8038,12 @@ const Discovery_revokeToken_result = class {
         case 0:
         if (ftype == Thrift.Type.LIST) {
           this.success = [];
-          const _rtmp3496 = input.readListBegin();
-          const _size495 = _rtmp3496.size || 0;
-          for (let _i497 = 0; _i497 < _size495; ++_i497) {
-            let elem498 = null;
-            elem498 = input.readString();
-            this.success.push(elem498);
+          const _rtmp3506 = input.readListBegin();
+          const _size505 = _rtmp3506.size || 0;
+          for (let _i507 = 0; _i507 < _size505; ++_i507) {
+            let elem508 = null;
+            elem508 = input.readString();
+            this.success.push(elem508);
           }
           input.readListEnd();
         } else {
@@ -8104,10 +8104,10 @@ const Discovery_revokeToken_result = class {
     if (this.success !== null && this.success !== undefined) {
       output.writeFieldBegin('success', Thrift.Type.LIST, 0);
       output.writeListBegin(Thrift.Type.STRING, this.success.length);
-      for (let iter499 in this.success) {
-        if (this.success.hasOwnProperty(iter499)) {
-          iter499 = this.success[iter499];
-          output.writeString(iter499);
+      for (let iter509 in this.success) {
+        if (this.success.hasOwnProperty(iter509)) {
+          iter509 = this.success[iter509];
+          output.writeString(iter509);
         }
       }
       output.writeListEnd();

@@ -20,6 +20,11 @@ ttypes.CallerKind = {
   'AUTOMATIC' : 1,
   'PERSON' : 2
 };
+ttypes.ErrorCause = {
+  'UNKNOWN_NAMESPACE' : 1,
+  'OVERRIDE_LIMIT' : 2,
+  'HEAP_LIMIT' : 3
+};
 ttypes.Signal = {
   'TRY_ELSEWHERE' : 1,
   'RETRY_AFTER' : 2,
@@ -59,6 +64,10 @@ ttypes.MatchMode = {
   'SPECIALISE' : 0,
   'COVER' : 1,
   'ANY' : 2
+};
+ttypes.TermProblem = {
+  'MEANINGLESS' : 1,
+  'UNKNOWN' : 2
 };
 ttypes.Rank = {
   'DEFAULT' : 0,
@@ -434,6 +443,7 @@ const InvalidArgument = module.exports.InvalidArgument = class extends Thrift.TE
     this.name = "InvalidArgument";
     this.field = null;
     this.message = null;
+    this.errorCause = null;
     if (args) {
       if (args.field !== undefined && args.field !== null) {
         this.field = args.field;
@@ -444,6 +454,9 @@ const InvalidArgument = module.exports.InvalidArgument = class extends Thrift.TE
         this.message = args.message;
       } else {
         throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field message is unset!');
+      }
+      if (args.errorCause !== undefined && args.errorCause !== null) {
+        this.errorCause = args.errorCause;
       }
     }
   }
@@ -472,6 +485,13 @@ const InvalidArgument = module.exports.InvalidArgument = class extends Thrift.TE
           input.skip(ftype);
         }
         break;
+        case 3:
+        if (ftype == Thrift.Type.I32) {
+          this.errorCause = input.readI32();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         default:
           input.skip(ftype);
       }
@@ -491,6 +511,11 @@ const InvalidArgument = module.exports.InvalidArgument = class extends Thrift.TE
     if (this.message !== null && this.message !== undefined) {
       output.writeFieldBegin('message', Thrift.Type.STRING, 2);
       output.writeString(this.message);
+      output.writeFieldEnd();
+    }
+    if (this.errorCause !== null && this.errorCause !== undefined) {
+      output.writeFieldBegin('errorCause', Thrift.Type.I32, 3);
+      output.writeI32(this.errorCause);
       output.writeFieldEnd();
     }
     output.writeFieldStop();
@@ -575,6 +600,7 @@ const Overloaded = module.exports.Overloaded = class extends Thrift.TException {
     this.signal = null;
     this.retryAfterMillis = null;
     this.message = null;
+    this.errorCause = null;
     if (args) {
       if (args.signal !== undefined && args.signal !== null) {
         this.signal = args.signal;
@@ -586,6 +612,9 @@ const Overloaded = module.exports.Overloaded = class extends Thrift.TException {
       }
       if (args.message !== undefined && args.message !== null) {
         this.message = args.message;
+      }
+      if (args.errorCause !== undefined && args.errorCause !== null) {
+        this.errorCause = args.errorCause;
       }
     }
   }
@@ -621,6 +650,13 @@ const Overloaded = module.exports.Overloaded = class extends Thrift.TException {
           input.skip(ftype);
         }
         break;
+        case 4:
+        if (ftype == Thrift.Type.I32) {
+          this.errorCause = input.readI32();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         default:
           input.skip(ftype);
       }
@@ -647,6 +683,11 @@ const Overloaded = module.exports.Overloaded = class extends Thrift.TException {
       output.writeString(this.message);
       output.writeFieldEnd();
     }
+    if (this.errorCause !== null && this.errorCause !== undefined) {
+      output.writeFieldBegin('errorCause', Thrift.Type.I32, 4);
+      output.writeI32(this.errorCause);
+      output.writeFieldEnd();
+    }
     output.writeFieldStop();
     output.writeStructEnd();
     return;
@@ -658,11 +699,15 @@ const NotFound = module.exports.NotFound = class extends Thrift.TException {
     super(args);
     this.name = "NotFound";
     this.message = null;
+    this.errorCause = null;
     if (args) {
       if (args.message !== undefined && args.message !== null) {
         this.message = args.message;
       } else {
         throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field message is unset!');
+      }
+      if (args.errorCause !== undefined && args.errorCause !== null) {
+        this.errorCause = args.errorCause;
       }
     }
   }
@@ -684,9 +729,13 @@ const NotFound = module.exports.NotFound = class extends Thrift.TException {
           input.skip(ftype);
         }
         break;
-        case 0:
+        case 2:
+        if (ftype == Thrift.Type.I32) {
+          this.errorCause = input.readI32();
+        } else {
           input.skip(ftype);
-          break;
+        }
+        break;
         default:
           input.skip(ftype);
       }
@@ -701,6 +750,11 @@ const NotFound = module.exports.NotFound = class extends Thrift.TException {
     if (this.message !== null && this.message !== undefined) {
       output.writeFieldBegin('message', Thrift.Type.STRING, 1);
       output.writeString(this.message);
+      output.writeFieldEnd();
+    }
+    if (this.errorCause !== null && this.errorCause !== undefined) {
+      output.writeFieldBegin('errorCause', Thrift.Type.I32, 2);
+      output.writeI32(this.errorCause);
       output.writeFieldEnd();
     }
     output.writeFieldStop();
@@ -3570,6 +3624,91 @@ const SemanticMatch = module.exports.SemanticMatch = class {
   }
 
 };
+const TermWarning = module.exports.TermWarning = class {
+  constructor(args) {
+    this.position = null;
+    this.term = null;
+    this.problem = null;
+    if (args) {
+      if (args.position !== undefined && args.position !== null) {
+        this.position = args.position;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field position is unset!');
+      }
+      if (args.term !== undefined && args.term !== null) {
+        this.term = args.term;
+      } else {
+        throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field term is unset!');
+      }
+      if (args.problem !== undefined && args.problem !== null) {
+        this.problem = args.problem;
+      }
+    }
+  }
+
+  [Symbol.for("read")] (input) {
+    input.readStructBegin();
+    while (true) {
+      const ret = input.readFieldBegin();
+      const ftype = ret.ftype;
+      const fid = ret.fid;
+      if (ftype == Thrift.Type.STOP) {
+        break;
+      }
+      switch (fid) {
+        case 1:
+        if (ftype == Thrift.Type.I32) {
+          this.position = input.readI32();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.STRING) {
+          this.term = input.readString();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 3:
+        if (ftype == Thrift.Type.I32) {
+          this.problem = input.readI32();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        default:
+          input.skip(ftype);
+      }
+      input.readFieldEnd();
+    }
+    input.readStructEnd();
+    return;
+  }
+
+  [Symbol.for("write")] (output) {
+    output.writeStructBegin('TermWarning');
+    if (this.position !== null && this.position !== undefined) {
+      output.writeFieldBegin('position', Thrift.Type.I32, 1);
+      output.writeI32(this.position);
+      output.writeFieldEnd();
+    }
+    if (this.term !== null && this.term !== undefined) {
+      output.writeFieldBegin('term', Thrift.Type.STRING, 2);
+      output.writeString(this.term);
+      output.writeFieldEnd();
+    }
+    if (this.problem !== null && this.problem !== undefined) {
+      output.writeFieldBegin('problem', Thrift.Type.I32, 3);
+      output.writeI32(this.problem);
+      output.writeFieldEnd();
+    }
+    output.writeFieldStop();
+    output.writeStructEnd();
+    return;
+  }
+
+};
 const SemanticResult = module.exports.SemanticResult = class {
   constructor(args) {
     this.matches = null;
@@ -3577,6 +3716,7 @@ const SemanticResult = module.exports.SemanticResult = class {
     this.degraded = null;
     this.diagnostics = null;
     this.degradedReason = null;
+    this.termWarnings = null;
     if (args) {
       if (args.matches !== undefined && args.matches !== null) {
         this.matches = Thrift.copyList(args.matches, [ttypes.SemanticMatch]);
@@ -3596,6 +3736,9 @@ const SemanticResult = module.exports.SemanticResult = class {
       }
       if (args.degradedReason !== undefined && args.degradedReason !== null) {
         this.degradedReason = args.degradedReason;
+      }
+      if (args.termWarnings !== undefined && args.termWarnings !== null) {
+        this.termWarnings = Thrift.copyList(args.termWarnings, [ttypes.TermWarning]);
       }
     }
   }
@@ -3662,6 +3805,22 @@ const SemanticResult = module.exports.SemanticResult = class {
           input.skip(ftype);
         }
         break;
+        case 6:
+        if (ftype == Thrift.Type.LIST) {
+          this.termWarnings = [];
+          const _rtmp395 = input.readListBegin();
+          const _size94 = _rtmp395.size || 0;
+          for (let _i96 = 0; _i96 < _size94; ++_i96) {
+            let elem97 = null;
+            elem97 = new ttypes.TermWarning();
+            elem97[Symbol.for("read")](input);
+            this.termWarnings.push(elem97);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         default:
           input.skip(ftype);
       }
@@ -3676,10 +3835,10 @@ const SemanticResult = module.exports.SemanticResult = class {
     if (this.matches !== null && this.matches !== undefined) {
       output.writeFieldBegin('matches', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.matches.length);
-      for (let iter94 in this.matches) {
-        if (this.matches.hasOwnProperty(iter94)) {
-          iter94 = this.matches[iter94];
-          iter94[Symbol.for("write")](output);
+      for (let iter98 in this.matches) {
+        if (this.matches.hasOwnProperty(iter98)) {
+          iter98 = this.matches[iter98];
+          iter98[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -3698,10 +3857,10 @@ const SemanticResult = module.exports.SemanticResult = class {
     if (this.diagnostics !== null && this.diagnostics !== undefined) {
       output.writeFieldBegin('diagnostics', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.diagnostics.length);
-      for (let iter95 in this.diagnostics) {
-        if (this.diagnostics.hasOwnProperty(iter95)) {
-          iter95 = this.diagnostics[iter95];
-          output.writeString(iter95);
+      for (let iter99 in this.diagnostics) {
+        if (this.diagnostics.hasOwnProperty(iter99)) {
+          iter99 = this.diagnostics[iter99];
+          output.writeString(iter99);
         }
       }
       output.writeListEnd();
@@ -3710,6 +3869,18 @@ const SemanticResult = module.exports.SemanticResult = class {
     if (this.degradedReason !== null && this.degradedReason !== undefined) {
       output.writeFieldBegin('degradedReason', Thrift.Type.I32, 5);
       output.writeI32(this.degradedReason);
+      output.writeFieldEnd();
+    }
+    if (this.termWarnings !== null && this.termWarnings !== undefined) {
+      output.writeFieldBegin('termWarnings', Thrift.Type.LIST, 6);
+      output.writeListBegin(Thrift.Type.STRUCT, this.termWarnings.length);
+      for (let iter100 in this.termWarnings) {
+        if (this.termWarnings.hasOwnProperty(iter100)) {
+          iter100 = this.termWarnings[iter100];
+          iter100[Symbol.for("write")](output);
+        }
+      }
+      output.writeListEnd();
       output.writeFieldEnd();
     }
     output.writeFieldStop();
@@ -3785,12 +3956,12 @@ const InstanceQuery = module.exports.InstanceQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.allOf = [];
-          const _rtmp397 = input.readListBegin();
-          const _size96 = _rtmp397.size || 0;
-          for (let _i98 = 0; _i98 < _size96; ++_i98) {
-            let elem99 = null;
-            elem99 = input.readString();
-            this.allOf.push(elem99);
+          const _rtmp3102 = input.readListBegin();
+          const _size101 = _rtmp3102.size || 0;
+          for (let _i103 = 0; _i103 < _size101; ++_i103) {
+            let elem104 = null;
+            elem104 = input.readString();
+            this.allOf.push(elem104);
           }
           input.readListEnd();
         } else {
@@ -3800,12 +3971,12 @@ const InstanceQuery = module.exports.InstanceQuery = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.anyOf = [];
-          const _rtmp3101 = input.readListBegin();
-          const _size100 = _rtmp3101.size || 0;
-          for (let _i102 = 0; _i102 < _size100; ++_i102) {
-            let elem103 = null;
-            elem103 = input.readString();
-            this.anyOf.push(elem103);
+          const _rtmp3106 = input.readListBegin();
+          const _size105 = _rtmp3106.size || 0;
+          for (let _i107 = 0; _i107 < _size105; ++_i107) {
+            let elem108 = null;
+            elem108 = input.readString();
+            this.anyOf.push(elem108);
           }
           input.readListEnd();
         } else {
@@ -3815,12 +3986,12 @@ const InstanceQuery = module.exports.InstanceQuery = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.noneOf = [];
-          const _rtmp3105 = input.readListBegin();
-          const _size104 = _rtmp3105.size || 0;
-          for (let _i106 = 0; _i106 < _size104; ++_i106) {
-            let elem107 = null;
-            elem107 = input.readString();
-            this.noneOf.push(elem107);
+          const _rtmp3110 = input.readListBegin();
+          const _size109 = _rtmp3110.size || 0;
+          for (let _i111 = 0; _i111 < _size109; ++_i111) {
+            let elem112 = null;
+            elem112 = input.readString();
+            this.noneOf.push(elem112);
           }
           input.readListEnd();
         } else {
@@ -3830,12 +4001,12 @@ const InstanceQuery = module.exports.InstanceQuery = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.prefer = [];
-          const _rtmp3109 = input.readListBegin();
-          const _size108 = _rtmp3109.size || 0;
-          for (let _i110 = 0; _i110 < _size108; ++_i110) {
-            let elem111 = null;
-            elem111 = input.readString();
-            this.prefer.push(elem111);
+          const _rtmp3114 = input.readListBegin();
+          const _size113 = _rtmp3114.size || 0;
+          for (let _i115 = 0; _i115 < _size113; ++_i115) {
+            let elem116 = null;
+            elem116 = input.readString();
+            this.prefer.push(elem116);
           }
           input.readListEnd();
         } else {
@@ -3845,14 +4016,14 @@ const InstanceQuery = module.exports.InstanceQuery = class {
         case 5:
         if (ftype == Thrift.Type.MAP) {
           this.where = {};
-          const _rtmp3113 = input.readMapBegin();
-          const _size112 = _rtmp3113.size || 0;
-          for (let _i114 = 0; _i114 < _size112; ++_i114) {
-            let key115 = null;
-            let val116 = null;
-            key115 = input.readString();
-            val116 = input.readString();
-            Object.defineProperty(this.where, key115, { value: val116, configurable: true, enumerable: true, writable: true });
+          const _rtmp3118 = input.readMapBegin();
+          const _size117 = _rtmp3118.size || 0;
+          for (let _i119 = 0; _i119 < _size117; ++_i119) {
+            let key120 = null;
+            let val121 = null;
+            key120 = input.readString();
+            val121 = input.readString();
+            Object.defineProperty(this.where, key120, { value: val121, configurable: true, enumerable: true, writable: true });
           }
           input.readMapEnd();
         } else {
@@ -3924,10 +4095,10 @@ const InstanceQuery = module.exports.InstanceQuery = class {
     if (this.allOf !== null && this.allOf !== undefined) {
       output.writeFieldBegin('allOf', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.allOf.length);
-      for (let iter117 in this.allOf) {
-        if (this.allOf.hasOwnProperty(iter117)) {
-          iter117 = this.allOf[iter117];
-          output.writeString(iter117);
+      for (let iter122 in this.allOf) {
+        if (this.allOf.hasOwnProperty(iter122)) {
+          iter122 = this.allOf[iter122];
+          output.writeString(iter122);
         }
       }
       output.writeListEnd();
@@ -3936,10 +4107,10 @@ const InstanceQuery = module.exports.InstanceQuery = class {
     if (this.anyOf !== null && this.anyOf !== undefined) {
       output.writeFieldBegin('anyOf', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.anyOf.length);
-      for (let iter118 in this.anyOf) {
-        if (this.anyOf.hasOwnProperty(iter118)) {
-          iter118 = this.anyOf[iter118];
-          output.writeString(iter118);
+      for (let iter123 in this.anyOf) {
+        if (this.anyOf.hasOwnProperty(iter123)) {
+          iter123 = this.anyOf[iter123];
+          output.writeString(iter123);
         }
       }
       output.writeListEnd();
@@ -3948,10 +4119,10 @@ const InstanceQuery = module.exports.InstanceQuery = class {
     if (this.noneOf !== null && this.noneOf !== undefined) {
       output.writeFieldBegin('noneOf', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.noneOf.length);
-      for (let iter119 in this.noneOf) {
-        if (this.noneOf.hasOwnProperty(iter119)) {
-          iter119 = this.noneOf[iter119];
-          output.writeString(iter119);
+      for (let iter124 in this.noneOf) {
+        if (this.noneOf.hasOwnProperty(iter124)) {
+          iter124 = this.noneOf[iter124];
+          output.writeString(iter124);
         }
       }
       output.writeListEnd();
@@ -3960,10 +4131,10 @@ const InstanceQuery = module.exports.InstanceQuery = class {
     if (this.prefer !== null && this.prefer !== undefined) {
       output.writeFieldBegin('prefer', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.prefer.length);
-      for (let iter120 in this.prefer) {
-        if (this.prefer.hasOwnProperty(iter120)) {
-          iter120 = this.prefer[iter120];
-          output.writeString(iter120);
+      for (let iter125 in this.prefer) {
+        if (this.prefer.hasOwnProperty(iter125)) {
+          iter125 = this.prefer[iter125];
+          output.writeString(iter125);
         }
       }
       output.writeListEnd();
@@ -3972,11 +4143,11 @@ const InstanceQuery = module.exports.InstanceQuery = class {
     if (this.where !== null && this.where !== undefined) {
       output.writeFieldBegin('where', Thrift.Type.MAP, 5);
       output.writeMapBegin(Thrift.Type.STRING, Thrift.Type.STRING, Thrift.objectLength(this.where));
-      for (let kiter121 in this.where) {
-        if (Object.hasOwn(this.where, kiter121)) {
-          let viter122 = this.where[kiter121];
-          output.writeString(kiter121);
-          output.writeString(viter122);
+      for (let kiter126 in this.where) {
+        if (Object.hasOwn(this.where, kiter126)) {
+          let viter127 = this.where[kiter126];
+          output.writeString(kiter126);
+          output.writeString(viter127);
         }
       }
       output.writeMapEnd();
@@ -4106,12 +4277,12 @@ const TermMatch = module.exports.TermMatch = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.explanation = [];
-          const _rtmp3124 = input.readListBegin();
-          const _size123 = _rtmp3124.size || 0;
-          for (let _i125 = 0; _i125 < _size123; ++_i125) {
-            let elem126 = null;
-            elem126 = input.readString();
-            this.explanation.push(elem126);
+          const _rtmp3129 = input.readListBegin();
+          const _size128 = _rtmp3129.size || 0;
+          for (let _i130 = 0; _i130 < _size128; ++_i130) {
+            let elem131 = null;
+            elem131 = input.readString();
+            this.explanation.push(elem131);
           }
           input.readListEnd();
         } else {
@@ -4166,10 +4337,10 @@ const TermMatch = module.exports.TermMatch = class {
     if (this.explanation !== null && this.explanation !== undefined) {
       output.writeFieldBegin('explanation', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.explanation.length);
-      for (let iter127 in this.explanation) {
-        if (this.explanation.hasOwnProperty(iter127)) {
-          iter127 = this.explanation[iter127];
-          output.writeString(iter127);
+      for (let iter132 in this.explanation) {
+        if (this.explanation.hasOwnProperty(iter132)) {
+          iter132 = this.explanation[iter132];
+          output.writeString(iter132);
         }
       }
       output.writeListEnd();
@@ -4246,13 +4417,13 @@ const RankedPeer = module.exports.RankedPeer = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.matches = [];
-          const _rtmp3129 = input.readListBegin();
-          const _size128 = _rtmp3129.size || 0;
-          for (let _i130 = 0; _i130 < _size128; ++_i130) {
-            let elem131 = null;
-            elem131 = new ttypes.TermMatch();
-            elem131[Symbol.for("read")](input);
-            this.matches.push(elem131);
+          const _rtmp3134 = input.readListBegin();
+          const _size133 = _rtmp3134.size || 0;
+          for (let _i135 = 0; _i135 < _size133; ++_i135) {
+            let elem136 = null;
+            elem136 = new ttypes.TermMatch();
+            elem136[Symbol.for("read")](input);
+            this.matches.push(elem136);
           }
           input.readListEnd();
         } else {
@@ -4299,10 +4470,10 @@ const RankedPeer = module.exports.RankedPeer = class {
     if (this.matches !== null && this.matches !== undefined) {
       output.writeFieldBegin('matches', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.matches.length);
-      for (let iter132 in this.matches) {
-        if (this.matches.hasOwnProperty(iter132)) {
-          iter132 = this.matches[iter132];
-          iter132[Symbol.for("write")](output);
+      for (let iter137 in this.matches) {
+        if (this.matches.hasOwnProperty(iter137)) {
+          iter137 = this.matches[iter137];
+          iter137[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -4338,6 +4509,7 @@ const QueryResult = module.exports.QueryResult = class {
     this.degraded = null;
     this.degradedReason = null;
     this.supportsModeAndRank = null;
+    this.termWarnings = null;
     if (args) {
       if (args.instances !== undefined && args.instances !== null) {
         this.instances = Thrift.copyList(args.instances, [ttypes.RankedPeer]);
@@ -4366,6 +4538,9 @@ const QueryResult = module.exports.QueryResult = class {
       if (args.supportsModeAndRank !== undefined && args.supportsModeAndRank !== null) {
         this.supportsModeAndRank = args.supportsModeAndRank;
       }
+      if (args.termWarnings !== undefined && args.termWarnings !== null) {
+        this.termWarnings = Thrift.copyList(args.termWarnings, [ttypes.TermWarning]);
+      }
     }
   }
 
@@ -4382,13 +4557,13 @@ const QueryResult = module.exports.QueryResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.instances = [];
-          const _rtmp3134 = input.readListBegin();
-          const _size133 = _rtmp3134.size || 0;
-          for (let _i135 = 0; _i135 < _size133; ++_i135) {
-            let elem136 = null;
-            elem136 = new ttypes.RankedPeer();
-            elem136[Symbol.for("read")](input);
-            this.instances.push(elem136);
+          const _rtmp3139 = input.readListBegin();
+          const _size138 = _rtmp3139.size || 0;
+          for (let _i140 = 0; _i140 < _size138; ++_i140) {
+            let elem141 = null;
+            elem141 = new ttypes.RankedPeer();
+            elem141[Symbol.for("read")](input);
+            this.instances.push(elem141);
           }
           input.readListEnd();
         } else {
@@ -4412,12 +4587,12 @@ const QueryResult = module.exports.QueryResult = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.diagnostics = [];
-          const _rtmp3138 = input.readListBegin();
-          const _size137 = _rtmp3138.size || 0;
-          for (let _i139 = 0; _i139 < _size137; ++_i139) {
-            let elem140 = null;
-            elem140 = input.readString();
-            this.diagnostics.push(elem140);
+          const _rtmp3143 = input.readListBegin();
+          const _size142 = _rtmp3143.size || 0;
+          for (let _i144 = 0; _i144 < _size142; ++_i144) {
+            let elem145 = null;
+            elem145 = input.readString();
+            this.diagnostics.push(elem145);
           }
           input.readListEnd();
         } else {
@@ -4445,6 +4620,22 @@ const QueryResult = module.exports.QueryResult = class {
           input.skip(ftype);
         }
         break;
+        case 8:
+        if (ftype == Thrift.Type.LIST) {
+          this.termWarnings = [];
+          const _rtmp3147 = input.readListBegin();
+          const _size146 = _rtmp3147.size || 0;
+          for (let _i148 = 0; _i148 < _size146; ++_i148) {
+            let elem149 = null;
+            elem149 = new ttypes.TermWarning();
+            elem149[Symbol.for("read")](input);
+            this.termWarnings.push(elem149);
+          }
+          input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         default:
           input.skip(ftype);
       }
@@ -4459,10 +4650,10 @@ const QueryResult = module.exports.QueryResult = class {
     if (this.instances !== null && this.instances !== undefined) {
       output.writeFieldBegin('instances', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.instances.length);
-      for (let iter141 in this.instances) {
-        if (this.instances.hasOwnProperty(iter141)) {
-          iter141 = this.instances[iter141];
-          iter141[Symbol.for("write")](output);
+      for (let iter150 in this.instances) {
+        if (this.instances.hasOwnProperty(iter150)) {
+          iter150 = this.instances[iter150];
+          iter150[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -4481,10 +4672,10 @@ const QueryResult = module.exports.QueryResult = class {
     if (this.diagnostics !== null && this.diagnostics !== undefined) {
       output.writeFieldBegin('diagnostics', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.diagnostics.length);
-      for (let iter142 in this.diagnostics) {
-        if (this.diagnostics.hasOwnProperty(iter142)) {
-          iter142 = this.diagnostics[iter142];
-          output.writeString(iter142);
+      for (let iter151 in this.diagnostics) {
+        if (this.diagnostics.hasOwnProperty(iter151)) {
+          iter151 = this.diagnostics[iter151];
+          output.writeString(iter151);
         }
       }
       output.writeListEnd();
@@ -4503,6 +4694,18 @@ const QueryResult = module.exports.QueryResult = class {
     if (this.supportsModeAndRank !== null && this.supportsModeAndRank !== undefined) {
       output.writeFieldBegin('supportsModeAndRank', Thrift.Type.BOOL, 7);
       output.writeBool(this.supportsModeAndRank);
+      output.writeFieldEnd();
+    }
+    if (this.termWarnings !== null && this.termWarnings !== undefined) {
+      output.writeFieldBegin('termWarnings', Thrift.Type.LIST, 8);
+      output.writeListBegin(Thrift.Type.STRUCT, this.termWarnings.length);
+      for (let iter152 in this.termWarnings) {
+        if (this.termWarnings.hasOwnProperty(iter152)) {
+          iter152 = this.termWarnings[iter152];
+          iter152[Symbol.for("write")](output);
+        }
+      }
+      output.writeListEnd();
       output.writeFieldEnd();
     }
     output.writeFieldStop();
@@ -4553,12 +4756,12 @@ const ExplainTarget = module.exports.ExplainTarget = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.serviceTags = [];
-          const _rtmp3144 = input.readListBegin();
-          const _size143 = _rtmp3144.size || 0;
-          for (let _i145 = 0; _i145 < _size143; ++_i145) {
-            let elem146 = null;
-            elem146 = input.readString();
-            this.serviceTags.push(elem146);
+          const _rtmp3154 = input.readListBegin();
+          const _size153 = _rtmp3154.size || 0;
+          for (let _i155 = 0; _i155 < _size153; ++_i155) {
+            let elem156 = null;
+            elem156 = input.readString();
+            this.serviceTags.push(elem156);
           }
           input.readListEnd();
         } else {
@@ -4600,10 +4803,10 @@ const ExplainTarget = module.exports.ExplainTarget = class {
     if (this.serviceTags !== null && this.serviceTags !== undefined) {
       output.writeFieldBegin('serviceTags', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.serviceTags.length);
-      for (let iter147 in this.serviceTags) {
-        if (this.serviceTags.hasOwnProperty(iter147)) {
-          iter147 = this.serviceTags[iter147];
-          output.writeString(iter147);
+      for (let iter157 in this.serviceTags) {
+        if (this.serviceTags.hasOwnProperty(iter157)) {
+          iter157 = this.serviceTags[iter157];
+          output.writeString(iter157);
         }
       }
       output.writeListEnd();
@@ -5150,13 +5353,13 @@ const ListServicesResult = module.exports.ListServicesResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3149 = input.readListBegin();
-          const _size148 = _rtmp3149.size || 0;
-          for (let _i150 = 0; _i150 < _size148; ++_i150) {
-            let elem151 = null;
-            elem151 = new ttypes.ServiceInfo();
-            elem151[Symbol.for("read")](input);
-            this.services.push(elem151);
+          const _rtmp3159 = input.readListBegin();
+          const _size158 = _rtmp3159.size || 0;
+          for (let _i160 = 0; _i160 < _size158; ++_i160) {
+            let elem161 = null;
+            elem161 = new ttypes.ServiceInfo();
+            elem161[Symbol.for("read")](input);
+            this.services.push(elem161);
           }
           input.readListEnd();
         } else {
@@ -5213,10 +5416,10 @@ const ListServicesResult = module.exports.ListServicesResult = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.services.length);
-      for (let iter152 in this.services) {
-        if (this.services.hasOwnProperty(iter152)) {
-          iter152 = this.services[iter152];
-          iter152[Symbol.for("write")](output);
+      for (let iter162 in this.services) {
+        if (this.services.hasOwnProperty(iter162)) {
+          iter162 = this.services[iter162];
+          iter162[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -5395,12 +5598,12 @@ const ListInstancesQuery = module.exports.ListInstancesQuery = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.instanceIds = [];
-          const _rtmp3154 = input.readListBegin();
-          const _size153 = _rtmp3154.size || 0;
-          for (let _i155 = 0; _i155 < _size153; ++_i155) {
-            let elem156 = null;
-            elem156 = input.readString();
-            this.instanceIds.push(elem156);
+          const _rtmp3164 = input.readListBegin();
+          const _size163 = _rtmp3164.size || 0;
+          for (let _i165 = 0; _i165 < _size163; ++_i165) {
+            let elem166 = null;
+            elem166 = input.readString();
+            this.instanceIds.push(elem166);
           }
           input.readListEnd();
         } else {
@@ -5444,10 +5647,10 @@ const ListInstancesQuery = module.exports.ListInstancesQuery = class {
     if (this.instanceIds !== null && this.instanceIds !== undefined) {
       output.writeFieldBegin('instanceIds', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.instanceIds.length);
-      for (let iter157 in this.instanceIds) {
-        if (this.instanceIds.hasOwnProperty(iter157)) {
-          iter157 = this.instanceIds[iter157];
-          output.writeString(iter157);
+      for (let iter167 in this.instanceIds) {
+        if (this.instanceIds.hasOwnProperty(iter167)) {
+          iter167 = this.instanceIds[iter167];
+          output.writeString(iter167);
         }
       }
       output.writeListEnd();
@@ -5731,12 +5934,12 @@ const InstanceInfo = module.exports.InstanceInfo = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.tags = [];
-          const _rtmp3159 = input.readListBegin();
-          const _size158 = _rtmp3159.size || 0;
-          for (let _i160 = 0; _i160 < _size158; ++_i160) {
-            let elem161 = null;
-            elem161 = input.readString();
-            this.tags.push(elem161);
+          const _rtmp3169 = input.readListBegin();
+          const _size168 = _rtmp3169.size || 0;
+          for (let _i170 = 0; _i170 < _size168; ++_i170) {
+            let elem171 = null;
+            elem171 = input.readString();
+            this.tags.push(elem171);
           }
           input.readListEnd();
         } else {
@@ -5813,10 +6016,10 @@ const InstanceInfo = module.exports.InstanceInfo = class {
     if (this.tags !== null && this.tags !== undefined) {
       output.writeFieldBegin('tags', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.tags.length);
-      for (let iter162 in this.tags) {
-        if (this.tags.hasOwnProperty(iter162)) {
-          iter162 = this.tags[iter162];
-          output.writeString(iter162);
+      for (let iter172 in this.tags) {
+        if (this.tags.hasOwnProperty(iter172)) {
+          iter172 = this.tags[iter172];
+          output.writeString(iter172);
         }
       }
       output.writeListEnd();
@@ -5900,13 +6103,13 @@ const ListInstancesResult = module.exports.ListInstancesResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.instances = [];
-          const _rtmp3164 = input.readListBegin();
-          const _size163 = _rtmp3164.size || 0;
-          for (let _i165 = 0; _i165 < _size163; ++_i165) {
-            let elem166 = null;
-            elem166 = new ttypes.InstanceInfo();
-            elem166[Symbol.for("read")](input);
-            this.instances.push(elem166);
+          const _rtmp3174 = input.readListBegin();
+          const _size173 = _rtmp3174.size || 0;
+          for (let _i175 = 0; _i175 < _size173; ++_i175) {
+            let elem176 = null;
+            elem176 = new ttypes.InstanceInfo();
+            elem176[Symbol.for("read")](input);
+            this.instances.push(elem176);
           }
           input.readListEnd();
         } else {
@@ -5948,10 +6151,10 @@ const ListInstancesResult = module.exports.ListInstancesResult = class {
     if (this.instances !== null && this.instances !== undefined) {
       output.writeFieldBegin('instances', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.instances.length);
-      for (let iter167 in this.instances) {
-        if (this.instances.hasOwnProperty(iter167)) {
-          iter167 = this.instances[iter167];
-          iter167[Symbol.for("write")](output);
+      for (let iter177 in this.instances) {
+        if (this.instances.hasOwnProperty(iter177)) {
+          iter177 = this.instances[iter177];
+          iter177[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -6222,13 +6425,13 @@ const ListOverridesResult = module.exports.ListOverridesResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.overrides = [];
-          const _rtmp3169 = input.readListBegin();
-          const _size168 = _rtmp3169.size || 0;
-          for (let _i170 = 0; _i170 < _size168; ++_i170) {
-            let elem171 = null;
-            elem171 = new ttypes.InstanceOverride();
-            elem171[Symbol.for("read")](input);
-            this.overrides.push(elem171);
+          const _rtmp3179 = input.readListBegin();
+          const _size178 = _rtmp3179.size || 0;
+          for (let _i180 = 0; _i180 < _size178; ++_i180) {
+            let elem181 = null;
+            elem181 = new ttypes.InstanceOverride();
+            elem181[Symbol.for("read")](input);
+            this.overrides.push(elem181);
           }
           input.readListEnd();
         } else {
@@ -6256,10 +6459,10 @@ const ListOverridesResult = module.exports.ListOverridesResult = class {
     if (this.overrides !== null && this.overrides !== undefined) {
       output.writeFieldBegin('overrides', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.overrides.length);
-      for (let iter172 in this.overrides) {
-        if (this.overrides.hasOwnProperty(iter172)) {
-          iter172 = this.overrides[iter172];
-          iter172[Symbol.for("write")](output);
+      for (let iter182 in this.overrides) {
+        if (this.overrides.hasOwnProperty(iter182)) {
+          iter182 = this.overrides[iter182];
+          iter182[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -6351,12 +6554,12 @@ const CallersQuery = module.exports.CallersQuery = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.withoutInstances = [];
-          const _rtmp3174 = input.readListBegin();
-          const _size173 = _rtmp3174.size || 0;
-          for (let _i175 = 0; _i175 < _size173; ++_i175) {
-            let elem176 = null;
-            elem176 = input.readString();
-            this.withoutInstances.push(elem176);
+          const _rtmp3184 = input.readListBegin();
+          const _size183 = _rtmp3184.size || 0;
+          for (let _i185 = 0; _i185 < _size183; ++_i185) {
+            let elem186 = null;
+            elem186 = input.readString();
+            this.withoutInstances.push(elem186);
           }
           input.readListEnd();
         } else {
@@ -6412,10 +6615,10 @@ const CallersQuery = module.exports.CallersQuery = class {
     if (this.withoutInstances !== null && this.withoutInstances !== undefined) {
       output.writeFieldBegin('withoutInstances', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.withoutInstances.length);
-      for (let iter177 in this.withoutInstances) {
-        if (this.withoutInstances.hasOwnProperty(iter177)) {
-          iter177 = this.withoutInstances[iter177];
-          output.writeString(iter177);
+      for (let iter187 in this.withoutInstances) {
+        if (this.withoutInstances.hasOwnProperty(iter187)) {
+          iter187 = this.withoutInstances[iter187];
+          output.writeString(iter187);
         }
       }
       output.writeListEnd();
@@ -6558,12 +6761,12 @@ const CallerInfo = module.exports.CallerInfo = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3179 = input.readListBegin();
-          const _size178 = _rtmp3179.size || 0;
-          for (let _i180 = 0; _i180 < _size178; ++_i180) {
-            let elem181 = null;
-            elem181 = input.readString();
-            this.services.push(elem181);
+          const _rtmp3189 = input.readListBegin();
+          const _size188 = _rtmp3189.size || 0;
+          for (let _i190 = 0; _i190 < _size188; ++_i190) {
+            let elem191 = null;
+            elem191 = input.readString();
+            this.services.push(elem191);
           }
           input.readListEnd();
         } else {
@@ -6573,12 +6776,12 @@ const CallerInfo = module.exports.CallerInfo = class {
         case 6:
         if (ftype == Thrift.Type.LIST) {
           this.unavailableServices = [];
-          const _rtmp3183 = input.readListBegin();
-          const _size182 = _rtmp3183.size || 0;
-          for (let _i184 = 0; _i184 < _size182; ++_i184) {
-            let elem185 = null;
-            elem185 = input.readString();
-            this.unavailableServices.push(elem185);
+          const _rtmp3193 = input.readListBegin();
+          const _size192 = _rtmp3193.size || 0;
+          for (let _i194 = 0; _i194 < _size192; ++_i194) {
+            let elem195 = null;
+            elem195 = input.readString();
+            this.unavailableServices.push(elem195);
           }
           input.readListEnd();
         } else {
@@ -6668,10 +6871,10 @@ const CallerInfo = module.exports.CallerInfo = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter186 in this.services) {
-        if (this.services.hasOwnProperty(iter186)) {
-          iter186 = this.services[iter186];
-          output.writeString(iter186);
+      for (let iter196 in this.services) {
+        if (this.services.hasOwnProperty(iter196)) {
+          iter196 = this.services[iter196];
+          output.writeString(iter196);
         }
       }
       output.writeListEnd();
@@ -6680,10 +6883,10 @@ const CallerInfo = module.exports.CallerInfo = class {
     if (this.unavailableServices !== null && this.unavailableServices !== undefined) {
       output.writeFieldBegin('unavailableServices', Thrift.Type.LIST, 6);
       output.writeListBegin(Thrift.Type.STRING, this.unavailableServices.length);
-      for (let iter187 in this.unavailableServices) {
-        if (this.unavailableServices.hasOwnProperty(iter187)) {
-          iter187 = this.unavailableServices[iter187];
-          output.writeString(iter187);
+      for (let iter197 in this.unavailableServices) {
+        if (this.unavailableServices.hasOwnProperty(iter197)) {
+          iter197 = this.unavailableServices[iter197];
+          output.writeString(iter197);
         }
       }
       output.writeListEnd();
@@ -6831,12 +7034,12 @@ const ReportedSelection = module.exports.ReportedSelection = class {
         case 6:
         if (ftype == Thrift.Type.LIST) {
           this.tags = [];
-          const _rtmp3189 = input.readListBegin();
-          const _size188 = _rtmp3189.size || 0;
-          for (let _i190 = 0; _i190 < _size188; ++_i190) {
-            let elem191 = null;
-            elem191 = input.readString();
-            this.tags.push(elem191);
+          const _rtmp3199 = input.readListBegin();
+          const _size198 = _rtmp3199.size || 0;
+          for (let _i200 = 0; _i200 < _size198; ++_i200) {
+            let elem201 = null;
+            elem201 = input.readString();
+            this.tags.push(elem201);
           }
           input.readListEnd();
         } else {
@@ -6846,12 +7049,12 @@ const ReportedSelection = module.exports.ReportedSelection = class {
         case 7:
         if (ftype == Thrift.Type.LIST) {
           this.terms = [];
-          const _rtmp3193 = input.readListBegin();
-          const _size192 = _rtmp3193.size || 0;
-          for (let _i194 = 0; _i194 < _size192; ++_i194) {
-            let elem195 = null;
-            elem195 = input.readString();
-            this.terms.push(elem195);
+          const _rtmp3203 = input.readListBegin();
+          const _size202 = _rtmp3203.size || 0;
+          for (let _i204 = 0; _i204 < _size202; ++_i204) {
+            let elem205 = null;
+            elem205 = input.readString();
+            this.terms.push(elem205);
           }
           input.readListEnd();
         } else {
@@ -6861,12 +7064,12 @@ const ReportedSelection = module.exports.ReportedSelection = class {
         case 8:
         if (ftype == Thrift.Type.LIST) {
           this.judged = [];
-          const _rtmp3197 = input.readListBegin();
-          const _size196 = _rtmp3197.size || 0;
-          for (let _i198 = 0; _i198 < _size196; ++_i198) {
-            let elem199 = null;
-            elem199 = input.readI64();
-            this.judged.push(elem199);
+          const _rtmp3207 = input.readListBegin();
+          const _size206 = _rtmp3207.size || 0;
+          for (let _i208 = 0; _i208 < _size206; ++_i208) {
+            let elem209 = null;
+            elem209 = input.readI64();
+            this.judged.push(elem209);
           }
           input.readListEnd();
         } else {
@@ -6912,10 +7115,10 @@ const ReportedSelection = module.exports.ReportedSelection = class {
     if (this.tags !== null && this.tags !== undefined) {
       output.writeFieldBegin('tags', Thrift.Type.LIST, 6);
       output.writeListBegin(Thrift.Type.STRING, this.tags.length);
-      for (let iter200 in this.tags) {
-        if (this.tags.hasOwnProperty(iter200)) {
-          iter200 = this.tags[iter200];
-          output.writeString(iter200);
+      for (let iter210 in this.tags) {
+        if (this.tags.hasOwnProperty(iter210)) {
+          iter210 = this.tags[iter210];
+          output.writeString(iter210);
         }
       }
       output.writeListEnd();
@@ -6924,10 +7127,10 @@ const ReportedSelection = module.exports.ReportedSelection = class {
     if (this.terms !== null && this.terms !== undefined) {
       output.writeFieldBegin('terms', Thrift.Type.LIST, 7);
       output.writeListBegin(Thrift.Type.STRING, this.terms.length);
-      for (let iter201 in this.terms) {
-        if (this.terms.hasOwnProperty(iter201)) {
-          iter201 = this.terms[iter201];
-          output.writeString(iter201);
+      for (let iter211 in this.terms) {
+        if (this.terms.hasOwnProperty(iter211)) {
+          iter211 = this.terms[iter211];
+          output.writeString(iter211);
         }
       }
       output.writeListEnd();
@@ -6936,10 +7139,10 @@ const ReportedSelection = module.exports.ReportedSelection = class {
     if (this.judged !== null && this.judged !== undefined) {
       output.writeFieldBegin('judged', Thrift.Type.LIST, 8);
       output.writeListBegin(Thrift.Type.I64, this.judged.length);
-      for (let iter202 in this.judged) {
-        if (this.judged.hasOwnProperty(iter202)) {
-          iter202 = this.judged[iter202];
-          output.writeI64(iter202);
+      for (let iter212 in this.judged) {
+        if (this.judged.hasOwnProperty(iter212)) {
+          iter212 = this.judged[iter212];
+          output.writeI64(iter212);
         }
       }
       output.writeListEnd();
@@ -7002,12 +7205,12 @@ const ReportSelectionQuery = module.exports.ReportSelectionQuery = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3204 = input.readListBegin();
-          const _size203 = _rtmp3204.size || 0;
-          for (let _i205 = 0; _i205 < _size203; ++_i205) {
-            let elem206 = null;
-            elem206 = input.readString();
-            this.services.push(elem206);
+          const _rtmp3214 = input.readListBegin();
+          const _size213 = _rtmp3214.size || 0;
+          for (let _i215 = 0; _i215 < _size213; ++_i215) {
+            let elem216 = null;
+            elem216 = input.readString();
+            this.services.push(elem216);
           }
           input.readListEnd();
         } else {
@@ -7055,10 +7258,10 @@ const ReportSelectionQuery = module.exports.ReportSelectionQuery = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter207 in this.services) {
-        if (this.services.hasOwnProperty(iter207)) {
-          iter207 = this.services[iter207];
-          output.writeString(iter207);
+      for (let iter217 in this.services) {
+        if (this.services.hasOwnProperty(iter217)) {
+          iter217 = this.services[iter217];
+          output.writeString(iter217);
         }
       }
       output.writeListEnd();
@@ -7128,13 +7331,13 @@ const CallersResult = module.exports.CallersResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.callers = [];
-          const _rtmp3209 = input.readListBegin();
-          const _size208 = _rtmp3209.size || 0;
-          for (let _i210 = 0; _i210 < _size208; ++_i210) {
-            let elem211 = null;
-            elem211 = new ttypes.CallerInfo();
-            elem211[Symbol.for("read")](input);
-            this.callers.push(elem211);
+          const _rtmp3219 = input.readListBegin();
+          const _size218 = _rtmp3219.size || 0;
+          for (let _i220 = 0; _i220 < _size218; ++_i220) {
+            let elem221 = null;
+            elem221 = new ttypes.CallerInfo();
+            elem221[Symbol.for("read")](input);
+            this.callers.push(elem221);
           }
           input.readListEnd();
         } else {
@@ -7158,12 +7361,12 @@ const CallersResult = module.exports.CallersResult = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.incomplete = [];
-          const _rtmp3213 = input.readListBegin();
-          const _size212 = _rtmp3213.size || 0;
-          for (let _i214 = 0; _i214 < _size212; ++_i214) {
-            let elem215 = null;
-            elem215 = input.readString();
-            this.incomplete.push(elem215);
+          const _rtmp3223 = input.readListBegin();
+          const _size222 = _rtmp3223.size || 0;
+          for (let _i224 = 0; _i224 < _size222; ++_i224) {
+            let elem225 = null;
+            elem225 = input.readString();
+            this.incomplete.push(elem225);
           }
           input.readListEnd();
         } else {
@@ -7184,10 +7387,10 @@ const CallersResult = module.exports.CallersResult = class {
     if (this.callers !== null && this.callers !== undefined) {
       output.writeFieldBegin('callers', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.callers.length);
-      for (let iter216 in this.callers) {
-        if (this.callers.hasOwnProperty(iter216)) {
-          iter216 = this.callers[iter216];
-          iter216[Symbol.for("write")](output);
+      for (let iter226 in this.callers) {
+        if (this.callers.hasOwnProperty(iter226)) {
+          iter226 = this.callers[iter226];
+          iter226[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7206,10 +7409,10 @@ const CallersResult = module.exports.CallersResult = class {
     if (this.incomplete !== null && this.incomplete !== undefined) {
       output.writeFieldBegin('incomplete', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.incomplete.length);
-      for (let iter217 in this.incomplete) {
-        if (this.incomplete.hasOwnProperty(iter217)) {
-          iter217 = this.incomplete[iter217];
-          output.writeString(iter217);
+      for (let iter227 in this.incomplete) {
+        if (this.incomplete.hasOwnProperty(iter227)) {
+          iter227 = this.incomplete[iter227];
+          output.writeString(iter227);
         }
       }
       output.writeListEnd();
@@ -7286,12 +7489,12 @@ const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.instanceIds = [];
-          const _rtmp3219 = input.readListBegin();
-          const _size218 = _rtmp3219.size || 0;
-          for (let _i220 = 0; _i220 < _size218; ++_i220) {
-            let elem221 = null;
-            elem221 = input.readString();
-            this.instanceIds.push(elem221);
+          const _rtmp3229 = input.readListBegin();
+          const _size228 = _rtmp3229.size || 0;
+          for (let _i230 = 0; _i230 < _size228; ++_i230) {
+            let elem231 = null;
+            elem231 = input.readString();
+            this.instanceIds.push(elem231);
           }
           input.readListEnd();
         } else {
@@ -7358,12 +7561,12 @@ const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
         case 11:
         if (ftype == Thrift.Type.LIST) {
           this.ignoreCallers = [];
-          const _rtmp3223 = input.readListBegin();
-          const _size222 = _rtmp3223.size || 0;
-          for (let _i224 = 0; _i224 < _size222; ++_i224) {
-            let elem225 = null;
-            elem225 = input.readString();
-            this.ignoreCallers.push(elem225);
+          const _rtmp3233 = input.readListBegin();
+          const _size232 = _rtmp3233.size || 0;
+          for (let _i234 = 0; _i234 < _size232; ++_i234) {
+            let elem235 = null;
+            elem235 = input.readString();
+            this.ignoreCallers.push(elem235);
           }
           input.readListEnd();
         } else {
@@ -7391,10 +7594,10 @@ const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
     if (this.instanceIds !== null && this.instanceIds !== undefined) {
       output.writeFieldBegin('instanceIds', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.instanceIds.length);
-      for (let iter226 in this.instanceIds) {
-        if (this.instanceIds.hasOwnProperty(iter226)) {
-          iter226 = this.instanceIds[iter226];
-          output.writeString(iter226);
+      for (let iter236 in this.instanceIds) {
+        if (this.instanceIds.hasOwnProperty(iter236)) {
+          iter236 = this.instanceIds[iter236];
+          output.writeString(iter236);
         }
       }
       output.writeListEnd();
@@ -7443,10 +7646,10 @@ const ChangeInstancesQuery = module.exports.ChangeInstancesQuery = class {
     if (this.ignoreCallers !== null && this.ignoreCallers !== undefined) {
       output.writeFieldBegin('ignoreCallers', Thrift.Type.LIST, 11);
       output.writeListBegin(Thrift.Type.STRING, this.ignoreCallers.length);
-      for (let iter227 in this.ignoreCallers) {
-        if (this.ignoreCallers.hasOwnProperty(iter227)) {
-          iter227 = this.ignoreCallers[iter227];
-          output.writeString(iter227);
+      for (let iter237 in this.ignoreCallers) {
+        if (this.ignoreCallers.hasOwnProperty(iter237)) {
+          iter237 = this.ignoreCallers[iter237];
+          output.writeString(iter237);
         }
       }
       output.writeListEnd();
@@ -7573,13 +7776,13 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.strandedCallers = [];
-          const _rtmp3229 = input.readListBegin();
-          const _size228 = _rtmp3229.size || 0;
-          for (let _i230 = 0; _i230 < _size228; ++_i230) {
-            let elem231 = null;
-            elem231 = new ttypes.CallerInfo();
-            elem231[Symbol.for("read")](input);
-            this.strandedCallers.push(elem231);
+          const _rtmp3239 = input.readListBegin();
+          const _size238 = _rtmp3239.size || 0;
+          for (let _i240 = 0; _i240 < _size238; ++_i240) {
+            let elem241 = null;
+            elem241 = new ttypes.CallerInfo();
+            elem241[Symbol.for("read")](input);
+            this.strandedCallers.push(elem241);
           }
           input.readListEnd();
         } else {
@@ -7589,13 +7792,13 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.doubts = [];
-          const _rtmp3233 = input.readListBegin();
-          const _size232 = _rtmp3233.size || 0;
-          for (let _i234 = 0; _i234 < _size232; ++_i234) {
-            let elem235 = null;
-            elem235 = new ttypes.ChangeDoubt();
-            elem235[Symbol.for("read")](input);
-            this.doubts.push(elem235);
+          const _rtmp3243 = input.readListBegin();
+          const _size242 = _rtmp3243.size || 0;
+          for (let _i244 = 0; _i244 < _size242; ++_i244) {
+            let elem245 = null;
+            elem245 = new ttypes.ChangeDoubt();
+            elem245[Symbol.for("read")](input);
+            this.doubts.push(elem245);
           }
           input.readListEnd();
         } else {
@@ -7612,12 +7815,12 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.changedIds = [];
-          const _rtmp3237 = input.readListBegin();
-          const _size236 = _rtmp3237.size || 0;
-          for (let _i238 = 0; _i238 < _size236; ++_i238) {
-            let elem239 = null;
-            elem239 = input.readString();
-            this.changedIds.push(elem239);
+          const _rtmp3247 = input.readListBegin();
+          const _size246 = _rtmp3247.size || 0;
+          for (let _i248 = 0; _i248 < _size246; ++_i248) {
+            let elem249 = null;
+            elem249 = input.readString();
+            this.changedIds.push(elem249);
           }
           input.readListEnd();
         } else {
@@ -7638,10 +7841,10 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
     if (this.strandedCallers !== null && this.strandedCallers !== undefined) {
       output.writeFieldBegin('strandedCallers', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.strandedCallers.length);
-      for (let iter240 in this.strandedCallers) {
-        if (this.strandedCallers.hasOwnProperty(iter240)) {
-          iter240 = this.strandedCallers[iter240];
-          iter240[Symbol.for("write")](output);
+      for (let iter250 in this.strandedCallers) {
+        if (this.strandedCallers.hasOwnProperty(iter250)) {
+          iter250 = this.strandedCallers[iter250];
+          iter250[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7650,10 +7853,10 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
     if (this.doubts !== null && this.doubts !== undefined) {
       output.writeFieldBegin('doubts', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.doubts.length);
-      for (let iter241 in this.doubts) {
-        if (this.doubts.hasOwnProperty(iter241)) {
-          iter241 = this.doubts[iter241];
-          iter241[Symbol.for("write")](output);
+      for (let iter251 in this.doubts) {
+        if (this.doubts.hasOwnProperty(iter251)) {
+          iter251 = this.doubts[iter251];
+          iter251[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -7667,10 +7870,10 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
     if (this.changedIds !== null && this.changedIds !== undefined) {
       output.writeFieldBegin('changedIds', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.changedIds.length);
-      for (let iter242 in this.changedIds) {
-        if (this.changedIds.hasOwnProperty(iter242)) {
-          iter242 = this.changedIds[iter242];
-          output.writeString(iter242);
+      for (let iter252 in this.changedIds) {
+        if (this.changedIds.hasOwnProperty(iter252)) {
+          iter252 = this.changedIds[iter252];
+          output.writeString(iter252);
         }
       }
       output.writeListEnd();
@@ -7711,12 +7914,12 @@ const WithdrawnQuery = module.exports.WithdrawnQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.instanceIds = [];
-          const _rtmp3244 = input.readListBegin();
-          const _size243 = _rtmp3244.size || 0;
-          for (let _i245 = 0; _i245 < _size243; ++_i245) {
-            let elem246 = null;
-            elem246 = input.readString();
-            this.instanceIds.push(elem246);
+          const _rtmp3254 = input.readListBegin();
+          const _size253 = _rtmp3254.size || 0;
+          for (let _i255 = 0; _i255 < _size253; ++_i255) {
+            let elem256 = null;
+            elem256 = input.readString();
+            this.instanceIds.push(elem256);
           }
           input.readListEnd();
         } else {
@@ -7745,10 +7948,10 @@ const WithdrawnQuery = module.exports.WithdrawnQuery = class {
     if (this.instanceIds !== null && this.instanceIds !== undefined) {
       output.writeFieldBegin('instanceIds', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.instanceIds.length);
-      for (let iter247 in this.instanceIds) {
-        if (this.instanceIds.hasOwnProperty(iter247)) {
-          iter247 = this.instanceIds[iter247];
-          output.writeString(iter247);
+      for (let iter257 in this.instanceIds) {
+        if (this.instanceIds.hasOwnProperty(iter257)) {
+          iter257 = this.instanceIds[iter257];
+          output.writeString(iter257);
         }
       }
       output.writeListEnd();
@@ -7972,12 +8175,12 @@ const CatalogPage = module.exports.CatalogPage = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.added = [];
-          const _rtmp3249 = input.readListBegin();
-          const _size248 = _rtmp3249.size || 0;
-          for (let _i250 = 0; _i250 < _size248; ++_i250) {
-            let elem251 = null;
-            elem251 = input.readString();
-            this.added.push(elem251);
+          const _rtmp3259 = input.readListBegin();
+          const _size258 = _rtmp3259.size || 0;
+          for (let _i260 = 0; _i260 < _size258; ++_i260) {
+            let elem261 = null;
+            elem261 = input.readString();
+            this.added.push(elem261);
           }
           input.readListEnd();
         } else {
@@ -7987,12 +8190,12 @@ const CatalogPage = module.exports.CatalogPage = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.removed = [];
-          const _rtmp3253 = input.readListBegin();
-          const _size252 = _rtmp3253.size || 0;
-          for (let _i254 = 0; _i254 < _size252; ++_i254) {
-            let elem255 = null;
-            elem255 = input.readString();
-            this.removed.push(elem255);
+          const _rtmp3263 = input.readListBegin();
+          const _size262 = _rtmp3263.size || 0;
+          for (let _i264 = 0; _i264 < _size262; ++_i264) {
+            let elem265 = null;
+            elem265 = input.readString();
+            this.removed.push(elem265);
           }
           input.readListEnd();
         } else {
@@ -8037,12 +8240,12 @@ const CatalogPage = module.exports.CatalogPage = class {
         case 8:
         if (ftype == Thrift.Type.LIST) {
           this.buckets = [];
-          const _rtmp3257 = input.readListBegin();
-          const _size256 = _rtmp3257.size || 0;
-          for (let _i258 = 0; _i258 < _size256; ++_i258) {
-            let elem259 = null;
-            elem259 = input.readI32();
-            this.buckets.push(elem259);
+          const _rtmp3267 = input.readListBegin();
+          const _size266 = _rtmp3267.size || 0;
+          for (let _i268 = 0; _i268 < _size266; ++_i268) {
+            let elem269 = null;
+            elem269 = input.readI32();
+            this.buckets.push(elem269);
           }
           input.readListEnd();
         } else {
@@ -8063,10 +8266,10 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.added !== null && this.added !== undefined) {
       output.writeFieldBegin('added', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.added.length);
-      for (let iter260 in this.added) {
-        if (this.added.hasOwnProperty(iter260)) {
-          iter260 = this.added[iter260];
-          output.writeString(iter260);
+      for (let iter270 in this.added) {
+        if (this.added.hasOwnProperty(iter270)) {
+          iter270 = this.added[iter270];
+          output.writeString(iter270);
         }
       }
       output.writeListEnd();
@@ -8075,10 +8278,10 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.removed !== null && this.removed !== undefined) {
       output.writeFieldBegin('removed', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.removed.length);
-      for (let iter261 in this.removed) {
-        if (this.removed.hasOwnProperty(iter261)) {
-          iter261 = this.removed[iter261];
-          output.writeString(iter261);
+      for (let iter271 in this.removed) {
+        if (this.removed.hasOwnProperty(iter271)) {
+          iter271 = this.removed[iter271];
+          output.writeString(iter271);
         }
       }
       output.writeListEnd();
@@ -8112,10 +8315,10 @@ const CatalogPage = module.exports.CatalogPage = class {
     if (this.buckets !== null && this.buckets !== undefined) {
       output.writeFieldBegin('buckets', Thrift.Type.LIST, 8);
       output.writeListBegin(Thrift.Type.I32, this.buckets.length);
-      for (let iter262 in this.buckets) {
-        if (this.buckets.hasOwnProperty(iter262)) {
-          iter262 = this.buckets[iter262];
-          output.writeI32(iter262);
+      for (let iter272 in this.buckets) {
+        if (this.buckets.hasOwnProperty(iter272)) {
+          iter272 = this.buckets[iter272];
+          output.writeI32(iter272);
         }
       }
       output.writeListEnd();
@@ -8158,12 +8361,12 @@ const WatchTarget = module.exports.WatchTarget = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.serviceTags = [];
-          const _rtmp3264 = input.readListBegin();
-          const _size263 = _rtmp3264.size || 0;
-          for (let _i265 = 0; _i265 < _size263; ++_i265) {
-            let elem266 = null;
-            elem266 = input.readString();
-            this.serviceTags.push(elem266);
+          const _rtmp3274 = input.readListBegin();
+          const _size273 = _rtmp3274.size || 0;
+          for (let _i275 = 0; _i275 < _size273; ++_i275) {
+            let elem276 = null;
+            elem276 = input.readString();
+            this.serviceTags.push(elem276);
           }
           input.readListEnd();
         } else {
@@ -8200,10 +8403,10 @@ const WatchTarget = module.exports.WatchTarget = class {
     if (this.serviceTags !== null && this.serviceTags !== undefined) {
       output.writeFieldBegin('serviceTags', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.serviceTags.length);
-      for (let iter267 in this.serviceTags) {
-        if (this.serviceTags.hasOwnProperty(iter267)) {
-          iter267 = this.serviceTags[iter267];
-          output.writeString(iter267);
+      for (let iter277 in this.serviceTags) {
+        if (this.serviceTags.hasOwnProperty(iter277)) {
+          iter277 = this.serviceTags[iter277];
+          output.writeString(iter277);
         }
       }
       output.writeListEnd();
@@ -8468,13 +8671,13 @@ const WatchDelta = module.exports.WatchDelta = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.ranges = [];
-          const _rtmp3269 = input.readListBegin();
-          const _size268 = _rtmp3269.size || 0;
-          for (let _i270 = 0; _i270 < _size268; ++_i270) {
-            let elem271 = null;
-            elem271 = new ttypes.RowRange();
-            elem271[Symbol.for("read")](input);
-            this.ranges.push(elem271);
+          const _rtmp3279 = input.readListBegin();
+          const _size278 = _rtmp3279.size || 0;
+          for (let _i280 = 0; _i280 < _size278; ++_i280) {
+            let elem281 = null;
+            elem281 = new ttypes.RowRange();
+            elem281[Symbol.for("read")](input);
+            this.ranges.push(elem281);
           }
           input.readListEnd();
         } else {
@@ -8484,12 +8687,12 @@ const WatchDelta = module.exports.WatchDelta = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.removed = [];
-          const _rtmp3273 = input.readListBegin();
-          const _size272 = _rtmp3273.size || 0;
-          for (let _i274 = 0; _i274 < _size272; ++_i274) {
-            let elem275 = null;
-            elem275 = input.readString();
-            this.removed.push(elem275);
+          const _rtmp3283 = input.readListBegin();
+          const _size282 = _rtmp3283.size || 0;
+          for (let _i284 = 0; _i284 < _size282; ++_i284) {
+            let elem285 = null;
+            elem285 = input.readString();
+            this.removed.push(elem285);
           }
           input.readListEnd();
         } else {
@@ -8520,10 +8723,10 @@ const WatchDelta = module.exports.WatchDelta = class {
     if (this.ranges !== null && this.ranges !== undefined) {
       output.writeFieldBegin('ranges', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRUCT, this.ranges.length);
-      for (let iter276 in this.ranges) {
-        if (this.ranges.hasOwnProperty(iter276)) {
-          iter276 = this.ranges[iter276];
-          iter276[Symbol.for("write")](output);
+      for (let iter286 in this.ranges) {
+        if (this.ranges.hasOwnProperty(iter286)) {
+          iter286 = this.ranges[iter286];
+          iter286[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -8532,10 +8735,10 @@ const WatchDelta = module.exports.WatchDelta = class {
     if (this.removed !== null && this.removed !== undefined) {
       output.writeFieldBegin('removed', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.removed.length);
-      for (let iter277 in this.removed) {
-        if (this.removed.hasOwnProperty(iter277)) {
-          iter277 = this.removed[iter277];
-          output.writeString(iter277);
+      for (let iter287 in this.removed) {
+        if (this.removed.hasOwnProperty(iter287)) {
+          iter287 = this.removed[iter287];
+          output.writeString(iter287);
         }
       }
       output.writeListEnd();
@@ -9044,12 +9247,12 @@ const OntologyEffect = module.exports.OntologyEffect = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.examples = [];
-          const _rtmp3279 = input.readListBegin();
-          const _size278 = _rtmp3279.size || 0;
-          for (let _i280 = 0; _i280 < _size278; ++_i280) {
-            let elem281 = null;
-            elem281 = input.readString();
-            this.examples.push(elem281);
+          const _rtmp3289 = input.readListBegin();
+          const _size288 = _rtmp3289.size || 0;
+          for (let _i290 = 0; _i290 < _size288; ++_i290) {
+            let elem291 = null;
+            elem291 = input.readString();
+            this.examples.push(elem291);
           }
           input.readListEnd();
         } else {
@@ -9080,10 +9283,10 @@ const OntologyEffect = module.exports.OntologyEffect = class {
     if (this.examples !== null && this.examples !== undefined) {
       output.writeFieldBegin('examples', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.examples.length);
-      for (let iter282 in this.examples) {
-        if (this.examples.hasOwnProperty(iter282)) {
-          iter282 = this.examples[iter282];
-          output.writeString(iter282);
+      for (let iter292 in this.examples) {
+        if (this.examples.hasOwnProperty(iter292)) {
+          iter292 = this.examples[iter292];
+          output.writeString(iter292);
         }
       }
       output.writeListEnd();
@@ -9217,12 +9420,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 6:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3284 = input.readListBegin();
-          const _size283 = _rtmp3284.size || 0;
-          for (let _i285 = 0; _i285 < _size283; ++_i285) {
-            let elem286 = null;
-            elem286 = input.readString();
-            this.services.push(elem286);
+          const _rtmp3294 = input.readListBegin();
+          const _size293 = _rtmp3294.size || 0;
+          for (let _i295 = 0; _i295 < _size293; ++_i295) {
+            let elem296 = null;
+            elem296 = input.readString();
+            this.services.push(elem296);
           }
           input.readListEnd();
         } else {
@@ -9232,12 +9435,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 7:
         if (ftype == Thrift.Type.LIST) {
           this.tokens = [];
-          const _rtmp3288 = input.readListBegin();
-          const _size287 = _rtmp3288.size || 0;
-          for (let _i289 = 0; _i289 < _size287; ++_i289) {
-            let elem290 = null;
-            elem290 = input.readString();
-            this.tokens.push(elem290);
+          const _rtmp3298 = input.readListBegin();
+          const _size297 = _rtmp3298.size || 0;
+          for (let _i299 = 0; _i299 < _size297; ++_i299) {
+            let elem300 = null;
+            elem300 = input.readString();
+            this.tokens.push(elem300);
           }
           input.readListEnd();
         } else {
@@ -9247,12 +9450,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 8:
         if (ftype == Thrift.Type.LIST) {
           this.watches = [];
-          const _rtmp3292 = input.readListBegin();
-          const _size291 = _rtmp3292.size || 0;
-          for (let _i293 = 0; _i293 < _size291; ++_i293) {
-            let elem294 = null;
-            elem294 = input.readString();
-            this.watches.push(elem294);
+          const _rtmp3302 = input.readListBegin();
+          const _size301 = _rtmp3302.size || 0;
+          for (let _i303 = 0; _i303 < _size301; ++_i303) {
+            let elem304 = null;
+            elem304 = input.readString();
+            this.watches.push(elem304);
           }
           input.readListEnd();
         } else {
@@ -9262,12 +9465,12 @@ const ImpactChange = module.exports.ImpactChange = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.callers = [];
-          const _rtmp3296 = input.readListBegin();
-          const _size295 = _rtmp3296.size || 0;
-          for (let _i297 = 0; _i297 < _size295; ++_i297) {
-            let elem298 = null;
-            elem298 = input.readString();
-            this.callers.push(elem298);
+          const _rtmp3306 = input.readListBegin();
+          const _size305 = _rtmp3306.size || 0;
+          for (let _i307 = 0; _i307 < _size305; ++_i307) {
+            let elem308 = null;
+            elem308 = input.readString();
+            this.callers.push(elem308);
           }
           input.readListEnd();
         } else {
@@ -9341,10 +9544,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 6);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter299 in this.services) {
-        if (this.services.hasOwnProperty(iter299)) {
-          iter299 = this.services[iter299];
-          output.writeString(iter299);
+      for (let iter309 in this.services) {
+        if (this.services.hasOwnProperty(iter309)) {
+          iter309 = this.services[iter309];
+          output.writeString(iter309);
         }
       }
       output.writeListEnd();
@@ -9353,10 +9556,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.tokens !== null && this.tokens !== undefined) {
       output.writeFieldBegin('tokens', Thrift.Type.LIST, 7);
       output.writeListBegin(Thrift.Type.STRING, this.tokens.length);
-      for (let iter300 in this.tokens) {
-        if (this.tokens.hasOwnProperty(iter300)) {
-          iter300 = this.tokens[iter300];
-          output.writeString(iter300);
+      for (let iter310 in this.tokens) {
+        if (this.tokens.hasOwnProperty(iter310)) {
+          iter310 = this.tokens[iter310];
+          output.writeString(iter310);
         }
       }
       output.writeListEnd();
@@ -9365,10 +9568,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.watches !== null && this.watches !== undefined) {
       output.writeFieldBegin('watches', Thrift.Type.LIST, 8);
       output.writeListBegin(Thrift.Type.STRING, this.watches.length);
-      for (let iter301 in this.watches) {
-        if (this.watches.hasOwnProperty(iter301)) {
-          iter301 = this.watches[iter301];
-          output.writeString(iter301);
+      for (let iter311 in this.watches) {
+        if (this.watches.hasOwnProperty(iter311)) {
+          iter311 = this.watches[iter311];
+          output.writeString(iter311);
         }
       }
       output.writeListEnd();
@@ -9377,10 +9580,10 @@ const ImpactChange = module.exports.ImpactChange = class {
     if (this.callers !== null && this.callers !== undefined) {
       output.writeFieldBegin('callers', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRING, this.callers.length);
-      for (let iter302 in this.callers) {
-        if (this.callers.hasOwnProperty(iter302)) {
-          iter302 = this.callers[iter302];
-          output.writeString(iter302);
+      for (let iter312 in this.callers) {
+        if (this.callers.hasOwnProperty(iter312)) {
+          iter312 = this.callers[iter312];
+          output.writeString(iter312);
         }
       }
       output.writeListEnd();
@@ -9468,13 +9671,13 @@ const OntologyImpact = module.exports.OntologyImpact = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.changes = [];
-          const _rtmp3304 = input.readListBegin();
-          const _size303 = _rtmp3304.size || 0;
-          for (let _i305 = 0; _i305 < _size303; ++_i305) {
-            let elem306 = null;
-            elem306 = new ttypes.ImpactChange();
-            elem306[Symbol.for("read")](input);
-            this.changes.push(elem306);
+          const _rtmp3314 = input.readListBegin();
+          const _size313 = _rtmp3314.size || 0;
+          for (let _i315 = 0; _i315 < _size313; ++_i315) {
+            let elem316 = null;
+            elem316 = new ttypes.ImpactChange();
+            elem316[Symbol.for("read")](input);
+            this.changes.push(elem316);
           }
           input.readListEnd();
         } else {
@@ -9498,12 +9701,12 @@ const OntologyImpact = module.exports.OntologyImpact = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.incomplete = [];
-          const _rtmp3308 = input.readListBegin();
-          const _size307 = _rtmp3308.size || 0;
-          for (let _i309 = 0; _i309 < _size307; ++_i309) {
-            let elem310 = null;
-            elem310 = input.readString();
-            this.incomplete.push(elem310);
+          const _rtmp3318 = input.readListBegin();
+          const _size317 = _rtmp3318.size || 0;
+          for (let _i319 = 0; _i319 < _size317; ++_i319) {
+            let elem320 = null;
+            elem320 = input.readString();
+            this.incomplete.push(elem320);
           }
           input.readListEnd();
         } else {
@@ -9529,10 +9732,10 @@ const OntologyImpact = module.exports.OntologyImpact = class {
     if (this.changes !== null && this.changes !== undefined) {
       output.writeFieldBegin('changes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.changes.length);
-      for (let iter311 in this.changes) {
-        if (this.changes.hasOwnProperty(iter311)) {
-          iter311 = this.changes[iter311];
-          iter311[Symbol.for("write")](output);
+      for (let iter321 in this.changes) {
+        if (this.changes.hasOwnProperty(iter321)) {
+          iter321 = this.changes[iter321];
+          iter321[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -9551,10 +9754,10 @@ const OntologyImpact = module.exports.OntologyImpact = class {
     if (this.incomplete !== null && this.incomplete !== undefined) {
       output.writeFieldBegin('incomplete', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.incomplete.length);
-      for (let iter312 in this.incomplete) {
-        if (this.incomplete.hasOwnProperty(iter312)) {
-          iter312 = this.incomplete[iter312];
-          output.writeString(iter312);
+      for (let iter322 in this.incomplete) {
+        if (this.incomplete.hasOwnProperty(iter322)) {
+          iter322 = this.incomplete[iter322];
+          output.writeString(iter322);
         }
       }
       output.writeListEnd();
@@ -9617,12 +9820,12 @@ const OntologyReceipt = module.exports.OntologyReceipt = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.warnings = [];
-          const _rtmp3314 = input.readListBegin();
-          const _size313 = _rtmp3314.size || 0;
-          for (let _i315 = 0; _i315 < _size313; ++_i315) {
-            let elem316 = null;
-            elem316 = input.readString();
-            this.warnings.push(elem316);
+          const _rtmp3324 = input.readListBegin();
+          const _size323 = _rtmp3324.size || 0;
+          for (let _i325 = 0; _i325 < _size323; ++_i325) {
+            let elem326 = null;
+            elem326 = input.readString();
+            this.warnings.push(elem326);
           }
           input.readListEnd();
         } else {
@@ -9671,10 +9874,10 @@ const OntologyReceipt = module.exports.OntologyReceipt = class {
     if (this.warnings !== null && this.warnings !== undefined) {
       output.writeFieldBegin('warnings', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.warnings.length);
-      for (let iter317 in this.warnings) {
-        if (this.warnings.hasOwnProperty(iter317)) {
-          iter317 = this.warnings[iter317];
-          output.writeString(iter317);
+      for (let iter327 in this.warnings) {
+        if (this.warnings.hasOwnProperty(iter327)) {
+          iter327 = this.warnings[iter327];
+          output.writeString(iter327);
         }
       }
       output.writeListEnd();
@@ -9830,12 +10033,12 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
         case 11:
         if (ftype == Thrift.Type.LIST) {
           this.ignoreCallers = [];
-          const _rtmp3319 = input.readListBegin();
-          const _size318 = _rtmp3319.size || 0;
-          for (let _i320 = 0; _i320 < _size318; ++_i320) {
-            let elem321 = null;
-            elem321 = input.readString();
-            this.ignoreCallers.push(elem321);
+          const _rtmp3329 = input.readListBegin();
+          const _size328 = _rtmp3329.size || 0;
+          for (let _i330 = 0; _i330 < _size328; ++_i330) {
+            let elem331 = null;
+            elem331 = input.readString();
+            this.ignoreCallers.push(elem331);
           }
           input.readListEnd();
         } else {
@@ -9908,10 +10111,10 @@ const ChangeOntologyQuery = module.exports.ChangeOntologyQuery = class {
     if (this.ignoreCallers !== null && this.ignoreCallers !== undefined) {
       output.writeFieldBegin('ignoreCallers', Thrift.Type.LIST, 11);
       output.writeListBegin(Thrift.Type.STRING, this.ignoreCallers.length);
-      for (let iter322 in this.ignoreCallers) {
-        if (this.ignoreCallers.hasOwnProperty(iter322)) {
-          iter322 = this.ignoreCallers[iter322];
-          output.writeString(iter322);
+      for (let iter332 in this.ignoreCallers) {
+        if (this.ignoreCallers.hasOwnProperty(iter332)) {
+          iter332 = this.ignoreCallers[iter332];
+          output.writeString(iter332);
         }
       }
       output.writeListEnd();
@@ -10212,12 +10415,12 @@ const FormerName = module.exports.FormerName = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.services = [];
-          const _rtmp3324 = input.readListBegin();
-          const _size323 = _rtmp3324.size || 0;
-          for (let _i325 = 0; _i325 < _size323; ++_i325) {
-            let elem326 = null;
-            elem326 = input.readString();
-            this.services.push(elem326);
+          const _rtmp3334 = input.readListBegin();
+          const _size333 = _rtmp3334.size || 0;
+          for (let _i335 = 0; _i335 < _size333; ++_i335) {
+            let elem336 = null;
+            elem336 = input.readString();
+            this.services.push(elem336);
           }
           input.readListEnd();
         } else {
@@ -10243,10 +10446,10 @@ const FormerName = module.exports.FormerName = class {
     if (this.services !== null && this.services !== undefined) {
       output.writeFieldBegin('services', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.services.length);
-      for (let iter327 in this.services) {
-        if (this.services.hasOwnProperty(iter327)) {
-          iter327 = this.services[iter327];
-          output.writeString(iter327);
+      for (let iter337 in this.services) {
+        if (this.services.hasOwnProperty(iter337)) {
+          iter337 = this.services[iter337];
+          output.writeString(iter337);
         }
       }
       output.writeListEnd();
@@ -10339,12 +10542,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.synonyms = [];
-          const _rtmp3329 = input.readListBegin();
-          const _size328 = _rtmp3329.size || 0;
-          for (let _i330 = 0; _i330 < _size328; ++_i330) {
-            let elem331 = null;
-            elem331 = input.readString();
-            this.synonyms.push(elem331);
+          const _rtmp3339 = input.readListBegin();
+          const _size338 = _rtmp3339.size || 0;
+          for (let _i340 = 0; _i340 < _size338; ++_i340) {
+            let elem341 = null;
+            elem341 = input.readString();
+            this.synonyms.push(elem341);
           }
           input.readListEnd();
         } else {
@@ -10354,12 +10557,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.parents = [];
-          const _rtmp3333 = input.readListBegin();
-          const _size332 = _rtmp3333.size || 0;
-          for (let _i334 = 0; _i334 < _size332; ++_i334) {
-            let elem335 = null;
-            elem335 = input.readString();
-            this.parents.push(elem335);
+          const _rtmp3343 = input.readListBegin();
+          const _size342 = _rtmp3343.size || 0;
+          for (let _i344 = 0; _i344 < _size342; ++_i344) {
+            let elem345 = null;
+            elem345 = input.readString();
+            this.parents.push(elem345);
           }
           input.readListEnd();
         } else {
@@ -10369,12 +10572,12 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.children = [];
-          const _rtmp3337 = input.readListBegin();
-          const _size336 = _rtmp3337.size || 0;
-          for (let _i338 = 0; _i338 < _size336; ++_i338) {
-            let elem339 = null;
-            elem339 = input.readString();
-            this.children.push(elem339);
+          const _rtmp3347 = input.readListBegin();
+          const _size346 = _rtmp3347.size || 0;
+          for (let _i348 = 0; _i348 < _size346; ++_i348) {
+            let elem349 = null;
+            elem349 = input.readString();
+            this.children.push(elem349);
           }
           input.readListEnd();
         } else {
@@ -10405,13 +10608,13 @@ const ConceptSummary = module.exports.ConceptSummary = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.was = [];
-          const _rtmp3341 = input.readListBegin();
-          const _size340 = _rtmp3341.size || 0;
-          for (let _i342 = 0; _i342 < _size340; ++_i342) {
-            let elem343 = null;
-            elem343 = new ttypes.FormerName();
-            elem343[Symbol.for("read")](input);
-            this.was.push(elem343);
+          const _rtmp3351 = input.readListBegin();
+          const _size350 = _rtmp3351.size || 0;
+          for (let _i352 = 0; _i352 < _size350; ++_i352) {
+            let elem353 = null;
+            elem353 = new ttypes.FormerName();
+            elem353[Symbol.for("read")](input);
+            this.was.push(elem353);
           }
           input.readListEnd();
         } else {
@@ -10442,10 +10645,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.synonyms !== null && this.synonyms !== undefined) {
       output.writeFieldBegin('synonyms', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.synonyms.length);
-      for (let iter344 in this.synonyms) {
-        if (this.synonyms.hasOwnProperty(iter344)) {
-          iter344 = this.synonyms[iter344];
-          output.writeString(iter344);
+      for (let iter354 in this.synonyms) {
+        if (this.synonyms.hasOwnProperty(iter354)) {
+          iter354 = this.synonyms[iter354];
+          output.writeString(iter354);
         }
       }
       output.writeListEnd();
@@ -10454,10 +10657,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.parents !== null && this.parents !== undefined) {
       output.writeFieldBegin('parents', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.parents.length);
-      for (let iter345 in this.parents) {
-        if (this.parents.hasOwnProperty(iter345)) {
-          iter345 = this.parents[iter345];
-          output.writeString(iter345);
+      for (let iter355 in this.parents) {
+        if (this.parents.hasOwnProperty(iter355)) {
+          iter355 = this.parents[iter355];
+          output.writeString(iter355);
         }
       }
       output.writeListEnd();
@@ -10466,10 +10669,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.children !== null && this.children !== undefined) {
       output.writeFieldBegin('children', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRING, this.children.length);
-      for (let iter346 in this.children) {
-        if (this.children.hasOwnProperty(iter346)) {
-          iter346 = this.children[iter346];
-          output.writeString(iter346);
+      for (let iter356 in this.children) {
+        if (this.children.hasOwnProperty(iter356)) {
+          iter356 = this.children[iter356];
+          output.writeString(iter356);
         }
       }
       output.writeListEnd();
@@ -10493,10 +10696,10 @@ const ConceptSummary = module.exports.ConceptSummary = class {
     if (this.was !== null && this.was !== undefined) {
       output.writeFieldBegin('was', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRUCT, this.was.length);
-      for (let iter347 in this.was) {
-        if (this.was.hasOwnProperty(iter347)) {
-          iter347 = this.was[iter347];
-          iter347[Symbol.for("write")](output);
+      for (let iter357 in this.was) {
+        if (this.was.hasOwnProperty(iter357)) {
+          iter357 = this.was[iter357];
+          iter357[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -10547,13 +10750,13 @@ const ConceptList = module.exports.ConceptList = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.concepts = [];
-          const _rtmp3349 = input.readListBegin();
-          const _size348 = _rtmp3349.size || 0;
-          for (let _i350 = 0; _i350 < _size348; ++_i350) {
-            let elem351 = null;
-            elem351 = new ttypes.ConceptSummary();
-            elem351[Symbol.for("read")](input);
-            this.concepts.push(elem351);
+          const _rtmp3359 = input.readListBegin();
+          const _size358 = _rtmp3359.size || 0;
+          for (let _i360 = 0; _i360 < _size358; ++_i360) {
+            let elem361 = null;
+            elem361 = new ttypes.ConceptSummary();
+            elem361[Symbol.for("read")](input);
+            this.concepts.push(elem361);
           }
           input.readListEnd();
         } else {
@@ -10595,10 +10798,10 @@ const ConceptList = module.exports.ConceptList = class {
     if (this.concepts !== null && this.concepts !== undefined) {
       output.writeFieldBegin('concepts', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.concepts.length);
-      for (let iter352 in this.concepts) {
-        if (this.concepts.hasOwnProperty(iter352)) {
-          iter352 = this.concepts[iter352];
-          iter352[Symbol.for("write")](output);
+      for (let iter362 in this.concepts) {
+        if (this.concepts.hasOwnProperty(iter362)) {
+          iter362 = this.concepts[iter362];
+          iter362[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -10764,12 +10967,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.names = [];
-          const _rtmp3354 = input.readListBegin();
-          const _size353 = _rtmp3354.size || 0;
-          for (let _i355 = 0; _i355 < _size353; ++_i355) {
-            let elem356 = null;
-            elem356 = input.readString();
-            this.names.push(elem356);
+          const _rtmp3364 = input.readListBegin();
+          const _size363 = _rtmp3364.size || 0;
+          for (let _i365 = 0; _i365 < _size363; ++_i365) {
+            let elem366 = null;
+            elem366 = input.readString();
+            this.names.push(elem366);
           }
           input.readListEnd();
         } else {
@@ -10779,12 +10982,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.namePrefixes = [];
-          const _rtmp3358 = input.readListBegin();
-          const _size357 = _rtmp3358.size || 0;
-          for (let _i359 = 0; _i359 < _size357; ++_i359) {
-            let elem360 = null;
-            elem360 = input.readString();
-            this.namePrefixes.push(elem360);
+          const _rtmp3368 = input.readListBegin();
+          const _size367 = _rtmp3368.size || 0;
+          for (let _i369 = 0; _i369 < _size367; ++_i369) {
+            let elem370 = null;
+            elem370 = input.readString();
+            this.namePrefixes.push(elem370);
           }
           input.readListEnd();
         } else {
@@ -10794,12 +10997,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.tagPrefixes = [];
-          const _rtmp3362 = input.readListBegin();
-          const _size361 = _rtmp3362.size || 0;
-          for (let _i363 = 0; _i363 < _size361; ++_i363) {
-            let elem364 = null;
-            elem364 = input.readString();
-            this.tagPrefixes.push(elem364);
+          const _rtmp3372 = input.readListBegin();
+          const _size371 = _rtmp3372.size || 0;
+          for (let _i373 = 0; _i373 < _size371; ++_i373) {
+            let elem374 = null;
+            elem374 = input.readString();
+            this.tagPrefixes.push(elem374);
           }
           input.readListEnd();
         } else {
@@ -10809,12 +11012,12 @@ const TokenLimits = module.exports.TokenLimits = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.concepts = [];
-          const _rtmp3366 = input.readListBegin();
-          const _size365 = _rtmp3366.size || 0;
-          for (let _i367 = 0; _i367 < _size365; ++_i367) {
-            let elem368 = null;
-            elem368 = input.readString();
-            this.concepts.push(elem368);
+          const _rtmp3376 = input.readListBegin();
+          const _size375 = _rtmp3376.size || 0;
+          for (let _i377 = 0; _i377 < _size375; ++_i377) {
+            let elem378 = null;
+            elem378 = input.readString();
+            this.concepts.push(elem378);
           }
           input.readListEnd();
         } else {
@@ -10835,10 +11038,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.names !== null && this.names !== undefined) {
       output.writeFieldBegin('names', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.names.length);
-      for (let iter369 in this.names) {
-        if (this.names.hasOwnProperty(iter369)) {
-          iter369 = this.names[iter369];
-          output.writeString(iter369);
+      for (let iter379 in this.names) {
+        if (this.names.hasOwnProperty(iter379)) {
+          iter379 = this.names[iter379];
+          output.writeString(iter379);
         }
       }
       output.writeListEnd();
@@ -10847,10 +11050,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.namePrefixes !== null && this.namePrefixes !== undefined) {
       output.writeFieldBegin('namePrefixes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.namePrefixes.length);
-      for (let iter370 in this.namePrefixes) {
-        if (this.namePrefixes.hasOwnProperty(iter370)) {
-          iter370 = this.namePrefixes[iter370];
-          output.writeString(iter370);
+      for (let iter380 in this.namePrefixes) {
+        if (this.namePrefixes.hasOwnProperty(iter380)) {
+          iter380 = this.namePrefixes[iter380];
+          output.writeString(iter380);
         }
       }
       output.writeListEnd();
@@ -10859,10 +11062,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.tagPrefixes !== null && this.tagPrefixes !== undefined) {
       output.writeFieldBegin('tagPrefixes', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.tagPrefixes.length);
-      for (let iter371 in this.tagPrefixes) {
-        if (this.tagPrefixes.hasOwnProperty(iter371)) {
-          iter371 = this.tagPrefixes[iter371];
-          output.writeString(iter371);
+      for (let iter381 in this.tagPrefixes) {
+        if (this.tagPrefixes.hasOwnProperty(iter381)) {
+          iter381 = this.tagPrefixes[iter381];
+          output.writeString(iter381);
         }
       }
       output.writeListEnd();
@@ -10871,10 +11074,10 @@ const TokenLimits = module.exports.TokenLimits = class {
     if (this.concepts !== null && this.concepts !== undefined) {
       output.writeFieldBegin('concepts', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.concepts.length);
-      for (let iter372 in this.concepts) {
-        if (this.concepts.hasOwnProperty(iter372)) {
-          iter372 = this.concepts[iter372];
-          output.writeString(iter372);
+      for (let iter382 in this.concepts) {
+        if (this.concepts.hasOwnProperty(iter382)) {
+          iter382 = this.concepts[iter382];
+          output.writeString(iter382);
         }
       }
       output.writeListEnd();
@@ -10923,12 +11126,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3374 = input.readListBegin();
-          const _size373 = _rtmp3374.size || 0;
-          for (let _i375 = 0; _i375 < _size373; ++_i375) {
-            let elem376 = null;
-            elem376 = input.readI32();
-            this.scopes.push(elem376);
+          const _rtmp3384 = input.readListBegin();
+          const _size383 = _rtmp3384.size || 0;
+          for (let _i385 = 0; _i385 < _size383; ++_i385) {
+            let elem386 = null;
+            elem386 = input.readI32();
+            this.scopes.push(elem386);
           }
           input.readListEnd();
         } else {
@@ -10946,12 +11149,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.namespaces = [];
-          const _rtmp3378 = input.readListBegin();
-          const _size377 = _rtmp3378.size || 0;
-          for (let _i379 = 0; _i379 < _size377; ++_i379) {
-            let elem380 = null;
-            elem380 = input.readString();
-            this.namespaces.push(elem380);
+          const _rtmp3388 = input.readListBegin();
+          const _size387 = _rtmp3388.size || 0;
+          for (let _i389 = 0; _i389 < _size387; ++_i389) {
+            let elem390 = null;
+            elem390 = input.readString();
+            this.namespaces.push(elem390);
           }
           input.readListEnd();
         } else {
@@ -10961,12 +11164,12 @@ const TokenRule = module.exports.TokenRule = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.tags = [];
-          const _rtmp3382 = input.readListBegin();
-          const _size381 = _rtmp3382.size || 0;
-          for (let _i383 = 0; _i383 < _size381; ++_i383) {
-            let elem384 = null;
-            elem384 = input.readString();
-            this.tags.push(elem384);
+          const _rtmp3392 = input.readListBegin();
+          const _size391 = _rtmp3392.size || 0;
+          for (let _i393 = 0; _i393 < _size391; ++_i393) {
+            let elem394 = null;
+            elem394 = input.readString();
+            this.tags.push(elem394);
           }
           input.readListEnd();
         } else {
@@ -10987,10 +11190,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter385 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter385)) {
-          iter385 = this.scopes[iter385];
-          output.writeI32(iter385);
+      for (let iter395 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter395)) {
+          iter395 = this.scopes[iter395];
+          output.writeI32(iter395);
         }
       }
       output.writeListEnd();
@@ -11004,10 +11207,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.namespaces !== null && this.namespaces !== undefined) {
       output.writeFieldBegin('namespaces', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.namespaces.length);
-      for (let iter386 in this.namespaces) {
-        if (this.namespaces.hasOwnProperty(iter386)) {
-          iter386 = this.namespaces[iter386];
-          output.writeString(iter386);
+      for (let iter396 in this.namespaces) {
+        if (this.namespaces.hasOwnProperty(iter396)) {
+          iter396 = this.namespaces[iter396];
+          output.writeString(iter396);
         }
       }
       output.writeListEnd();
@@ -11016,10 +11219,10 @@ const TokenRule = module.exports.TokenRule = class {
     if (this.tags !== null && this.tags !== undefined) {
       output.writeFieldBegin('tags', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRING, this.tags.length);
-      for (let iter387 in this.tags) {
-        if (this.tags.hasOwnProperty(iter387)) {
-          iter387 = this.tags[iter387];
-          output.writeString(iter387);
+      for (let iter397 in this.tags) {
+        if (this.tags.hasOwnProperty(iter397)) {
+          iter397 = this.tags[iter397];
+          output.writeString(iter397);
         }
       }
       output.writeListEnd();
@@ -11076,12 +11279,12 @@ const TokenQuery = module.exports.TokenQuery = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3389 = input.readListBegin();
-          const _size388 = _rtmp3389.size || 0;
-          for (let _i390 = 0; _i390 < _size388; ++_i390) {
-            let elem391 = null;
-            elem391 = input.readI32();
-            this.scopes.push(elem391);
+          const _rtmp3399 = input.readListBegin();
+          const _size398 = _rtmp3399.size || 0;
+          for (let _i400 = 0; _i400 < _size398; ++_i400) {
+            let elem401 = null;
+            elem401 = input.readI32();
+            this.scopes.push(elem401);
           }
           input.readListEnd();
         } else {
@@ -11113,13 +11316,13 @@ const TokenQuery = module.exports.TokenQuery = class {
         case 5:
         if (ftype == Thrift.Type.LIST) {
           this.rules = [];
-          const _rtmp3393 = input.readListBegin();
-          const _size392 = _rtmp3393.size || 0;
-          for (let _i394 = 0; _i394 < _size392; ++_i394) {
-            let elem395 = null;
-            elem395 = new ttypes.TokenRule();
-            elem395[Symbol.for("read")](input);
-            this.rules.push(elem395);
+          const _rtmp3403 = input.readListBegin();
+          const _size402 = _rtmp3403.size || 0;
+          for (let _i404 = 0; _i404 < _size402; ++_i404) {
+            let elem405 = null;
+            elem405 = new ttypes.TokenRule();
+            elem405[Symbol.for("read")](input);
+            this.rules.push(elem405);
           }
           input.readListEnd();
         } else {
@@ -11148,10 +11351,10 @@ const TokenQuery = module.exports.TokenQuery = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter396 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter396)) {
-          iter396 = this.scopes[iter396];
-          output.writeI32(iter396);
+      for (let iter406 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter406)) {
+          iter406 = this.scopes[iter406];
+          output.writeI32(iter406);
         }
       }
       output.writeListEnd();
@@ -11175,10 +11378,10 @@ const TokenQuery = module.exports.TokenQuery = class {
     if (this.rules !== null && this.rules !== undefined) {
       output.writeFieldBegin('rules', Thrift.Type.LIST, 5);
       output.writeListBegin(Thrift.Type.STRUCT, this.rules.length);
-      for (let iter397 in this.rules) {
-        if (this.rules.hasOwnProperty(iter397)) {
-          iter397 = this.rules[iter397];
-          iter397[Symbol.for("write")](output);
+      for (let iter407 in this.rules) {
+        if (this.rules.hasOwnProperty(iter407)) {
+          iter407 = this.rules[iter407];
+          iter407[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -11275,12 +11478,12 @@ const TokenInfo = module.exports.TokenInfo = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.scopes = [];
-          const _rtmp3399 = input.readListBegin();
-          const _size398 = _rtmp3399.size || 0;
-          for (let _i400 = 0; _i400 < _size398; ++_i400) {
-            let elem401 = null;
-            elem401 = input.readI32();
-            this.scopes.push(elem401);
+          const _rtmp3409 = input.readListBegin();
+          const _size408 = _rtmp3409.size || 0;
+          for (let _i410 = 0; _i410 < _size408; ++_i410) {
+            let elem411 = null;
+            elem411 = input.readI32();
+            this.scopes.push(elem411);
           }
           input.readListEnd();
         } else {
@@ -11333,13 +11536,13 @@ const TokenInfo = module.exports.TokenInfo = class {
         case 9:
         if (ftype == Thrift.Type.LIST) {
           this.rules = [];
-          const _rtmp3403 = input.readListBegin();
-          const _size402 = _rtmp3403.size || 0;
-          for (let _i404 = 0; _i404 < _size402; ++_i404) {
-            let elem405 = null;
-            elem405 = new ttypes.TokenRule();
-            elem405[Symbol.for("read")](input);
-            this.rules.push(elem405);
+          const _rtmp3413 = input.readListBegin();
+          const _size412 = _rtmp3413.size || 0;
+          for (let _i414 = 0; _i414 < _size412; ++_i414) {
+            let elem415 = null;
+            elem415 = new ttypes.TokenRule();
+            elem415[Symbol.for("read")](input);
+            this.rules.push(elem415);
           }
           input.readListEnd();
         } else {
@@ -11379,10 +11582,10 @@ const TokenInfo = module.exports.TokenInfo = class {
     if (this.scopes !== null && this.scopes !== undefined) {
       output.writeFieldBegin('scopes', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.I32, this.scopes.length);
-      for (let iter406 in this.scopes) {
-        if (this.scopes.hasOwnProperty(iter406)) {
-          iter406 = this.scopes[iter406];
-          output.writeI32(iter406);
+      for (let iter416 in this.scopes) {
+        if (this.scopes.hasOwnProperty(iter416)) {
+          iter416 = this.scopes[iter416];
+          output.writeI32(iter416);
         }
       }
       output.writeListEnd();
@@ -11421,10 +11624,10 @@ const TokenInfo = module.exports.TokenInfo = class {
     if (this.rules !== null && this.rules !== undefined) {
       output.writeFieldBegin('rules', Thrift.Type.LIST, 9);
       output.writeListBegin(Thrift.Type.STRUCT, this.rules.length);
-      for (let iter407 in this.rules) {
-        if (this.rules.hasOwnProperty(iter407)) {
-          iter407 = this.rules[iter407];
-          iter407[Symbol.for("write")](output);
+      for (let iter417 in this.rules) {
+        if (this.rules.hasOwnProperty(iter417)) {
+          iter417 = this.rules[iter417];
+          iter417[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -11498,12 +11701,12 @@ const NewToken = module.exports.NewToken = class {
         case 3:
         if (ftype == Thrift.Type.LIST) {
           this.warnings = [];
-          const _rtmp3409 = input.readListBegin();
-          const _size408 = _rtmp3409.size || 0;
-          for (let _i410 = 0; _i410 < _size408; ++_i410) {
-            let elem411 = null;
-            elem411 = input.readString();
-            this.warnings.push(elem411);
+          const _rtmp3419 = input.readListBegin();
+          const _size418 = _rtmp3419.size || 0;
+          for (let _i420 = 0; _i420 < _size418; ++_i420) {
+            let elem421 = null;
+            elem421 = input.readString();
+            this.warnings.push(elem421);
           }
           input.readListEnd();
         } else {
@@ -11534,10 +11737,10 @@ const NewToken = module.exports.NewToken = class {
     if (this.warnings !== null && this.warnings !== undefined) {
       output.writeFieldBegin('warnings', Thrift.Type.LIST, 3);
       output.writeListBegin(Thrift.Type.STRING, this.warnings.length);
-      for (let iter412 in this.warnings) {
-        if (this.warnings.hasOwnProperty(iter412)) {
-          iter412 = this.warnings[iter412];
-          output.writeString(iter412);
+      for (let iter422 in this.warnings) {
+        if (this.warnings.hasOwnProperty(iter422)) {
+          iter422 = this.warnings[iter422];
+          output.writeString(iter422);
         }
       }
       output.writeListEnd();
@@ -11657,12 +11860,12 @@ const NamespaceDefinition = module.exports.NamespaceDefinition = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.fallback = [];
-          const _rtmp3414 = input.readListBegin();
-          const _size413 = _rtmp3414.size || 0;
-          for (let _i415 = 0; _i415 < _size413; ++_i415) {
-            let elem416 = null;
-            elem416 = input.readString();
-            this.fallback.push(elem416);
+          const _rtmp3424 = input.readListBegin();
+          const _size423 = _rtmp3424.size || 0;
+          for (let _i425 = 0; _i425 < _size423; ++_i425) {
+            let elem426 = null;
+            elem426 = input.readString();
+            this.fallback.push(elem426);
           }
           input.readListEnd();
         } else {
@@ -11695,10 +11898,10 @@ const NamespaceDefinition = module.exports.NamespaceDefinition = class {
     if (this.fallback !== null && this.fallback !== undefined) {
       output.writeFieldBegin('fallback', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRING, this.fallback.length);
-      for (let iter417 in this.fallback) {
-        if (this.fallback.hasOwnProperty(iter417)) {
-          iter417 = this.fallback[iter417];
-          output.writeString(iter417);
+      for (let iter427 in this.fallback) {
+        if (this.fallback.hasOwnProperty(iter427)) {
+          iter427 = this.fallback[iter427];
+          output.writeString(iter427);
         }
       }
       output.writeListEnd();
@@ -12060,13 +12263,13 @@ const PersistentListing = module.exports.PersistentListing = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.registrations = [];
-          const _rtmp3419 = input.readListBegin();
-          const _size418 = _rtmp3419.size || 0;
-          for (let _i420 = 0; _i420 < _size418; ++_i420) {
-            let elem421 = null;
-            elem421 = new ttypes.RegisterQuery();
-            elem421[Symbol.for("read")](input);
-            this.registrations.push(elem421);
+          const _rtmp3429 = input.readListBegin();
+          const _size428 = _rtmp3429.size || 0;
+          for (let _i430 = 0; _i430 < _size428; ++_i430) {
+            let elem431 = null;
+            elem431 = new ttypes.RegisterQuery();
+            elem431[Symbol.for("read")](input);
+            this.registrations.push(elem431);
           }
           input.readListEnd();
         } else {
@@ -12094,10 +12297,10 @@ const PersistentListing = module.exports.PersistentListing = class {
     if (this.registrations !== null && this.registrations !== undefined) {
       output.writeFieldBegin('registrations', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRUCT, this.registrations.length);
-      for (let iter422 in this.registrations) {
-        if (this.registrations.hasOwnProperty(iter422)) {
-          iter422 = this.registrations[iter422];
-          iter422[Symbol.for("write")](output);
+      for (let iter432 in this.registrations) {
+        if (this.registrations.hasOwnProperty(iter432)) {
+          iter432 = this.registrations[iter432];
+          iter432[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -12157,12 +12360,12 @@ const AdminState = module.exports.AdminState = class {
         case 1:
         if (ftype == Thrift.Type.LIST) {
           this.tokens = [];
-          const _rtmp3424 = input.readListBegin();
-          const _size423 = _rtmp3424.size || 0;
-          for (let _i425 = 0; _i425 < _size423; ++_i425) {
-            let elem426 = null;
-            elem426 = input.readString();
-            this.tokens.push(elem426);
+          const _rtmp3434 = input.readListBegin();
+          const _size433 = _rtmp3434.size || 0;
+          for (let _i435 = 0; _i435 < _size433; ++_i435) {
+            let elem436 = null;
+            elem436 = input.readString();
+            this.tokens.push(elem436);
           }
           input.readListEnd();
         } else {
@@ -12172,13 +12375,13 @@ const AdminState = module.exports.AdminState = class {
         case 2:
         if (ftype == Thrift.Type.LIST) {
           this.overrides = [];
-          const _rtmp3428 = input.readListBegin();
-          const _size427 = _rtmp3428.size || 0;
-          for (let _i429 = 0; _i429 < _size427; ++_i429) {
-            let elem430 = null;
-            elem430 = new ttypes.StatusQuery();
-            elem430[Symbol.for("read")](input);
-            this.overrides.push(elem430);
+          const _rtmp3438 = input.readListBegin();
+          const _size437 = _rtmp3438.size || 0;
+          for (let _i439 = 0; _i439 < _size437; ++_i439) {
+            let elem440 = null;
+            elem440 = new ttypes.StatusQuery();
+            elem440[Symbol.for("read")](input);
+            this.overrides.push(elem440);
           }
           input.readListEnd();
         } else {
@@ -12195,13 +12398,13 @@ const AdminState = module.exports.AdminState = class {
         case 4:
         if (ftype == Thrift.Type.LIST) {
           this.weights = [];
-          const _rtmp3432 = input.readListBegin();
-          const _size431 = _rtmp3432.size || 0;
-          for (let _i433 = 0; _i433 < _size431; ++_i433) {
-            let elem434 = null;
-            elem434 = new ttypes.WeightQuery();
-            elem434[Symbol.for("read")](input);
-            this.weights.push(elem434);
+          const _rtmp3442 = input.readListBegin();
+          const _size441 = _rtmp3442.size || 0;
+          for (let _i443 = 0; _i443 < _size441; ++_i443) {
+            let elem444 = null;
+            elem444 = new ttypes.WeightQuery();
+            elem444[Symbol.for("read")](input);
+            this.weights.push(elem444);
           }
           input.readListEnd();
         } else {
@@ -12211,14 +12414,14 @@ const AdminState = module.exports.AdminState = class {
         case 5:
         if (ftype == Thrift.Type.MAP) {
           this.serviceNames = {};
-          const _rtmp3436 = input.readMapBegin();
-          const _size435 = _rtmp3436.size || 0;
-          for (let _i437 = 0; _i437 < _size435; ++_i437) {
-            let key438 = null;
-            let val439 = null;
-            key438 = input.readString();
-            val439 = input.readString();
-            Object.defineProperty(this.serviceNames, key438, { value: val439, configurable: true, enumerable: true, writable: true });
+          const _rtmp3446 = input.readMapBegin();
+          const _size445 = _rtmp3446.size || 0;
+          for (let _i447 = 0; _i447 < _size445; ++_i447) {
+            let key448 = null;
+            let val449 = null;
+            key448 = input.readString();
+            val449 = input.readString();
+            Object.defineProperty(this.serviceNames, key448, { value: val449, configurable: true, enumerable: true, writable: true });
           }
           input.readMapEnd();
         } else {
@@ -12239,10 +12442,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.tokens !== null && this.tokens !== undefined) {
       output.writeFieldBegin('tokens', Thrift.Type.LIST, 1);
       output.writeListBegin(Thrift.Type.STRING, this.tokens.length);
-      for (let iter440 in this.tokens) {
-        if (this.tokens.hasOwnProperty(iter440)) {
-          iter440 = this.tokens[iter440];
-          output.writeString(iter440);
+      for (let iter450 in this.tokens) {
+        if (this.tokens.hasOwnProperty(iter450)) {
+          iter450 = this.tokens[iter450];
+          output.writeString(iter450);
         }
       }
       output.writeListEnd();
@@ -12251,10 +12454,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.overrides !== null && this.overrides !== undefined) {
       output.writeFieldBegin('overrides', Thrift.Type.LIST, 2);
       output.writeListBegin(Thrift.Type.STRUCT, this.overrides.length);
-      for (let iter441 in this.overrides) {
-        if (this.overrides.hasOwnProperty(iter441)) {
-          iter441 = this.overrides[iter441];
-          iter441[Symbol.for("write")](output);
+      for (let iter451 in this.overrides) {
+        if (this.overrides.hasOwnProperty(iter451)) {
+          iter451 = this.overrides[iter451];
+          iter451[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -12268,10 +12471,10 @@ const AdminState = module.exports.AdminState = class {
     if (this.weights !== null && this.weights !== undefined) {
       output.writeFieldBegin('weights', Thrift.Type.LIST, 4);
       output.writeListBegin(Thrift.Type.STRUCT, this.weights.length);
-      for (let iter442 in this.weights) {
-        if (this.weights.hasOwnProperty(iter442)) {
-          iter442 = this.weights[iter442];
-          iter442[Symbol.for("write")](output);
+      for (let iter452 in this.weights) {
+        if (this.weights.hasOwnProperty(iter452)) {
+          iter452 = this.weights[iter452];
+          iter452[Symbol.for("write")](output);
         }
       }
       output.writeListEnd();
@@ -12280,11 +12483,11 @@ const AdminState = module.exports.AdminState = class {
     if (this.serviceNames !== null && this.serviceNames !== undefined) {
       output.writeFieldBegin('serviceNames', Thrift.Type.MAP, 5);
       output.writeMapBegin(Thrift.Type.STRING, Thrift.Type.STRING, Thrift.objectLength(this.serviceNames));
-      for (let kiter443 in this.serviceNames) {
-        if (Object.hasOwn(this.serviceNames, kiter443)) {
-          let viter444 = this.serviceNames[kiter443];
-          output.writeString(kiter443);
-          output.writeString(viter444);
+      for (let kiter453 in this.serviceNames) {
+        if (Object.hasOwn(this.serviceNames, kiter453)) {
+          let viter454 = this.serviceNames[kiter453];
+          output.writeString(kiter453);
+          output.writeString(viter454);
         }
       }
       output.writeMapEnd();
@@ -12628,12 +12831,12 @@ const NodeStatus = module.exports.NodeStatus = class {
         case 10:
         if (ftype == Thrift.Type.LIST) {
           this.voters = [];
-          const _rtmp3446 = input.readListBegin();
-          const _size445 = _rtmp3446.size || 0;
-          for (let _i447 = 0; _i447 < _size445; ++_i447) {
-            let elem448 = null;
-            elem448 = input.readString();
-            this.voters.push(elem448);
+          const _rtmp3456 = input.readListBegin();
+          const _size455 = _rtmp3456.size || 0;
+          for (let _i457 = 0; _i457 < _size455; ++_i457) {
+            let elem458 = null;
+            elem458 = input.readString();
+            this.voters.push(elem458);
           }
           input.readListEnd();
         } else {
@@ -12713,10 +12916,10 @@ const NodeStatus = module.exports.NodeStatus = class {
     if (this.voters !== null && this.voters !== undefined) {
       output.writeFieldBegin('voters', Thrift.Type.LIST, 10);
       output.writeListBegin(Thrift.Type.STRING, this.voters.length);
-      for (let iter449 in this.voters) {
-        if (this.voters.hasOwnProperty(iter449)) {
-          iter449 = this.voters[iter449];
-          output.writeString(iter449);
+      for (let iter459 in this.voters) {
+        if (this.voters.hasOwnProperty(iter459)) {
+          iter459 = this.voters[iter459];
+          output.writeString(iter459);
         }
       }
       output.writeListEnd();

@@ -6304,10 +6304,10 @@ class findWithdrawn_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype629, _size626) = iprot.readListBegin()
-                    for _i630 in range(_size626):
-                        _elem631 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem631)
+                    (_etype643, _size640) = iprot.readListBegin()
+                    for _i644 in range(_size640):
+                        _elem645 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem645)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -6345,8 +6345,8 @@ class findWithdrawn_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter632 in self.success:
-                oprot.writeString(iter632.encode('utf-8') if sys.version_info[0] == 2 else iter632)
+            for iter646 in self.success:
+                oprot.writeString(iter646.encode('utf-8') if sys.version_info[0] == 2 else iter646)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -7210,10 +7210,10 @@ class explain_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype636, _size633) = iprot.readListBegin()
-                    for _i637 in range(_size633):
-                        _elem638 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem638)
+                    (_etype650, _size647) = iprot.readListBegin()
+                    for _i651 in range(_size647):
+                        _elem652 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem652)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -7251,8 +7251,8 @@ class explain_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter639 in self.success:
-                oprot.writeString(iter639.encode('utf-8') if sys.version_info[0] == 2 else iter639)
+            for iter653 in self.success:
+                oprot.writeString(iter653.encode('utf-8') if sys.version_info[0] == 2 else iter653)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -8113,11 +8113,11 @@ class listOntologies_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype643, _size640) = iprot.readListBegin()
-                    for _i644 in range(_size640):
-                        _elem645 = OntologyInfo()
-                        _elem645.read(iprot)
-                        self.success.append(_elem645)
+                    (_etype657, _size654) = iprot.readListBegin()
+                    for _i658 in range(_size654):
+                        _elem659 = OntologyInfo()
+                        _elem659.read(iprot)
+                        self.success.append(_elem659)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8150,8 +8150,8 @@ class listOntologies_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter646 in self.success:
-                iter646.write(oprot)
+            for iter660 in self.success:
+                iter660.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -8827,11 +8827,11 @@ class members_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype650, _size647) = iprot.readListBegin()
-                    for _i651 in range(_size647):
-                        _elem652 = MemberInfo()
-                        _elem652.read(iprot)
-                        self.success.append(_elem652)
+                    (_etype664, _size661) = iprot.readListBegin()
+                    for _i665 in range(_size661):
+                        _elem666 = MemberInfo()
+                        _elem666.read(iprot)
+                        self.success.append(_elem666)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -8864,8 +8864,8 @@ class members_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter653 in self.success:
-                iter653.write(oprot)
+            for iter667 in self.success:
+                iter667.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -9018,10 +9018,10 @@ class owners_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype657, _size654) = iprot.readListBegin()
-                    for _i658 in range(_size654):
-                        _elem659 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem659)
+                    (_etype671, _size668) = iprot.readListBegin()
+                    for _i672 in range(_size668):
+                        _elem673 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem673)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -9059,8 +9059,8 @@ class owners_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter660 in self.success:
-                oprot.writeString(iter660.encode('utf-8') if sys.version_info[0] == 2 else iter660)
+            for iter674 in self.success:
+                oprot.writeString(iter674.encode('utf-8') if sys.version_info[0] == 2 else iter674)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -10053,10 +10053,10 @@ class importConceptHistory_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype664, _size661) = iprot.readListBegin()
-                    for _i665 in range(_size661):
-                        _elem666 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem666)
+                    (_etype678, _size675) = iprot.readListBegin()
+                    for _i679 in range(_size675):
+                        _elem680 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem680)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10094,8 +10094,8 @@ class importConceptHistory_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter667 in self.success:
-                oprot.writeString(iter667.encode('utf-8') if sys.version_info[0] == 2 else iter667)
+            for iter681 in self.success:
+                oprot.writeString(iter681.encode('utf-8') if sys.version_info[0] == 2 else iter681)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -10240,11 +10240,11 @@ class listNamespaces_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype671, _size668) = iprot.readListBegin()
-                    for _i672 in range(_size668):
-                        _elem673 = NamespaceStatus()
-                        _elem673.read(iprot)
-                        self.success.append(_elem673)
+                    (_etype685, _size682) = iprot.readListBegin()
+                    for _i686 in range(_size682):
+                        _elem687 = NamespaceStatus()
+                        _elem687.read(iprot)
+                        self.success.append(_elem687)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10282,8 +10282,8 @@ class listNamespaces_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter674 in self.success:
-                iter674.write(oprot)
+            for iter688 in self.success:
+                iter688.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.invalidArgument is not None:
@@ -10536,11 +10536,11 @@ class putNamespaces_args(object):
             if fid == 1:
                 if ftype == TType.LIST:
                     self.definitions = []
-                    (_etype678, _size675) = iprot.readListBegin()
-                    for _i679 in range(_size675):
-                        _elem680 = NamespaceDefinition()
-                        _elem680.read(iprot)
-                        self.definitions.append(_elem680)
+                    (_etype692, _size689) = iprot.readListBegin()
+                    for _i693 in range(_size689):
+                        _elem694 = NamespaceDefinition()
+                        _elem694.read(iprot)
+                        self.definitions.append(_elem694)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -10564,8 +10564,8 @@ class putNamespaces_args(object):
         if self.definitions is not None:
             oprot.writeFieldBegin('definitions', TType.LIST, 1)
             oprot.writeListBegin(TType.STRUCT, len(self.definitions))
-            for iter681 in self.definitions:
-                iter681.write(oprot)
+            for iter695 in self.definitions:
+                iter695.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.context is not None:
@@ -11153,11 +11153,11 @@ class listTokens_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype685, _size682) = iprot.readListBegin()
-                    for _i686 in range(_size682):
-                        _elem687 = TokenInfo()
-                        _elem687.read(iprot)
-                        self.success.append(_elem687)
+                    (_etype699, _size696) = iprot.readListBegin()
+                    for _i700 in range(_size696):
+                        _elem701 = TokenInfo()
+                        _elem701.read(iprot)
+                        self.success.append(_elem701)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -11190,8 +11190,8 @@ class listTokens_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRUCT, len(self.success))
-            for iter688 in self.success:
-                iter688.write(oprot)
+            for iter702 in self.success:
+                iter702.write(oprot)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notReady is not None:
@@ -11334,10 +11334,10 @@ class revokeToken_result(object):
             if fid == 0:
                 if ftype == TType.LIST:
                     self.success = []
-                    (_etype692, _size689) = iprot.readListBegin()
-                    for _i693 in range(_size689):
-                        _elem694 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
-                        self.success.append(_elem694)
+                    (_etype706, _size703) = iprot.readListBegin()
+                    for _i707 in range(_size703):
+                        _elem708 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
+                        self.success.append(_elem708)
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
@@ -11380,8 +11380,8 @@ class revokeToken_result(object):
         if self.success is not None:
             oprot.writeFieldBegin('success', TType.LIST, 0)
             oprot.writeListBegin(TType.STRING, len(self.success))
-            for iter695 in self.success:
-                oprot.writeString(iter695.encode('utf-8') if sys.version_info[0] == 2 else iter695)
+            for iter709 in self.success:
+                oprot.writeString(iter709.encode('utf-8') if sys.version_info[0] == 2 else iter709)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
         if self.notFound is not None:

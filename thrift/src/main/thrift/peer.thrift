@@ -431,6 +431,8 @@ struct Matched {
   /** See Looked.retagged. */
   9: optional map<string, i32> retagged
   10: optional DropDetails drops
+  /** See SemanticResult.termWarnings. */
+  11: optional list<tagbahn.TermWarning> termWarnings
 }
 
 /** The metadata of an ontology document. For one IRI the higher version wins, then the greater hash. */

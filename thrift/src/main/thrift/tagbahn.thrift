@@ -93,10 +93,21 @@ exception InvalidServiceName {
   2: required string serviceName
 }
 
+/** Tells apart errors of the same type, so that no caller has to read their messages. Nodes before 0.6.0 send none. */
+enum ErrorCause {
+  /** The namespace does not exist. */
+  UNKNOWN_NAMESPACE = 1
+  /** The namespace has as many overrides as it may have. */
+  OVERRIDE_LIMIT = 2
+  /** The node has too little free heap for a document. */
+  HEAP_LIMIT = 3
+}
+
 exception InvalidArgument {
   /** Path of the invalid field, for example `serviceTags[3]`. */
   1: required string field
   2: required string message
+  3: optional ErrorCause errorCause
 }
 
 /**
@@ -122,11 +133,13 @@ exception Overloaded {
   1: required Signal signal
   2: optional i64 retryAfterMillis
   3: optional string message
+  4: optional ErrorCause errorCause
 }
 
 /** The instance, ontology or token does not exist. */
 exception NotFound {
   1: required string message
+  2: optional ErrorCause errorCause
 }
 
 /** The registry knows a newer registration of the instance, or a newer deregistration. Nothing was changed. */
@@ -457,6 +470,22 @@ struct SemanticMatch {
   5: optional list<string> explanation
 }
 
+enum TermProblem {
+  /** The term is no concept, and no available instance has it as its name or as a tag. */
+  MEANINGLESS = 1
+  /** A selector names a term that its facts lack. */
+  UNKNOWN = 2
+}
+
+/** Marks a diagnostic that asks for a change to the query. */
+struct TermWarning {
+  /** The index in the result's `diagnostics`. */
+  1: required i32 position
+  2: required string term
+  /** Not set for other problems, such as a deprecated name. */
+  3: optional TermProblem problem
+}
+
 struct SemanticResult {
   1: required list<SemanticMatch> matches
   /** Identifies the set of ontologies used for this result. */
@@ -465,6 +494,8 @@ struct SemanticResult {
   /** Human-readable hints, such as unknown terms and near misses. */
   4: optional list<string> diagnostics
   5: optional DegradedReason degradedReason
+  /** Set if there are diagnostics, except by nodes before 0.6.0. */
+  6: optional list<TermWarning> termWarnings
 }
 
 enum Rank {
@@ -537,6 +568,8 @@ struct QueryResult {
   6: optional DegradedReason degradedReason
   /** Not set by a node of an earlier release, which ignores the query's `mode` and `rank`. */
   7: optional bool supportsModeAndRank
+  /** See SemanticResult.termWarnings. */
+  8: optional list<TermWarning> termWarnings
 }
 
 /** A lookup to explain. The `context` of a query within it is not read. */

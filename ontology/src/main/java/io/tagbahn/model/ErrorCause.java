@@ -17,5 +17,13 @@ public enum ErrorCause {
     /** The address answered in HTTP instead of Thrift. */
     HTTP_PORT,
     /** One side refused the other's certificate or TLS settings. */
-    TLS_REJECTED
+    TLS_REJECTED,
+    /** The namespace does not exist. */
+    UNKNOWN_NAMESPACE,
+    /** The namespace has as many overrides as it may have. */
+    OVERRIDE_LIMIT,
+    /** The node has too little free heap for a document. */
+    HEAP_LIMIT,
+    /** The node has started, but is still fetching a change of the ontologies. */
+    ONTOLOGIES_BEHIND
 }

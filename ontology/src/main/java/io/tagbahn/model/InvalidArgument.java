@@ -35,7 +35,9 @@ public final class InvalidArgument extends RegistryException {
     /** Returns the same error for another field path, for example {@code serviceTags[3]} instead of {@code tag}. */
     public InvalidArgument at(String path) {
         Throwable cause = getCause();
-        return cause == null ? new InvalidArgument(path, reason) : new InvalidArgument(path, reason, cause);
+        InvalidArgument moved =
+                cause == null ? new InvalidArgument(path, reason) : new InvalidArgument(path, reason, cause);
+        return (InvalidArgument) moved.withCausesOf(this);
     }
 
     /** Returns the same error with {@code parent} prepended to the field path. */

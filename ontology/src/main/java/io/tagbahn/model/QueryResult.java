@@ -23,7 +23,7 @@ public record QueryResult(
 
     public QueryResult {
         instances = List.copyOf(instances);
-        diagnostics = List.copyOf(diagnostics);
+        diagnostics = Diagnostics.from(diagnostics);
     }
 
     /** Returns this result with other instances, and the same total. */

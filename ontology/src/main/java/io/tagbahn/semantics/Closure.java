@@ -38,7 +38,7 @@ public final class Closure {
 
     private final String version;
     private final OntologyScope scope;
-    private final List<String> warnings;
+    private final Map<Iri, List<String>> warnings;
     private final boolean hasOntologies;
     private final Map<String, Integer> nodes;
     private final List<String> names;
@@ -279,16 +279,14 @@ public final class Closure {
 
     /** Returns human-readable warnings about ignored axioms and axioms about other ontologies' terms. */
     public List<String> warnings() {
-        return warnings;
+        return warnings.keySet().stream()
+                .flatMap(ontology -> warningsAbout(ontology).stream().map(warning -> ontology + ": " + warning))
+                .toList();
     }
 
     /** Returns the {@linkplain #warnings() warnings} about one document. */
     public List<String> warningsAbout(Iri ontology) {
-        String prefix = ontology + ": ";
-        return warnings.stream()
-                .filter(warning -> warning.startsWith(prefix))
-                .map(warning -> warning.substring(prefix.length()))
-                .toList();
+        return warnings.getOrDefault(ontology, List.of());
     }
 
     /** Returns the terms of a tag that no ontology knows, in N-Triples syntax. Empty if there are no ontologies. */

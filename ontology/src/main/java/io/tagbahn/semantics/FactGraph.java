@@ -2,6 +2,8 @@
 package io.tagbahn.semantics;
 
 import io.tagbahn.annotation.Internal;
+import io.tagbahn.model.Diagnostic;
+import io.tagbahn.model.Diagnostics;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.semantics.description.Facts;
@@ -150,7 +152,7 @@ public final class FactGraph {
         BindingBuilder builder = Binding.builder();
         selector.boundTerms().forEach((variable, term) -> builder.add(Var.alloc(variable), FactInput.nodeOf(term)));
         Binding values = builder.build();
-        List<String> diagnostics = new ArrayList<>();
+        List<Diagnostic> diagnostics = new ArrayList<>();
         Map<Node, Integer> found = budget.enforceIsolatingRows(() -> {
             budget.checkDeadline();
             return selector.query().run(graph, counts, values, budget, diagnostics::add);
@@ -163,18 +165,20 @@ public final class FactGraph {
             } else if (!terms.contains(Facts.SPECIALIZATION_OF.value())
                     && isObject(Vocabulary.node(term))
                     && originalNames.computeIfAbsent(term, this::isOriginalName)) {
-                diagnostics.add(TermWarnings.about(
+                diagnostics.add(Diagnostic.about(
                         term,
                         "has a generated IRI in each of its descriptions; to match it, write ?provider "
                                 + Facts.SPECIALIZATION_OF.ntriples() + " <" + term + ">"));
             } else if (closure.defines(term) && !Vocabulary.isReserved(term)) {
-                closure.concepts().deprecation(new Iri(term)).ifPresent(diagnostics::add);
+                closure.concepts()
+                        .deprecation(new Iri(term))
+                        .ifPresent(text -> diagnostics.add(Diagnostic.doubtful(term, text)));
             }
         }
         selector.query().classes(values).stream()
                 .filter(type -> isObject(type)
                         && classesLackingInstances.computeIfAbsent(type, this::lacksInstancesOfSubclasses))
-                .forEach(type -> diagnostics.add(TermWarnings.about(
+                .forEach(type -> diagnostics.add(Diagnostic.about(
                         type.getURI(),
                         "has subclasses whose instances the query misses; add @include <RDFS>. to the rules")));
         selector.query().links().stream()
@@ -186,14 +190,14 @@ public final class FactGraph {
                 .distinct()
                 .forEach(diagnostics::add);
         if (found.keySet().stream().anyMatch(Node::isLiteral)) {
-            diagnostics.add("some values of ?provider are literals, which select no host");
+            diagnostics.add(Diagnostic.hint("some values of ?provider are literals, which select no host"));
         }
         found.keySet().removeIf(provider -> !provider.isURI());
         return new Providers(
                 found.keySet().stream().map(Node::getURI).toList(),
                 List.copyOf(found.values()),
                 unknownTerms,
-                diagnostics);
+                Diagnostics.ofEntries(diagnostics));
     }
 
     /** Returns the providers that some values of a selector could select, or empty if there are more than the maximum. */

@@ -2,6 +2,8 @@
 package io.tagbahn.semantics;
 
 import io.tagbahn.model.Degree;
+import io.tagbahn.model.Diagnostic;
+import io.tagbahn.model.Diagnostics;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Match;
@@ -61,12 +63,11 @@ final class IndexSearch {
     /** @param limit replaces the query's own */
     MatchResult match(MatchQuery query, int limit, Predicate<String> isInUse) {
         List<TagPattern> patterns = closure.concepts().resolve(query.pattern());
-        List<String> diagnostics = diagnostics(query.pattern(), patterns.get(0));
+        Diagnostics diagnostics = diagnostics(query.pattern(), patterns.get(0));
         List<Scored> best = bestFirst(query, patterns, limit);
         Predicate<Scored> counts = each -> isInUse.test(each.match().tag());
         List<String> nearMisses = best.stream().noneMatch(counts) ? nearMisses(query, patterns, counts) : List.of();
-        diagnostics.addAll(nearMisses);
-        return result(query, best, diagnostics, nearMisses);
+        return result(query, best, diagnostics.plus(nearMisses), nearMisses);
     }
 
     MatchResult matchAll(MatchQuery query) {
@@ -92,18 +93,18 @@ final class IndexSearch {
     }
 
     List<String> diagnose(Providers providers, boolean hasTags, Predicate<String> isTag) {
-        List<String> diagnostics = new ArrayList<>(providers.diagnostics());
+        List<Diagnostic> diagnostics =
+                new ArrayList<>(Diagnostics.from(providers.diagnostics()).entries());
         providers.unknownTerms().forEach((term, warning) -> {
             if (!isTag.test(term)) {
-                diagnostics.add(warning);
+                diagnostics.add(Diagnostic.unknown(term, warning));
             }
         });
         if (!hasTags && !providers.iris().isEmpty()) {
-            diagnostics.add("no host offers any value of ?provider, such as "
-                    + DescriptionText.withOriginalNames("<" + providers.iris().get(0) + ">"));
+            diagnostics.add(Diagnostic.hint("no host offers any value of ?provider, such as "
+                    + DescriptionText.withOriginalNames("<" + providers.iris().get(0) + ">")));
         }
-        addReasonerDiagnostics(diagnostics);
-        return diagnostics;
+        return withReasonerHints(diagnostics);
     }
 
     private List<Scored> selectedBy(String provider) {
@@ -132,12 +133,12 @@ final class IndexSearch {
         return !patterns.isEmpty() && !bestFirst(query, patterns, 1).isEmpty();
     }
 
-    private List<String> diagnostics(TagPattern written, TagPattern resolved) {
-        List<String> diagnostics = new ArrayList<>();
+    private Diagnostics diagnostics(TagPattern written, TagPattern resolved) {
+        List<Diagnostic> diagnostics = new ArrayList<>();
         if (written instanceof TagPattern.Concept concept && !closure.knows(concept.concept())) {
             List<Iri> candidates = closure.concepts().candidates(concept.spelling());
             if (candidates.size() > 1) {
-                diagnostics.add(closure.concepts().ambiguity(concept.spelling(), candidates));
+                diagnostics.add(Diagnostic.hint(closure.concepts().ambiguity(concept.spelling(), candidates)));
             }
         }
         if (resolved instanceof TagPattern.Concept concept) {
@@ -148,29 +149,30 @@ final class IndexSearch {
             shape.object().ifPresent(term -> warnAbout(term, diagnostics));
             shape.predicate()
                     .filter(term -> closure.derivation().concludedPredicates().contains(term.value()))
-                    .ifPresent(term -> diagnostics.add("a rule concludes statements with " + term
+                    .ifPresent(term -> diagnostics.add(Diagnostic.hint("a rule concludes statements with " + term
                             + ", but a pattern matches only registered tags; let a rule conclude a type, as in"
-                            + " (?provider rdf:type :concept), and ask for that concept, or select with SPARQL"));
+                            + " (?provider rdf:type :concept), and ask for that concept, or select with SPARQL")));
         }
-        addReasonerDiagnostics(diagnostics);
-        return diagnostics;
+        return withReasonerHints(diagnostics);
     }
 
-    private void addReasonerDiagnostics(List<String> diagnostics) {
-        diagnostics.addAll(closure.derivation().diagnostics());
-        closure.facts().ifPresent(facts -> diagnostics.addAll(facts.incomplete()));
+    private Diagnostics withReasonerHints(List<Diagnostic> diagnostics) {
+        return Diagnostics.ofEntries(diagnostics)
+                .plus(closure.derivation().diagnostics())
+                .plus(closure.facts().map(TagFacts::incomplete).orElse(List.of()));
     }
 
-    private void warnAbout(Term term, List<String> diagnostics) {
+    private void warnAbout(Term term, List<Diagnostic> diagnostics) {
         if (term instanceof Iri iri && !closure.knows(iri)) {
             work.spend(STEPS_PER_SUGGESTION);
-            String warning = closure.unknown(iri);
+            Diagnostic warning = Diagnostic.hint(closure.unknown(iri));
             if (!diagnostics.contains(warning)) {
                 diagnostics.add(warning);
             }
         } else if (term instanceof Iri iri) {
             closure.concepts()
                     .deprecation(iri)
+                    .map(text -> Diagnostic.doubtful(iri.value(), text))
                     .filter(warning -> !diagnostics.contains(warning))
                     .ifPresent(diagnostics::add);
         }

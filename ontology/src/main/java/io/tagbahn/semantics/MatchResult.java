@@ -2,6 +2,7 @@
 package io.tagbahn.semantics;
 
 import io.tagbahn.annotation.Internal;
+import io.tagbahn.model.Diagnostics;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Match;
 import java.util.List;
@@ -22,7 +23,7 @@ public record MatchResult(
 
     public MatchResult {
         matches = List.copyOf(matches);
-        diagnostics = List.copyOf(diagnostics);
+        diagnostics = Diagnostics.from(diagnostics);
         nearMisses = List.copyOf(nearMisses);
         serviceNames = Set.copyOf(serviceNames);
     }

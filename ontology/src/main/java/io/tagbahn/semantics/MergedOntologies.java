@@ -5,6 +5,7 @@ import io.tagbahn.model.Iri;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,7 +17,7 @@ import java.util.Set;
  */
 record MergedOntologies(
         List<Axiom> axioms,
-        List<String> warnings,
+        Map<Iri, List<String>> warnings,
         Set<String> mentioned,
         Map<String, Set<String>> domains,
         Map<String, Set<String>> ranges) {
@@ -24,7 +25,7 @@ record MergedOntologies(
     /** @throws IllegalArgumentException if two ontologies have the same IRI */
     static MergedOntologies of(List<Ontology> ordered, OntologyScope scope) {
         List<Axiom> axioms = new ArrayList<>();
-        List<String> warnings = new ArrayList<>();
+        Map<Iri, List<String>> warnings = new LinkedHashMap<>();
         Set<String> mentioned = new HashSet<>();
         Map<String, Set<String>> domains = new HashMap<>();
         Map<String, Set<String>> ranges = new HashMap<>();
@@ -45,8 +46,10 @@ record MergedOntologies(
             AxiomReader reader = new AxiomReader(ontology, scope, "d" + i).read();
             axioms.addAll(reader.axioms());
             Set<String> subjects = ontology.stated().subjects();
-            reader.warnings(term -> (subjects.contains(term) ? shared : mentioned).contains(term))
-                    .forEach(warning -> warnings.add(ontology.iri() + ": " + warning));
+            warnings.put(
+                    ontology.iri(),
+                    List.copyOf(
+                            reader.warnings(term -> (subjects.contains(term) ? shared : mentioned).contains(term))));
             ontology.stated()
                     .domains()
                     .forEach((property, classes) -> domains.computeIfAbsent(property, fresh -> new HashSet<>())
@@ -56,6 +59,6 @@ record MergedOntologies(
                     .forEach((property, classes) -> ranges.computeIfAbsent(property, fresh -> new HashSet<>())
                             .addAll(classes));
         }
-        return new MergedOntologies(axioms, List.copyOf(warnings), mentioned, domains, ranges);
+        return new MergedOntologies(axioms, warnings, mentioned, domains, ranges);
     }
 }

@@ -227,7 +227,8 @@ final class RulesReader {
         } catch (RuntimeException e) {
             String cause = cause(e);
             // Jena finds an unknown builtin only at the end of the rule.
-            throw cause.startsWith("unknown builtin") ? error(source, cause) : error(failingLine(source, cause), cause);
+            boolean isUnknownBuiltin = String.valueOf(e.getMessage()).contains("Undefined Functor");
+            throw isUnknownBuiltin ? error(source, cause) : error(failingLine(source, cause), cause);
         }
         RuleCheck.problem(parsed).ifPresent(problem -> {
             throw error(source, problem);

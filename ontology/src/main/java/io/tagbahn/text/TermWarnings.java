@@ -2,16 +2,19 @@
 package io.tagbahn.text;
 
 import io.tagbahn.annotation.Internal;
+import io.tagbahn.model.Diagnostic;
+import io.tagbahn.model.ReleasedMessages;
 import java.util.Collection;
 import java.util.List;
 
 /**
  * The diagnostics of a result that ask for a change to the query: a term is deprecated, means nothing, or has lost its
- * concept. Nodes and clients recognise them by their first words, which therefore must not change.
+ * concept. Earlier releases recognize them by their first words; see {@link ReleasedMessages}.
  *
  * @hidden
  */
 @Internal
+@SuppressWarnings("InlineMeSuggester") // Inlining would keep the dependence on the text.
 public final class TermWarnings {
 
     /** The problem of a term that means nothing. */
@@ -22,29 +25,42 @@ public final class TermWarnings {
     public static final String UNKNOWN =
             "is unknown: no ontology and no visible tag has it (a limited token may hide tags)";
 
-    private static final String START = "the term '";
-
     private TermWarnings() {}
 
     /** @param problem continues the sentence of which the term is the subject */
     public static String about(String term, String problem) {
-        return START + term + "' " + problem;
+        return Diagnostic.about(term, problem).text();
     }
 
-    /** Returns true for the warning about a term that means nothing. */
+    /**
+     * Returns true for the warning about a term that means nothing.
+     *
+     * @deprecated Use {@link Diagnostic#kind}, which does not depend on the text.
+     */
+    @Deprecated(since = "0.6.0")
     public static boolean isMeaningless(String diagnostic) {
-        return diagnostic.startsWith(START) && diagnostic.contains("' " + MEANINGLESS);
+        return ReleasedMessages.diagnostic(diagnostic).kind() == Diagnostic.Kind.MEANINGLESS_TERM;
     }
 
-    /** Returns true for the warning about an unknown term in a selector. */
+    /**
+     * Returns true for the warning about an unknown term in a selector.
+     *
+     * @deprecated Use {@link Diagnostic#kind}, which does not depend on the text.
+     */
+    @Deprecated(since = "0.6.0")
     public static boolean isUnknown(String diagnostic) {
-        return diagnostic.startsWith(START) && diagnostic.contains("' " + UNKNOWN);
+        return ReleasedMessages.diagnostic(diagnostic).kind() == Diagnostic.Kind.UNKNOWN_TERM;
     }
 
-    /** Returns the warnings about terms that are among the diagnostics of a result. */
+    /**
+     * Returns the warnings about terms that are among the diagnostics of a result.
+     *
+     * @deprecated Use {@link Diagnostic#kind}, which does not depend on the text.
+     */
+    @Deprecated(since = "0.6.0")
     public static List<String> among(Collection<String> diagnostics) {
-        return diagnostics.isEmpty()
-                ? List.of()
-                : diagnostics.stream().filter(text -> text.startsWith(START)).toList();
+        return diagnostics.stream()
+                .filter(text -> ReleasedMessages.diagnostic(text).isTermWarning())
+                .toList();
     }
 }

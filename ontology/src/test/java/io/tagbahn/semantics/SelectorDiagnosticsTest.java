@@ -5,7 +5,7 @@ import static io.tagbahn.semantics.TestFacts.names;
 import static io.tagbahn.semantics.TestFacts.select;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tagbahn.text.TermWarnings;
+import io.tagbahn.model.Diagnostics;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,7 +33,7 @@ class SelectorDiagnosticsTest {
             { ?provider ^:partner [] ; :fee ?fee }                 | #partner>/^prov:specializationOf
             """)
     void callersAreWarned(String query, String warning) {
-        assertThat(TermWarnings.among(select(SHOP, query).diagnostics()))
+        assertThat(Diagnostics.from(select(SHOP, query).diagnostics()).termWarnings())
                 .singleElement()
                 .asString()
                 .contains(warning);

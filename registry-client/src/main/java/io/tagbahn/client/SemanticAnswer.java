@@ -3,6 +3,7 @@ package io.tagbahn.client;
 
 import io.tagbahn.model.Degradable;
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Diagnostics;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -31,7 +32,7 @@ public record SemanticAnswer(
 
     public SemanticAnswer {
         matches = List.copyOf(matches);
-        diagnostics = List.copyOf(diagnostics);
+        diagnostics = Diagnostics.from(diagnostics);
         degradedReason.checkFlag(degraded);
     }
 

@@ -10,11 +10,12 @@ import io.tagbahn.client.calls.CallerConfig;
 import io.tagbahn.client.calls.DeclaredSelection;
 import io.tagbahn.client.calls.Relay;
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.Diagnostic;
+import io.tagbahn.model.Diagnostics;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unauthorized;
-import io.tagbahn.text.TermWarnings;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -200,12 +201,12 @@ final class TargetCache implements AutoCloseable {
 
     /** An empty selection with an unknown term is probably misspelt, and would fail every request of its route. */
     private static void requireKnownTerms(Entry entry) {
-        for (String warning : entry.relay.termWarnings()) {
-            if (TermWarnings.isUnknown(warning)) {
+        for (Diagnostic warning : Diagnostics.from(entry.relay.termWarnings()).entries()) {
+            if (warning.kind() == Diagnostic.Kind.UNKNOWN_TERM) {
                 throw new InvalidArgument(
                         entry.name,
                         "selects nothing. Correct the query, or send SIGHUP once an ontology or a provider has its terms: "
-                                + warning);
+                                + warning.text());
             }
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.wire;
 
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.NoPeersAvailable;
@@ -9,11 +10,13 @@ import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
+import io.tagbahn.model.ReleasedMessages;
 import io.tagbahn.model.Signal;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.thrift.Denial;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -36,6 +39,8 @@ public final class WireErrors {
 
     private static final Map<Slot, Short> SLOTS = new ConcurrentHashMap<>();
     private static final short NONE = -1;
+
+    private static final List<io.tagbahn.thrift.ErrorCause> CAUSES = List.of(io.tagbahn.thrift.ErrorCause.values());
 
     private record Slot(Class<?> result, Class<?> error) {}
 
@@ -96,13 +101,14 @@ public final class WireErrors {
     private static Optional<TException> toWire(RegistryException error) {
         String message = Objects.requireNonNullElse(error.getMessage(), "");
         if (error instanceof InvalidArgument e) {
-            return Optional.of(new io.tagbahn.thrift.InvalidArgument(e.field(), e.reason()));
+            return Optional.of(
+                    new io.tagbahn.thrift.InvalidArgument(e.field(), e.reason()).setErrorCause(causeToWire(error)));
         } else if (error instanceof InvalidServiceName e) {
             return Optional.of(new io.tagbahn.thrift.InvalidServiceName(message, e.serviceName()));
         } else if (error instanceof NoPeersAvailable e) {
             return Optional.of(new io.tagbahn.thrift.NoPeersAvailable(message, e.serviceName()));
         } else if (error instanceof NotFound) {
-            return Optional.of(new io.tagbahn.thrift.NotFound(message));
+            return Optional.of(new io.tagbahn.thrift.NotFound(message).setErrorCause(causeToWire(error)));
         } else if (error instanceof NotReady e) {
             io.tagbahn.thrift.NotReady wire = new io.tagbahn.thrift.NotReady(message);
             e.retryAfter().ifPresent(wait -> wire.setRetryAfterMillis(wait.toMillis()));
@@ -110,7 +116,7 @@ public final class WireErrors {
         } else if (error instanceof Overloaded e) {
             io.tagbahn.thrift.Overloaded wire = new io.tagbahn.thrift.Overloaded(toWire(e.signal()));
             e.retryAfter().ifPresent(wait -> wire.setRetryAfterMillis(wait.toMillis()));
-            return Optional.of(wire.setMessage(message));
+            return Optional.of(wire.setMessage(message).setErrorCause(causeToWire(error)));
         } else if (error instanceof StaleGeneration e) {
             return Optional.of(new io.tagbahn.thrift.StaleGeneration(message, e.current()));
         } else if (error instanceof Unauthorized e) {
@@ -122,24 +128,51 @@ public final class WireErrors {
     private static RegistryException fromWire(TException error) {
         String message = Objects.requireNonNullElse(error.getMessage(), "");
         if (error instanceof io.tagbahn.thrift.InvalidArgument e) {
-            return new InvalidArgument(e.getField(), message);
+            return withCause(new InvalidArgument(e.getField(), message), e.getErrorCause());
         } else if (error instanceof io.tagbahn.thrift.InvalidServiceName e) {
             return new InvalidServiceName(message, e.getServiceName());
         } else if (error instanceof io.tagbahn.thrift.NoPeersAvailable e) {
             return new NoPeersAvailable(message, e.getServiceName());
-        } else if (error instanceof io.tagbahn.thrift.NotFound) {
-            return new NotFound(message);
+        } else if (error instanceof io.tagbahn.thrift.NotFound e) {
+            return withCause(new NotFound(message), e.getErrorCause());
         } else if (error instanceof io.tagbahn.thrift.NotReady e) {
             return new NotReady(message, millis(e.isSetRetryAfterMillis(), e.getRetryAfterMillis()));
         } else if (error instanceof io.tagbahn.thrift.Overloaded e) {
-            return new Overloaded(
-                    message, fromWire(e.getSignal()), millis(e.isSetRetryAfterMillis(), e.getRetryAfterMillis()));
+            return withCause(
+                    new Overloaded(
+                            message,
+                            fromWire(e.getSignal()),
+                            millis(e.isSetRetryAfterMillis(), e.getRetryAfterMillis())),
+                    e.getErrorCause());
         } else if (error instanceof io.tagbahn.thrift.StaleGeneration e) {
             return new StaleGeneration(message, e.getCurrent());
         } else if (error instanceof io.tagbahn.thrift.Unauthorized e) {
             return new Unauthorized(fromWire(e.getDenial()), message);
         }
         return new RegistryFault("the registry sent an unknown error type: " + error);
+    }
+
+    private static io.tagbahn.thrift.@Nullable ErrorCause causeToWire(RegistryException error) {
+        for (io.tagbahn.thrift.ErrorCause cause : CAUSES) {
+            if (error.isDueTo(causeFromWire(cause))) {
+                return cause;
+            }
+        }
+        return null;
+    }
+
+    private static ErrorCause causeFromWire(io.tagbahn.thrift.ErrorCause cause) {
+        return switch (cause) {
+            case UNKNOWN_NAMESPACE -> ErrorCause.UNKNOWN_NAMESPACE;
+            case OVERRIDE_LIMIT -> ErrorCause.OVERRIDE_LIMIT;
+            case HEAP_LIMIT -> ErrorCause.HEAP_LIMIT;
+        };
+    }
+
+    private static RegistryException withCause(RegistryException error, io.tagbahn.thrift.@Nullable ErrorCause cause) {
+        return cause == null
+                ? ReleasedMessages.cause(error).map(error::dueTo).orElse(error)
+                : error.dueTo(causeFromWire(cause));
     }
 
     private static Optional<Duration> millis(boolean present, long millis) {

@@ -62,7 +62,10 @@ public final class WireQuery {
         if (result.degraded()) {
             wire.setDegraded(true).setDegradedReason(WireDiscovery.toWire(result.degradedReason()));
         }
-        return result.diagnostics().isEmpty() ? wire : wire.setDiagnostics(result.diagnostics());
+        return result.diagnostics().isEmpty()
+                ? wire
+                : wire.setDiagnostics(result.diagnostics())
+                        .setTermWarnings(WireDiagnostics.termWarnings(result.diagnostics()));
     }
 
     public static QueryResult fromWire(io.tagbahn.thrift.QueryResult wire) {
@@ -70,7 +73,7 @@ public final class WireQuery {
                 wire.getInstances().stream().map(WireQuery::fromWire).toList(),
                 wire.getTotal(),
                 wire.getOntologyVersion(),
-                orEmpty(wire.getDiagnostics()),
+                WireDiagnostics.fromWire(wire.getDiagnostics(), wire.getTermWarnings()),
                 WireDiscovery.fromWire(wire.isDegraded(), wire.getDegradedReason()),
                 Freshness.NOW);
     }

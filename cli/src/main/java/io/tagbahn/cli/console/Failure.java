@@ -63,7 +63,7 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
                             }));
         }
         // A script must not mistake a misspelt namespace for an empty one.
-        if (error instanceof NotFound && message.startsWith("namespace '")) {
+        if (error instanceof NotFound && isDueTo(error, ErrorCause.UNKNOWN_NAMESPACE)) {
             return new Failure(ExitCode.USAGE, message, Optional.empty());
         }
         if (error instanceof NotFound || error instanceof NoPeersAvailable) {

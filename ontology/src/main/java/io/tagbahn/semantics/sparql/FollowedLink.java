@@ -2,8 +2,8 @@
 package io.tagbahn.semantics.sparql;
 
 import io.tagbahn.annotation.Internal;
+import io.tagbahn.model.Diagnostic;
 import io.tagbahn.semantics.description.Facts;
-import io.tagbahn.text.TermWarnings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,8 +59,8 @@ public record FollowedLink(Node link, Node property, Node value) {
                 .findFirst();
     }
 
-    public String warning() {
-        return TermWarnings.about(
+    public Diagnostic warning() {
+        return Diagnostic.about(
                 link.getURI(),
                 "leads to a provider whose facts are under a generated IRI; to reach them, write <" + link.getURI()
                         + ">/^prov:specializationOf, with PREFIX prov: <" + VERSION_OF.getNameSpace() + ">");

@@ -2,12 +2,12 @@
 package io.tagbahn.semantics.sparql;
 
 import io.tagbahn.annotation.Internal;
+import io.tagbahn.model.Diagnostic;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Term;
 import io.tagbahn.semantics.local.TripleCounts;
 import io.tagbahn.semantics.rules.PredicateSet;
 import io.tagbahn.text.Suggestions;
-import io.tagbahn.text.TermWarnings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -212,10 +212,10 @@ public final class ProviderQuery {
      * @param warnings receives the reasons why the order may not be what the query's author meant
      */
     public Map<Node, Integer> run(
-            Graph graph, TripleCounts counts, Binding values, Budget budget, Consumer<String> warnings) {
+            Graph graph, TripleCounts counts, Binding values, Budget budget, Consumer<Diagnostic> warnings) {
         terms.randomFunctions.forEach(
                 function -> warnings.accept(
-                        TermWarnings.about(
+                        Diagnostic.about(
                                 function,
                                 "is not evaluated for each call, but only when the facts change; to spread calls, remove LIMIT or ask for ties")));
         Map<List<@Nullable Node>, List<Node>> byKey = new HashMap<>();
@@ -246,7 +246,7 @@ public final class ProviderQuery {
         return sorted(byKey, warnings);
     }
 
-    private Map<Node, Integer> sorted(Map<List<@Nullable Node>, List<Node>> byKey, Consumer<String> warnings) {
+    private Map<Node, Integer> sorted(Map<List<@Nullable Node>, List<Node>> byKey, Consumer<Diagnostic> warnings) {
         // Unlike List.sort, a tree does not throw if values have no total order, such as times with and without a zone.
         Map<List<@Nullable NodeValue>, List<Node>> byValue = new TreeMap<>(this::compare);
         byKey.forEach((key, providers) -> {
@@ -271,7 +271,7 @@ public final class ProviderQuery {
         return ranks;
     }
 
-    private List<String> mixedKinds(int key, Map<List<@Nullable NodeValue>, List<Node>> byValue) {
+    private List<Diagnostic> mixedKinds(int key, Map<List<@Nullable NodeValue>, List<Node>> byValue) {
         SortKeyKinds kinds = new SortKeyKinds(
                 keyTexts.get(key),
                 !terms.matched.contains(order.get(key).getExpression().getVarName()));

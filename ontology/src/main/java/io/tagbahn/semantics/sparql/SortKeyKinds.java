@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.sparql;
 
+import io.tagbahn.model.Diagnostic;
 import io.tagbahn.semantics.description.OwnedIri;
-import io.tagbahn.text.TermWarnings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -56,7 +56,7 @@ final class SortKeyKinds {
     }
 
     /** Names one provider for each kind but the expected one, which is a number if there is any, and else the most frequent. */
-    List<String> warnings() {
+    List<Diagnostic> warnings() {
         if (providersByKind.size() < 2) {
             return List.of();
         }
@@ -69,7 +69,7 @@ final class SortKeyKinds {
         return providersByKind.entrySet().stream()
                 .filter(kind -> !kind.getKey().equals(expected))
                 .map(
-                        kind -> TermWarnings.about(
+                        kind -> Diagnostic.about(
                                 firstOf(kind.getValue()),
                                 "has " + kind.getKey() + " for the sort key " + key + ", where others have " + expected
                                         + ", so it is not ranked by value; correct its facts, or add a FILTER such as isNumeric"))

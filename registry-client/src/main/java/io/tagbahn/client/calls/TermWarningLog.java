@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
-import io.tagbahn.text.TermWarnings;
+import io.tagbahn.model.Diagnostic;
+import io.tagbahn.model.Diagnostics;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,7 +17,7 @@ final class TermWarningLog {
     private static final Logger log = LoggerFactory.getLogger(RegistryFeed.class);
     private static final int REMEMBERED_MAX = 100;
 
-    private final Predicate<String> isAboutValue;
+    private final Predicate<Diagnostic> isAboutValue;
     private final Set<String> logged = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean hasLoggedValue = new AtomicBoolean();
 
@@ -26,25 +27,26 @@ final class TermWarningLog {
 
     /** Logs only the first unknown term that is not among the caller's own, because the values of calls may come from end users. */
     TermWarningLog(Set<String> ownTerms) {
-        List<String> starts =
-                ownTerms.stream().map(term -> TermWarnings.about(term, "")).toList();
         this.isAboutValue =
-                warning -> TermWarnings.isUnknown(warning) && starts.stream().noneMatch(warning::startsWith);
+                warning -> warning.kind() == Diagnostic.Kind.UNKNOWN_TERM && !ownTerms.contains(warning.term());
     }
 
     /** Returns the warnings that are among the diagnostics. */
     List<String> report(CallTarget target, List<String> diagnostics) {
-        List<String> warnings = TermWarnings.among(diagnostics);
+        Diagnostics warnings = Diagnostics.from(diagnostics).termWarnings();
         if (logged.size() >= REMEMBERED_MAX) {
             logged.retainAll(warnings);
         }
-        for (String warning : warnings) {
+        for (Diagnostic warning : warnings.entries()) {
             if (isAboutValue.test(warning)) {
                 if (!hasLoggedValue.getAndSet(true)) {
-                    log.warn("selecting the hosts of {}: {} (further unknown values are not logged)", target, warning);
+                    log.warn(
+                            "selecting the hosts of {}: {} (further unknown values are not logged)",
+                            target,
+                            warning.text());
                 }
-            } else if (logged.add(warning)) {
-                log.warn("watching the hosts of {}: {}", target, warning);
+            } else if (logged.add(warning.text())) {
+                log.warn("watching the hosts of {}: {}", target, warning.text());
             }
         }
         return warnings;

@@ -3,7 +3,8 @@ package io.tagbahn.client.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tagbahn.text.TermWarnings;
+import io.tagbahn.model.Diagnostic;
+import io.tagbahn.model.Diagnostics;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -27,7 +28,8 @@ class TermWarningLogTest {
         TermWarningLog warnings = new TermWarningLog(Set.of("urn:curency"));
 
         for (String term : List.of("urn:XAA", "urn:XAB", "urn:curency", "urn:XAC", "urn:curency")) {
-            warnings.report(CallTarget.named("pay"), List.of(TermWarnings.about(term, TermWarnings.UNKNOWN)));
+            warnings.report(
+                    CallTarget.named("pay"), Diagnostics.NONE.plus(Diagnostic.unknown(term, "nobody knows " + term)));
         }
 
         assertThat(logged)

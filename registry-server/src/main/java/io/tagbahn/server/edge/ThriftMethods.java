@@ -108,10 +108,15 @@ public final class ThriftMethods {
         return WireErrors.fail(result, declarable(error))
                 // An unknown namespace is the only NotFound of a method that does not declare it.
                 .or(() -> error instanceof NotFound
-                        ? WireErrors.fail(result, new InvalidArgument("context.ns", String.valueOf(error.getMessage())))
+                        ? WireErrors.fail(
+                                result,
+                                new InvalidArgument("context.ns", String.valueOf(error.getMessage()))
+                                        .withCausesOf(error))
                         : Optional.empty())
                 .or(() -> WireErrors.fail(
-                        result, new Overloaded(String.valueOf(error.getMessage()), Signal.STOP, Optional.empty())))
+                        result,
+                        new Overloaded(String.valueOf(error.getMessage()), Signal.STOP, Optional.empty())
+                                .withCausesOf(error)))
                 .orElseThrow(() -> error);
     }
 }

@@ -3,6 +3,7 @@ package io.tagbahn.server.inference;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Diagnostic;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotReady;
@@ -180,15 +181,17 @@ public final class ClusterInference {
                         return match(
                                 query, selector, since, visibility, deadlineNanos); // the concept may just have gone
                     }
+                    String term = query.pattern().spelling();
                     if (last.isPresent() || !isMeaningless(query.pattern(), found, closure)) {
-                        return CompletableFuture.completedFuture(last.map(LastMeaning::warning)
-                                .map(found::withDiagnostic)
-                                .orElse(found));
+                        return CompletableFuture.completedFuture(
+                                last.map(kept -> Diagnostic.doubtful(term, kept.warning()))
+                                        .map(found::withDiagnostic)
+                                        .orElse(found));
                     }
                     return engine.submit(
                             deadlineNanos,
-                            () -> found.withDiagnostic(closure.concepts()
-                                    .meaningless(query.pattern().spelling())));
+                            () -> found.withDiagnostic(Diagnostic.meaningless(
+                                    term, closure.concepts().meaningless(term))));
                 });
     }
 

@@ -3,6 +3,8 @@ package io.tagbahn.server.inference;
 
 import io.tagbahn.model.Availability;
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Diagnostic;
+import io.tagbahn.model.Diagnostics;
 import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Namespace;
@@ -13,7 +15,6 @@ import io.tagbahn.model.Where;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.store.InstanceView;
-import io.tagbahn.text.TermWarnings;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -206,9 +207,8 @@ public final class Fallback {
 
     /** A warning that no instance has a term is true only if every namespace that was tried gives it. */
     private static List<String> keepSharedWarnings(List<String> diagnostics, List<String> ofOther) {
-        return diagnostics.stream()
-                .filter(text -> !TermWarnings.isMeaningless(text) || ofOther.contains(text))
-                .toList();
+        return Diagnostics.from(diagnostics)
+                .filter(entry -> entry.kind() != Diagnostic.Kind.MEANINGLESS_TERM || ofOther.contains(entry.text()));
     }
 
     private static MultiTermLookupResult with(

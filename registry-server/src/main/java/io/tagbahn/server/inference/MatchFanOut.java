@@ -4,6 +4,7 @@ package io.tagbahn.server.inference;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Diagnostics;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Match;
@@ -28,7 +29,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -181,26 +181,23 @@ final class MatchFanOut {
         } else if (counted.entrySet().stream().anyMatch(this::isCutOff)) {
             throw engine.responseTooLarge(); // a node may have more
         }
-        Set<String> diagnostics = new LinkedHashSet<>();
+        Diagnostics diagnostics = Diagnostics.NONE;
         Set<String> nearMisses = new HashSet<>();
         RetaggedInstances retagged = RetaggedInstances.NONE;
         for (MatchResponse<InstanceView> response : all) {
-            diagnostics.addAll(response.diagnostics());
+            diagnostics = diagnostics.plus(response.diagnostics());
             nearMisses.addAll(response.nearMisses());
             retagged = retagged.plus(response.retagged());
         }
         if (!found.isEmpty() || exhaustive) {
-            diagnostics.removeAll(nearMisses);
+            diagnostics = diagnostics.filter(entry -> !nearMisses.contains(entry.text()));
         }
-        List<String> reported = new ArrayList<>(diagnostics);
-        if (reported.size() > DIAGNOSTICS_MAX) {
-            reported.subList(DIAGNOSTICS_MAX, reported.size()).clear();
-        }
+        Diagnostics reported = diagnostics.distinct().limit(DIAGNOSTICS_MAX);
         if (responses.complete().isEmpty() && all.stream().anyMatch(this::isTooOld)) {
-            reported.add(TOO_OLD);
+            reported = reported.plus(List.of(TOO_OLD));
         }
         if (mixed) {
-            reported.add(MIXED);
+            reported = reported.plus(List.of(MIXED));
         }
         PatternLookupResult merged = new PatternLookupResult(
                 found,

@@ -2,13 +2,14 @@
 package io.tagbahn.server.inference;
 
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Diagnostic;
+import io.tagbahn.model.Diagnostics;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.Rank;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.TermMatch;
-import io.tagbahn.semantics.ConceptHistory.LastMeaning;
 import io.tagbahn.server.limits.ResponseMemory;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.server.store.Utf8;
@@ -275,11 +276,14 @@ final class MultiTermLookup {
                 throw engine.responseTooLarge();
             }
         }
-        Set<String> diagnostics = reads.diagnostics();
-        diagnostics.addAll(exclusionReads.diagnostics());
-        plan.writtenTerms().forEach(term -> warning(term).ifPresent(diagnostics::add));
-        List<String> hints = new ArrayList<>(diagnostics);
-        hints.addAll(unmet);
+        List<Diagnostic> warnings = new ArrayList<>();
+        plan.writtenTerms().forEach(term -> warning(term).ifPresent(warnings::add));
+        Diagnostics hints = reads.diagnostics()
+                .plus(exclusionReads.diagnostics())
+                .plus(Diagnostics.ofEntries(warnings))
+                .distinct()
+                .sorted()
+                .plus(unmet);
         DegradedReason degraded = reads.degradedReason().worst(exclusionReads.degradedReason());
         return new MultiTermLookupResult(
                 new QueryResult(instances, total, plan.closure().version(), hints, degraded, Freshness.NOW),
@@ -288,10 +292,11 @@ final class MultiTermLookup {
     }
 
     /** Returns the warning for a term that has lost its concept, or that means nothing. */
-    private Optional<String> warning(ResolvedTerm term) {
+    private Optional<Diagnostic> warning(ResolvedTerm term) {
         return isMeaningless(term)
-                ? Optional.of(plan.closure().concepts().meaningless(term.text()))
-                : term.kept().map(LastMeaning::warning);
+                ? Optional.of(Diagnostic.meaningless(
+                        term.text(), plan.closure().concepts().meaningless(term.text())))
+                : term.kept().map(last -> Diagnostic.doubtful(term.text(), last.warning()));
     }
 
     private boolean isMeaningless(ResolvedTerm term) {

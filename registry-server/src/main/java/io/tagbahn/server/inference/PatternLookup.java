@@ -3,6 +3,8 @@ package io.tagbahn.server.inference;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Availability;
+import io.tagbahn.model.Diagnostic;
+import io.tagbahn.model.Diagnostics;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Match;
@@ -13,7 +15,6 @@ import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.inference.PatternLookupResult.Found;
 import io.tagbahn.server.store.InstanceView;
-import io.tagbahn.text.TermWarnings;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -182,7 +183,7 @@ final class PatternLookup {
         List<Found> found = isRanked ? matched.found() : best();
         // Near misses explain an empty result, which a record may have filled.
         List<String> diagnostics = matched.found().isEmpty() && !found.isEmpty()
-                ? TermWarnings.among(matched.diagnostics())
+                ? Diagnostics.from(matched.diagnostics()).termWarnings()
                 : matched.diagnostics();
         PatternLookupResult result = new PatternLookupResult(
                 found,
@@ -190,7 +191,10 @@ final class PatternLookup {
                 matched.degradedReason().worst(records.degradedReason()),
                 diagnostics,
                 matched.nodes());
-        return query.limitDiagnostic(found.size()).map(result::withDiagnostic).orElse(result);
+        return query.limitDiagnostic(found.size())
+                .map(Diagnostic::hint)
+                .map(result::withDiagnostic)
+                .orElse(result);
     }
 
     /** Returns the best tags that have an instance which the selector accepts. */

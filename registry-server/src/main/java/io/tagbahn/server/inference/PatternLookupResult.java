@@ -3,10 +3,11 @@ package io.tagbahn.server.inference;
 
 import io.tagbahn.model.Degradable;
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Diagnostic;
+import io.tagbahn.model.Diagnostics;
 import io.tagbahn.model.Match;
 import io.tagbahn.server.protocol.RetaggedInstances;
 import io.tagbahn.server.store.InstanceView;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -39,9 +40,8 @@ public record PatternLookupResult(
     /** A matching tag and its instances, of which there is at least one. */
     public record Found(Match match, List<InstanceView> peers) {}
 
-    PatternLookupResult withDiagnostic(String diagnostic) {
-        List<String> all = new ArrayList<>(diagnostics);
-        all.add(diagnostic);
+    PatternLookupResult withDiagnostic(Diagnostic diagnostic) {
+        Diagnostics all = Diagnostics.from(diagnostics).plus(diagnostic);
         return new PatternLookupResult(found, ontologyVersion, degradedReason, all, nodes, retagged);
     }
 }

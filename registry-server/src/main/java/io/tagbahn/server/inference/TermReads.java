@@ -5,6 +5,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Degradable;
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Diagnostics;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.NotReady;
@@ -13,14 +14,12 @@ import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.PlainNames;
 import io.tagbahn.server.protocol.RetaggedInstances;
 import io.tagbahn.server.store.InstanceView;
-import io.tagbahn.text.TermWarnings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -39,7 +38,7 @@ public final class TermReads {
     private final Set<String> nodes = new HashSet<>();
 
     @GuardedBy("this")
-    private final Set<String> diagnostics = new TreeSet<>();
+    private Diagnostics diagnostics = Diagnostics.NONE;
 
     @GuardedBy("this")
     private DegradedReason degradedReason = DegradedReason.NONE;
@@ -121,7 +120,7 @@ public final class TermReads {
         retagged = retagged.plus(left);
         degradedReason = degradedReason.worst(result.degradedReason());
         nodes.addAll(sourceNodes);
-        diagnostics.addAll(hints);
+        diagnostics = diagnostics.plus(hints).distinct();
         outdated |= !version.equals(ontologyVersion);
     }
 
@@ -150,12 +149,12 @@ public final class TermReads {
 
     synchronized void markBehind(String cause) {
         markIncomplete();
-        diagnostics.add(cause);
+        diagnostics = diagnostics.plus(List.of(cause));
     }
 
     /** Returns the error for a result that cannot be given, because these reads are incomplete. */
     synchronized NotReady incomplete(String consequence) {
-        String cause = diagnostics.stream()
+        String cause = diagnostics.sorted().stream()
                 .filter(text -> text.equals(MatchFanOut.TOO_OLD) || text.equals(MatchFanOut.MIXED))
                 .findFirst()
                 .orElse("some nodes did not respond or have only part of their data; retry later");
@@ -174,8 +173,8 @@ public final class TermReads {
      * Returns the diagnostics. A caller with a limited token gets only those about its own terms, because the others
      * may name tags that it must not see.
      */
-    synchronized Set<String> diagnostics() {
-        return new TreeSet<>(visibility.isLimited() ? TermWarnings.among(diagnostics) : diagnostics);
+    synchronized Diagnostics diagnostics() {
+        return visibility.isLimited() ? diagnostics.termWarnings() : diagnostics;
     }
 
     public synchronized DegradedReason degradedReason() {

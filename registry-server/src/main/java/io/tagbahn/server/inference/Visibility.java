@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.inference;
 
+import io.tagbahn.model.Diagnostics;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.store.InstanceView;
-import io.tagbahn.text.TermWarnings;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -45,7 +45,7 @@ public interface Visibility {
                 matches,
                 found.ontologyVersion(),
                 found.degradedReason(),
-                isLimited() ? TermWarnings.among(found.diagnostics()) : found.diagnostics(),
+                isLimited() ? Diagnostics.from(found.diagnostics()).termWarnings() : found.diagnostics(),
                 found.nodes(),
                 found.retagged());
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.namespace;
 
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.model.NotFound;
@@ -126,8 +127,12 @@ public final class Namespaces {
                     Optional.of(Duration.ofSeconds(1)));
         }
         throw new NotFound(unknown(
-                namespace,
-                all().stream().map(NamespaceInfo::name).filter(suggestible).toList()));
+                        namespace,
+                        all().stream()
+                                .map(NamespaceInfo::name)
+                                .filter(suggestible)
+                                .toList()))
+                .dueTo(ErrorCause.UNKNOWN_NAMESPACE);
     }
 
     /** Returns the error message for a namespace that does not exist. */

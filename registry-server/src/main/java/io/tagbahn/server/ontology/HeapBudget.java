@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.ontology;
 
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
@@ -67,14 +68,10 @@ public final class HeapBudget implements MemoryBudget {
 
     private static Function<String, RegistryException> overloaded(String document) {
         return reason -> new Overloaded(
-                "the " + document + " " + reason + "; raise the heap with -Xmx",
-                Signal.TRY_ELSEWHERE,
-                Optional.empty());
-    }
-
-    /** Returns whether an error is the refusal of a budget, and not a full queue. */
-    public static boolean isRefusal(Overloaded error) {
-        return String.valueOf(error.getMessage()).contains(REFUSAL);
+                        "the " + document + " " + reason + "; raise the heap with -Xmx",
+                        Signal.TRY_ELSEWHERE,
+                        Optional.empty())
+                .dueTo(ErrorCause.HEAP_LIMIT);
     }
 
     @Override

@@ -19,6 +19,7 @@ public record HealthVerdict(boolean failing, String reason, long version, List<C
     /** No verdict. */
     public static final HealthVerdict NONE = new HealthVerdict(false, "", 0);
 
+    /** Nodes store and replicate this prefix as the state of a check, so it must not change. */
     static final String NOT_CHECKED = "not checked";
 
     /** The reason of a check that has not run yet. */

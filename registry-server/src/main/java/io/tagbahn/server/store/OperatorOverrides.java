@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.store;
 
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
@@ -159,15 +160,17 @@ public final class OperatorOverrides {
         boolean adds = change.sets() && !newest(id).isInEffect();
         if (adds && inEffect.getOrDefault(StoreKeys.namespace(id), 0) >= countMax) {
             throw new InvalidArgument(
-                    "instanceId",
-                    "the limit of " + countMax + " status overrides is reached in this namespace; set some instances"
-                            + " back to UP and clear their weights, or raise " + LIMIT_SETTING);
+                            "instanceId",
+                            "the limit of " + countMax
+                                    + " status overrides is reached in this namespace; set some instances"
+                                    + " back to UP and clear their weights, or raise " + LIMIT_SETTING)
+                    .dueTo(ErrorCause.OVERRIDE_LIMIT);
         }
     }
 
     /** Returns true for the error of {@link #checkLimit}. */
     public static boolean isLimitReached(Throwable error) {
-        return error instanceof InvalidArgument invalid && invalid.reason().endsWith(LIMIT_SETTING);
+        return error instanceof InvalidArgument invalid && invalid.isDueTo(ErrorCause.OVERRIDE_LIMIT);
     }
 
     /** Stores each part of a copy unless a newer one is known. Of equal copies, the shorter absence counts. */

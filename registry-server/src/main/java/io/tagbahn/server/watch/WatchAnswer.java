@@ -3,6 +3,7 @@ package io.tagbahn.server.watch;
 
 import io.tagbahn.model.Degradable;
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Diagnostics;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.QueryResult;
@@ -13,7 +14,6 @@ import io.tagbahn.server.inference.MultiTermLookupResult;
 import io.tagbahn.server.inference.PatternLookupResult;
 import io.tagbahn.server.store.ContentHash;
 import io.tagbahn.server.store.InstanceView;
-import io.tagbahn.text.TermWarnings;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -264,7 +264,7 @@ public sealed interface WatchAnswer extends Degradable {
     /** A new warning about a term wakes the readers, because they may get no other result for a long time. */
     private static long withWarnings(long before, List<String> diagnostics) {
         long hash = before;
-        for (String warning : TermWarnings.among(diagnostics)) {
+        for (String warning : Diagnostics.from(diagnostics).termWarnings()) {
             hash = ContentHash.mixed(hash, ContentHash.of(warning));
         }
         return hash;

@@ -281,5 +281,13 @@ final class NamespaceListingsTest {
         assertThat(get("/ns/west/eureka/apps/delta").json().findValuesAsText("actionType"))
                 .containsExactly("MODIFIED");
         assertThat(get("/ns/west/eureka/apps?ns=east").status()).isEqualTo(400);
+        assertThat(eureka("PUT", "/ns/east/eureka/apps/ORDERS/o1", "")
+                        .response()
+                        .body())
+                .isEmpty();
+        assertThat(eureka("PUT", "/ns/nowhere/eureka/apps/ORDERS/o1", "")
+                        .response()
+                        .body())
+                .contains("'nowhere' does not exist");
     }
 }

@@ -21,6 +21,7 @@ import io.tagbahn.thrift.SemanticResult;
 import io.tagbahn.thrift.ServicePeer;
 import io.tagbahn.thrift.TagDiscoveryQuery;
 import io.tagbahn.thrift.TagDiscoveryResult;
+import io.tagbahn.wire.WireDiagnostics;
 import io.tagbahn.wire.WireDiscovery;
 import io.tagbahn.wire.WireInstance;
 import io.tagbahn.wire.WireQuery;
@@ -186,7 +187,8 @@ public final class ThriftCacheCodec {
         return new SemanticResult(matches, result.ontologyVersion())
                 .setDegraded(result.degraded())
                 .setDegradedReason(WireDiscovery.toWire(result.degradedReason()))
-                .setDiagnostics(result.diagnostics());
+                .setDiagnostics(result.diagnostics())
+                .setTermWarnings(WireDiagnostics.termWarnings(result.diagnostics()));
     }
 
     private static List<ServicePeer> peers(List<Instance> instances) {

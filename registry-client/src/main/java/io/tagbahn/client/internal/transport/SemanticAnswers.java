@@ -5,9 +5,9 @@ import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticMatch;
 import io.tagbahn.model.Availability;
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Diagnostics;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.Instance;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
@@ -26,8 +26,7 @@ public final class SemanticAnswers {
     }
 
     public static SemanticAnswer withDiagnostic(SemanticAnswer answer, String diagnostic) {
-        List<String> all = new ArrayList<>(answer.diagnostics());
-        all.add(diagnostic);
+        Diagnostics all = Diagnostics.from(answer.diagnostics()).plus(List.of(diagnostic));
         return new SemanticAnswer(
                 answer.matches(), answer.ontologyVersion(), answer.degradedReason(), all, answer.freshness());
     }

@@ -4,6 +4,7 @@ package io.tagbahn.client.internal.transport;
 import io.tagbahn.client.ServicePeers;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.HeartbeatResult;
 import io.tagbahn.model.HostPort;
@@ -44,14 +45,11 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.apache.thrift.TBase;
 import org.apache.thrift.TFieldIdEnum;
 
 /** {@link RegistryNode} over Thrift. */
 public final class ThriftNode implements RegistryNode {
-
-    private static final Pattern UNKNOWN_NAMESPACE = Pattern.compile("namespace '[a-z0-9-]+' does not exist");
 
     private final HostPort address;
     private final ThriftChannel rpc;
@@ -280,9 +278,8 @@ public final class ThriftNode implements RegistryNode {
                 error instanceof InvalidArgument invalid ? invalid.reason() : String.valueOf(error.getMessage());
         boolean isUnknown = error instanceof InvalidArgument invalid
                 ? invalid.field().equals("context.ns")
-                : error instanceof Overloaded
-                        && UNKNOWN_NAMESPACE.matcher(message).lookingAt();
-        return isUnknown ? Optional.of(new NotFound(message)) : Optional.empty();
+                : error instanceof Overloaded && error.isDueTo(ErrorCause.UNKNOWN_NAMESPACE);
+        return isUnknown ? Optional.of(new NotFound(message).dueTo(ErrorCause.UNKNOWN_NAMESPACE)) : Optional.empty();
     }
 
     /**

@@ -38,6 +38,7 @@ import io.tagbahn.thrift.WatchTarget;
 import io.tagbahn.wire.WireCatalog;
 import io.tagbahn.wire.WireConcepts;
 import io.tagbahn.wire.WireContext;
+import io.tagbahn.wire.WireDiagnostics;
 import io.tagbahn.wire.WireDiscovery;
 import io.tagbahn.wire.WireInstance;
 import io.tagbahn.wire.WireOntology;
@@ -98,7 +99,7 @@ public final class ThriftSemantics implements SemanticNode {
                 matches,
                 wire.getOntologyVersion(),
                 WireDiscovery.fromWire(wire.isDegraded(), wire.getDegradedReason()),
-                wire.isSetDiagnostics() ? wire.getDiagnostics() : List.of(),
+                WireDiagnostics.fromWire(wire.getDiagnostics(), wire.getTermWarnings()),
                 Freshness.NOW);
     }
 

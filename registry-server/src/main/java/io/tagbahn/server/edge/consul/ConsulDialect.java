@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.consul;
 
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Origin;
 import io.tagbahn.server.edge.Operation;
@@ -89,7 +90,7 @@ final class ConsulDialect implements Dialect {
     }
 
     @Override
-    public WebResponse error(WebResponse problem, String message) {
+    public WebResponse error(WebResponse problem, String message, Set<ErrorCause> causes) {
         return switch (problem.status()) {
             case 401, 403 -> text(403, "Permission denied: " + message, Map.of());
             case 409, 503, 504 -> text(500, message, problem.headers());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.eureka;
 
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Origin;
@@ -97,8 +98,8 @@ final class EurekaDialect implements Dialect {
     }
 
     @Override
-    public WebResponse error(WebResponse problem, String message) {
-        if (problem.status() == 404 && !message.startsWith("namespace ")) {
+    public WebResponse error(WebResponse problem, String message, Set<ErrorCause> causes) {
+        if (problem.status() == 404 && !causes.contains(ErrorCause.UNKNOWN_NAMESPACE)) {
             // Netflix's client reads the body of a heartbeat's 404 as an instance, fails, and never registers again.
             // Only an unknown namespace is explained, because registering cannot cure that.
             return empty(404);

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.http;
 
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.Origin;
 import io.tagbahn.server.edge.Operation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The conventions in which the routes of another registry's API differ from Tagbahn's own. */
 public interface Dialect {
@@ -52,7 +54,7 @@ public interface Dialect {
      * @param problem the response that Tagbahn's own API would send
      * @param message what went wrong, starting with the field if there is one
      */
-    default WebResponse error(WebResponse problem, String message) {
+    default WebResponse error(WebResponse problem, String message, Set<ErrorCause> causes) {
         return problem;
     }
 }

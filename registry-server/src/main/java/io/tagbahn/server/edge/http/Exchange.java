@@ -414,7 +414,8 @@ final class Exchange {
     private WebResponse rendered(Problems.Problem problem, Map<String, String> headers) {
         return dialect.error(
                 problem.response(headers),
-                problem.field().map(field -> field + ": ").orElse("") + problem.detail());
+                problem.field().map(field -> field + ": ").orElse("") + problem.detail(),
+                problem.causes());
     }
 
     /** Returns true for a long poll or a request for an event stream. */

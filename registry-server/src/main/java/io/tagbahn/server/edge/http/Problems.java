@@ -2,6 +2,7 @@
 package io.tagbahn.server.edge.http;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.LeaseRef;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
@@ -42,6 +44,7 @@ public final class Problems {
      * @param field the invalid field
      * @param signal the advice for the caller of a shed request
      * @param current the newest known generation
+     * @param causes those that a {@link Dialect} may act on
      */
     record Problem(
             int status,
@@ -52,7 +55,8 @@ public final class Problems {
             Optional<Signal> signal,
             Optional<Duration> retryAfter,
             OptionalLong current,
-            Optional<PartialHeartbeat> leases) {
+            Optional<PartialHeartbeat> leases,
+            Set<ErrorCause> causes) {
 
         static Problem of(int status, String name, String title, String detail) {
             return new Problem(
@@ -64,32 +68,48 @@ public final class Problems {
                     Optional.empty(),
                     Optional.empty(),
                     OptionalLong.empty(),
-                    Optional.empty());
+                    Optional.empty(),
+                    Set.of());
         }
 
         Problem at(String newField) {
-            return new Problem(status, name, title, detail, Optional.of(newField), signal, retryAfter, current, leases);
+            return new Problem(
+                    status, name, title, detail, Optional.of(newField), signal, retryAfter, current, leases, causes);
         }
 
         Problem signalling(Signal newSignal, Optional<Duration> wait) {
-            return new Problem(status, name, title, detail, field, Optional.of(newSignal), wait, current, leases);
+            return new Problem(
+                    status, name, title, detail, field, Optional.of(newSignal), wait, current, leases, causes);
         }
 
         Problem after(Optional<Duration> wait) {
-            return new Problem(status, name, title, detail, field, signal, wait, current, leases);
+            return new Problem(status, name, title, detail, field, signal, wait, current, leases, causes);
         }
 
         Problem known(long generation) {
             return new Problem(
-                    status, name, title, detail, field, signal, retryAfter, OptionalLong.of(generation), leases);
+                    status,
+                    name,
+                    title,
+                    detail,
+                    field,
+                    signal,
+                    retryAfter,
+                    OptionalLong.of(generation),
+                    leases,
+                    causes);
         }
 
         Problem with(Optional<PartialHeartbeat> outcome) {
-            return new Problem(status, name, title, detail, field, signal, retryAfter, current, outcome);
+            return new Problem(status, name, title, detail, field, signal, retryAfter, current, outcome, causes);
+        }
+
+        Problem dueTo(ErrorCause cause) {
+            return new Problem(status, name, title, detail, field, signal, retryAfter, current, leases, Set.of(cause));
         }
 
         Problem withStatus(int newStatus) {
-            return new Problem(newStatus, name, title, detail, field, signal, retryAfter, current, leases);
+            return new Problem(newStatus, name, title, detail, field, signal, retryAfter, current, leases, causes);
         }
 
         /** Returns true if the same request may succeed later. */
@@ -176,7 +196,8 @@ public final class Problems {
         } else if (error instanceof NoPeersAvailable) {
             return Problem.of(404, "no-peers-available", "No live instances", detail);
         } else if (error instanceof NotFound) {
-            return Problem.of(404, "not-found", "Not found", detail);
+            Problem problem = Problem.of(404, "not-found", "Not found", detail);
+            return error.isDueTo(ErrorCause.UNKNOWN_NAMESPACE) ? problem.dueTo(ErrorCause.UNKNOWN_NAMESPACE) : problem;
         } else if (error instanceof StaleGeneration e) {
             return Problem.of(409, "stale-generation", "Stale generation", detail)
                     .known(e.current());

@@ -9,6 +9,7 @@ import io.tagbahn.server.protocol.MatchResponse;
 import io.tagbahn.server.protocol.OntologyVersion;
 import io.tagbahn.server.store.InstanceView;
 import io.tagbahn.thrift.peer.TagMatch;
+import io.tagbahn.wire.WireDiagnostics;
 import io.tagbahn.wire.WireSemantics;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +61,7 @@ final class WireMatch {
                         matches,
                         response.diagnostics(),
                         response.nearMisses())
+                .setTermWarnings(WireDiagnostics.termWarnings(response.diagnostics()))
                 .setResolvesNames(response.resolvesNames())
                 .setFingerprints(views.fingerprints())
                 .setRetagged(WireViews.toWire(response.retagged()))
@@ -87,7 +89,7 @@ final class WireMatch {
                 WirePeer.fromWire(wire.getNode()),
                 ontologyVersion(wire.getOntologyVersion()),
                 found,
-                wire.getDiagnostics(),
+                WireDiagnostics.fromWire(wire.getDiagnostics(), wire.getTermWarnings()),
                 wire.getNearMisses(),
                 wire.isResolvesNames(),
                 WireViews.retagged(wire.getRetagged(), wire.getDrops()));

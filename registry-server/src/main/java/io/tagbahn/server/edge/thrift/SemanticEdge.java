@@ -27,6 +27,7 @@ import io.tagbahn.thrift.SemanticResult;
 import io.tagbahn.thrift.ToTagsQuery;
 import io.tagbahn.thrift.ToTagsResult;
 import io.tagbahn.wire.WireConcepts;
+import io.tagbahn.wire.WireDiagnostics;
 import io.tagbahn.wire.WireDiscovery;
 import io.tagbahn.wire.WireOntology;
 import io.tagbahn.wire.WireSemantics;
@@ -154,7 +155,8 @@ final class SemanticEdge {
             result.setDegraded(true).setDegradedReason(WireDiscovery.toWire(found.degradedReason()));
         }
         if (!found.diagnostics().isEmpty()) {
-            result.setDiagnostics(found.diagnostics());
+            result.setDiagnostics(found.diagnostics())
+                    .setTermWarnings(WireDiagnostics.termWarnings(found.diagnostics()));
         }
         return result;
     }

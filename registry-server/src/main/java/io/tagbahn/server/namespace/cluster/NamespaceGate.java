@@ -3,6 +3,7 @@ package io.tagbahn.server.namespace.cluster;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.Namespace;
@@ -96,7 +97,8 @@ final class NamespaceGate implements WriteGate {
         }
         NamespaceRow row = rows.get(namespace.name());
         if (row == null || row.isDoomed()) {
-            throw new NotFound("namespace '" + namespace + "' does not exist; it has just been deleted");
+            throw new NotFound("namespace '" + namespace + "' does not exist; it has just been deleted")
+                    .dueTo(ErrorCause.UNKNOWN_NAMESPACE);
         }
         if (row.phase() == NamespaceRow.Phase.CLOSING) {
             throw new NotReady(

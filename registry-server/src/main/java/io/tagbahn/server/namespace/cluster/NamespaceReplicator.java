@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
@@ -278,7 +279,7 @@ public final class NamespaceReplicator {
         }
         NamespaceRow row = rows.get(name.name());
         if (row == null || !row.exists()) {
-            throw new NotFound(unknown(name, rows));
+            throw new NotFound(unknown(name, rows)).dueTo(ErrorCause.UNKNOWN_NAMESPACE);
         }
         List<Namespace> users = rows.values().stream()
                 .filter(other ->

@@ -113,19 +113,21 @@ public final class DataDirectory implements AutoCloseable {
         FileChannel file = FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         if (tryLock(file) == null) {
             file.close();
-            throw inUse(path);
+            throw new InUse(path);
         }
         return file;
     }
 
-    private static IOException inUse(Path path) {
-        return new IOException("data directory " + path.toAbsolutePath()
-                + " is in use by another node; give each node its own node.data-dir");
+    private static final class InUse extends IOException {
+
+        InUse(Path path) {
+            super("data directory " + path.toAbsolutePath()
+                    + " is in use by another node; give each node its own node.data-dir");
+        }
     }
 
     private static String message(Path path, IOException e) {
-        String message = String.valueOf(e.getMessage());
-        return message.startsWith("data directory") ? message : "data directory " + path + ": " + Causes.reason(e);
+        return e instanceof InUse ? String.valueOf(e.getMessage()) : "data directory " + path + ": " + Causes.reason(e);
     }
 
     private static @Nullable FileLock tryLock(FileChannel file) throws IOException {
@@ -225,7 +227,7 @@ public final class DataDirectory implements AutoCloseable {
             if (Files.exists(file(NODE_ID))) {
                 String owner = idIn(Files.readAllBytes(file(NODE_ID)));
                 if (NodeSettings.isNodeId(owner) && !owner.equals(id)) {
-                    throw inUse(path);
+                    throw new InUse(path);
                 }
             }
             FileChannel removed = lock;

@@ -2,6 +2,7 @@
 package io.tagbahn.server.ontology.cluster;
 
 import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
@@ -16,7 +17,6 @@ import io.tagbahn.server.cluster.table.TableSync;
 import io.tagbahn.server.cluster.view.ClusterMember;
 import io.tagbahn.server.cluster.view.ClusterView;
 import io.tagbahn.server.cluster.view.NodeStage;
-import io.tagbahn.server.ontology.HeapBudget;
 import io.tagbahn.server.ontology.OntologyDraft;
 import io.tagbahn.server.ontology.OntologyRepository;
 import io.tagbahn.server.ontology.OntologyRepository.IfUnwritable;
@@ -192,7 +192,9 @@ public final class OntologyReplicator implements OntologyPeer {
     /** Like {@link #checkCaughtUp}, but an unreadable document does not prevent the upload or removal that repairs it. */
     public void checkAcceptsChanges() {
         if (!acceptsChanges()) {
-            throw new NotReady(isReady() ? BEHIND : LOADING, Optional.of(RETRY));
+            throw isReady()
+                    ? new NotReady(BEHIND, Optional.of(RETRY)).dueTo(ErrorCause.ONTOLOGIES_BEHIND)
+                    : new NotReady(LOADING, Optional.of(RETRY));
         }
     }
 
@@ -202,11 +204,6 @@ public final class OntologyReplicator implements OntologyPeer {
      */
     public CompletionStage<Void> awaitCaughtUp(Duration patience) {
         return isReady() ? waiting.add(patience) : CompletableFuture.completedFuture(null);
-    }
-
-    /** Returns true if {@link #checkCaughtUp} has thrown the error on a node that had started. */
-    public static boolean isBehind(NotReady error) {
-        return BEHIND.equals(error.getMessage());
     }
 
     /**
@@ -364,7 +361,7 @@ public final class OntologyReplicator implements OntologyPeer {
         document.thenCompose(bytes -> repository.apply(head, bytes)).whenComplete((taken, error) -> {
             if (error != null
                     && Futures.cause(error) instanceof Overloaded overloaded
-                    && HeapBudget.isRefusal(overloaded)) {
+                    && overloaded.isDueTo(ErrorCause.HEAP_LIMIT)) {
                 refusals.put(head.iri(), new Refusal(head, overloaded, context.deadlineAfter(AFTER_REFUSAL)));
             }
             fetching.remove(head);

@@ -2,6 +2,7 @@
 package io.tagbahn.server.service.gateway;
 
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
@@ -25,7 +26,6 @@ import io.tagbahn.server.inference.Fallback;
 import io.tagbahn.server.inference.Visibility;
 import io.tagbahn.server.listing.RegistrationView;
 import io.tagbahn.server.namespace.Namespaces;
-import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.trace.Span;
 import java.time.Duration;
 import java.util.List;
@@ -285,7 +285,7 @@ public final class RequestGuard {
         try {
             return run(context, permission, defaultTimeout, call);
         } catch (RegistryException e) {
-            if (!(e instanceof NotReady refusal && OntologyReplicator.isBehind(refusal))) {
+            if (!e.isDueTo(ErrorCause.ONTOLOGIES_BEHIND)) {
                 return CompletableFuture.failedFuture(e);
             }
         }

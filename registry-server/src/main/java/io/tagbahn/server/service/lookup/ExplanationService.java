@@ -3,6 +3,7 @@ package io.tagbahn.server.service.lookup;
 
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.Diagnostics;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.NoPeersAvailable;
@@ -24,7 +25,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 
 /**
  * Says in sentences why the result of a lookup is empty, has substitutes or comes from a fallback, or why one service is in
@@ -82,7 +82,7 @@ public final class ExplanationService {
                         result.instances(),
                         result.total(),
                         result.ontologyVersion(),
-                        concat(result.diagnostics(), sentences),
+                        Diagnostics.from(result.diagnostics()).plus(sentences),
                         result.degradedReason(),
                         result.freshness())));
     }
@@ -99,7 +99,7 @@ public final class ExplanationService {
                         result.found(),
                         result.ontologyVersion(),
                         result.degradedReason(),
-                        concat(result.diagnostics(), sentences)));
+                        Diagnostics.from(result.diagnostics()).plus(sentences)));
     }
 
     /** Explains a lookup by name or by tags that the caller has just run. */
@@ -149,9 +149,5 @@ public final class ExplanationService {
 
     private static List<Instance> instances(Collection<List<InstanceView>> peers) {
         return peers.stream().flatMap(List::stream).map(InstanceView::instance).toList();
-    }
-
-    private static List<String> concat(List<String> first, List<String> second) {
-        return Stream.concat(first.stream(), second.stream()).toList();
     }
 }
