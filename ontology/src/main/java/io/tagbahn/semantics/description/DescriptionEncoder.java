@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -39,6 +40,7 @@ public final class DescriptionEncoder {
     public static final Iri BASE = SourceTerms.BASE;
 
     private static final int CANDIDATES_SHOWN_MAX = 10;
+    private static final int TERM_CHARS_SHOWN_MAX = 100;
 
     /** A spelling is held up to three times, with up to two bytes for each character. */
     private static final long BYTES_PER_CHAR = 6;
@@ -146,19 +148,43 @@ public final class DescriptionEncoder {
         return fact.predicate().equals(Statement.RDF_TYPE) && !Facts.isStandard(((Iri) fact.object()).value());
     }
 
-    private static String candidates(Set<Iri> nodes) {
+    private String candidates(Set<Iri> nodes) {
         if (nodes.isEmpty()) {
             return "; no resource has a type that a caller could ask for";
         }
+        Map<Iri, List<Statement>> bySubject = facts.stream().collect(Collectors.groupingBy(Statement::subject));
         return "; the candidates are "
                 + nodes.stream()
-                        .map(SourceTerms::shown)
+                        .map(node -> SourceTerms.isBlank(node)
+                                ? outline(bySubject.getOrDefault(node, List.of()))
+                                : SourceTerms.shown(node))
                         .sorted()
                         .limit(CANDIDATES_SHOWN_MAX)
                         .collect(Collectors.joining(", "))
-                + (nodes.size() > CANDIDATES_SHOWN_MAX
-                        ? " and " + (nodes.size() - CANDIDATES_SHOWN_MAX) + " more"
+                + (nodes.size() > CANDIDATES_SHOWN_MAX ? " and " + (nodes.size() - CANDIDATES_SHOWN_MAX) + " more" : "")
+                + (nodes.stream().anyMatch(SourceTerms::isBlank)
+                        ? "; to name a blank node, first give it an IRI (in JSON-LD, an @id)"
                         : "");
+    }
+
+    /** Shows a blank node by a type and one other fact, so that its author can find it. */
+    private static String outline(List<Statement> statements) {
+        Optional<String> type = statements.stream()
+                .filter(DescriptionEncoder::namesConcept)
+                .map(fact -> "a " + shown(fact.object()))
+                .min(Comparator.naturalOrder());
+        Optional<String> other = statements.stream()
+                .filter(fact -> !namesConcept(fact))
+                .map(fact -> shown(fact.predicate()) + " " + shown(fact.object()))
+                .min(Comparator.naturalOrder());
+        return Stream.concat(type.stream(), other.stream()).collect(Collectors.joining(" ; ", "[ ", " ]"));
+    }
+
+    private static String shown(Term term) {
+        String text = term instanceof Iri iri ? SourceTerms.shown(iri) : term.ntriples();
+        return text.codePointCount(0, text.length()) > TERM_CHARS_SHOWN_MAX
+                ? text.substring(0, text.offsetByCodePoints(0, TERM_CHARS_SHOWN_MAX)) + "..."
+                : text;
     }
 
     private void requireType(Iri provider) {
