@@ -153,7 +153,9 @@ final class Conversion {
                     "axioms about the ontology",
                     "an axiom has the ontology's own IRI as a term; check for an @id whose prefix is not declared");
         }
-        Optional<Result> kept = whole.hasDropped() || !graphNames.isEmpty() ? Optional.empty() : kept(utf8());
+        // The nodes and clients of earlier releases read the stored document too, and lack the context of schema.org.
+        boolean needsTurtle = whole.hasDropped() || !graphNames.isEmpty() || whole.usesSchemaOrg();
+        Optional<Result> kept = needsTurtle ? Optional.empty() : kept(utf8());
         return kept.filter(result -> agree(whole.graph(), result.parsed.graph()))
                 .orElseGet(() -> convert(whole, format));
     }

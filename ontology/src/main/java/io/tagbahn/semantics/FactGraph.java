@@ -160,6 +160,14 @@ public final class FactGraph {
         Map<String, String> unknownTerms = new TreeMap<>();
         Set<String> terms = selector.terms();
         for (String term : terms) {
+            underOtherScheme(term)
+                    .filter(other -> !terms.contains(other) && (factTerms.contains(other) || isUsed(other)))
+                    .ifPresent(
+                            other -> diagnostics.add(
+                                    Diagnostic.about(
+                                            term,
+                                            "does not match the facts that use <" + other
+                                                    + ">; use one scheme for schema.org everywhere (its JSON-LD context gives http), or ask for both terms")));
             if (!factTerms.contains(term) && !knows(term)) {
                 unknownTerms.put(term, unknown(term, factTerms));
             } else if (!terms.contains(Facts.SPECIALIZATION_OF.value())
@@ -203,6 +211,22 @@ public final class FactGraph {
     /** Returns the providers that some values of a selector could select, or empty if there are more than the maximum. */
     public Optional<Set<String>> candidates(SparqlSelector selector, Iterator<String> described, int max) {
         return selector.query().required().find(graph, counts, described, max);
+    }
+
+    /** Schema.org publishes its terms with both schemes, which RDF treats as different IRIs. */
+    private static Optional<String> underOtherScheme(String iri) {
+        if (iri.startsWith("http://schema.org/")) {
+            return Optional.of("https" + iri.substring("http".length()));
+        }
+        return iri.startsWith("https://schema.org/")
+                ? Optional.of("http" + iri.substring("https".length()))
+                : Optional.empty();
+    }
+
+    /** A term that an ontology merely defines does not count. */
+    private boolean isUsed(String iri) {
+        Node term = Vocabulary.node(iri);
+        return !closure.defines(iri) && (graph.contains(Node.ANY, term, Node.ANY) || isObject(term));
     }
 
     private boolean knows(String iri) {

@@ -4,6 +4,7 @@ package io.tagbahn.semantics;
 import com.apicatalog.jsonld.JsonLdError;
 import com.apicatalog.jsonld.JsonLdErrorCode;
 import com.apicatalog.jsonld.JsonLdOptions;
+import com.apicatalog.jsonld.document.Document;
 import com.apicatalog.jsonld.uri.UriValidationPolicy;
 import io.tagbahn.model.Iri;
 import io.tagbahn.semantics.syntax.BadDocument;
@@ -16,12 +17,14 @@ import io.tagbahn.semantics.syntax.MeteredText;
 import io.tagbahn.semantics.syntax.ParseMeter;
 import io.tagbahn.semantics.syntax.ParserMessages;
 import io.tagbahn.semantics.syntax.RdfTerms;
+import io.tagbahn.semantics.syntax.SchemaOrgContext;
 import io.tagbahn.semantics.syntax.Strictness;
 import io.tagbahn.semantics.syntax.TripleTable;
 import io.tagbahn.semantics.syntax.TurtlePrecheck;
 import io.tagbahn.semantics.syntax.Warnings;
 import io.tagbahn.semantics.syntax.XmlPrecheck;
 import io.tagbahn.text.Sha256;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -73,6 +76,7 @@ final class RdfDocument {
     private Optional<BadDocument> mistake = Optional.empty();
     private int count;
     private boolean hasDropped;
+    private @Nullable Document schemaOrg;
     /** The first error of this class or the context loader. It is recorded because a parser may replace it. */
     private @Nullable BadDocument failure;
 
@@ -178,6 +182,11 @@ final class RdfDocument {
         return hasDropped;
     }
 
+    /** Returns whether the document needs the built-in context of schema.org. */
+    boolean usesSchemaOrg() {
+        return schemaOrg != null;
+    }
+
     Ontology toOntology(Iri iri, byte[] document, List<String> otherWarnings) {
         List<String> all = new ArrayList<>(otherWarnings);
         all.addAll(warnings.list());
@@ -222,19 +231,36 @@ final class RdfDocument {
     }
 
     private JsonLdOptions jsonLdOptions() {
-        JsonLdOptions options = new JsonLdOptions((uri, loading) -> {
-            failure = BadDocument.anywhere("the JSON-LD context '" + Warnings.shown(IriMask.unmask(uri.toString()))
-                    + "' is outside the document (nothing is fetched); copy it into @context, or convert the file with"
-                    + " Jena's 'riot --output=turtle FILE'"
-                    + ("schema.org".equals(uri.getHost())
-                            ? "; if URLs and dates may remain text, write \"@context\": {\"@vocab\": \"https://schema.org/\"}"
-                            : ""));
-            throw new JsonLdError(JsonLdErrorCode.LOADING_REMOTE_CONTEXT_FAILED);
-        });
+        JsonLdOptions options = new JsonLdOptions((uri, loading) -> loadContext(uri));
         if (strictness == Strictness.LENIENT) {
             options.setUriValidation(UriValidationPolicy.SchemeOnly);
         }
         return options;
+    }
+
+    private Document loadContext(URI uri) throws JsonLdError {
+        try {
+            if (!SchemaOrgContext.hasAddress(uri.toString())) {
+                throw remoteContext(uri);
+            }
+            if (schemaOrg == null) {
+                schemaOrg = SchemaOrgContext.forDocument(text, meter);
+            }
+            return schemaOrg;
+        } catch (BadDocument e) {
+            failure = e;
+            throw new JsonLdError(JsonLdErrorCode.LOADING_REMOTE_CONTEXT_FAILED, e);
+        }
+    }
+
+    private static BadDocument remoteContext(URI uri) {
+        boolean meansSchemaOrg =
+                "schema.org".equalsIgnoreCase(uri.getHost()) || "www.schema.org".equalsIgnoreCase(uri.getHost());
+        return BadDocument.anywhere("the JSON-LD context '" + Warnings.shown(IriMask.unmask(uri.toString()))
+                + "' is outside the document (nothing is fetched); "
+                + (meansSchemaOrg
+                        ? "write \"@context\": \"https://schema.org\", which is built in"
+                        : "copy it into @context, or convert the file with Jena's 'riot --output=turtle FILE'"));
     }
 
     private BadDocument toBadDocument(RuntimeException e, String source) {

@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -34,6 +35,8 @@ public final class JsonRepair {
     private static final Pattern KEYWORD = Pattern.compile("@(base|container|context|direction|graph|id|import|included"
             + "|index|json|language|list|nest|none|prefix|propagate|protected|reverse|set|type|value|version|vocab)");
 
+    private static final Pattern FULL_IRI = Pattern.compile("[A-Za-z]++://|urn:");
+
     private final Predicate<String> isAxiomName;
     private final Consumer<String> bases;
     private final Warnings warnings;
@@ -49,7 +52,10 @@ public final class JsonRepair {
 
     private String lastKey = "";
     private boolean hasContext;
-    private boolean hasPlainKey;
+    private boolean hasKeyword;
+    private boolean hasFullIri;
+    /** The first key that means nothing without a context. */
+    private Optional<String> plainKey = Optional.empty();
 
     private JsonRepair(
             Predicate<String> isAxiomName, Consumer<String> bases, Warnings warnings, ParseMeter meter, int chars) {
@@ -83,8 +89,15 @@ public final class JsonRepair {
         } catch (JsonException | NoSuchElementException | NumberFormatException e) {
             throw BadDocument.anywhere("not valid JSON");
         }
-        if (!repair.hasContext && repair.hasPlainKey) {
-            throw UnsupportedFormat.notJsonLd(text);
+        if (!repair.hasContext && repair.plainKey.isPresent()) {
+            // Expanded JSON-LD has keywords and full IRIs instead of a context.
+            if (!repair.hasKeyword || !repair.hasFullIri) {
+                throw UnsupportedFormat.notJsonLd(text);
+            }
+            warnings.add(
+                    "plain keys",
+                    "ignored the properties that are not IRIs, such as " + Warnings.quoted(repair.plainKey.get())
+                            + ", because the document has no @context");
         }
         repair.warnOfUndefinedKeys();
         meter.charge(2 * repair.maskedChars);
@@ -126,6 +139,10 @@ public final class JsonRepair {
     }
 
     private void value(String value) {
+        hasFullIri |= lastKey.equals("@type") && FULL_IRI.matcher(value).lookingAt();
+        if (open.size() == contextDepth && SchemaOrgContext.hasAddress(value)) {
+            defined.add("@vocab");
+        }
         if (lastKey.equals("@base")) {
             bases.accept(value);
         }
@@ -156,7 +173,11 @@ public final class JsonRepair {
         }
         contextDepth = key.equals("@context") ? open.size() : NO_CONTEXT;
         hasContext |= key.equals("@context");
-        hasPlainKey |= !key.startsWith("@") && key.indexOf(':') < 0;
+        hasKeyword |= KEYWORD.matcher(key).matches();
+        hasFullIri |= FULL_IRI.matcher(key).lookingAt();
+        if (plainKey.isEmpty() && !key.startsWith("@") && key.indexOf(':') < 0) {
+            plainKey = Optional.of(key);
+        }
         if (isAxiomName.test(key)) {
             axiomKeys.add(key);
         }
