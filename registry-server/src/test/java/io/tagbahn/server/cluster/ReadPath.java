@@ -20,6 +20,7 @@ import io.tagbahn.server.store.InstanceView;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +28,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -54,13 +54,15 @@ enum ReadPath {
     static final String TAG = "urn:x:card";
     static final Duration WAIT = Duration.ofSeconds(10);
 
-    private static final Pattern HOST = Pattern.compile("[a-z]+-\\d+(?=\\.test)");
+    private static final String DOMAIN = ".test";
+    private static final Pattern HOST = Pattern.compile("[a-z]+-\\d+");
 
     /**
      * @param hosts without their domain; empty if the answer says nothing certain about instances
      * @param position continues a long poll
      */
-    record Answer(Optional<Set<String>> hosts, Optional<String> position, Map<String, String> headers) {
+    record Answer(
+            Optional<Set<String>> hosts, Optional<String> position, Map<String, String> headers, boolean incomplete) {
         /** Returns the age that the answer admits. */
         Duration lag() {
             return Duration.ofMillis(Long.parseLong(headers.getOrDefault("X-Consul-LastContact", "0")));
@@ -180,21 +182,38 @@ enum ReadPath {
         return new Answer(
                 reason == DegradedReason.INCOMPLETE ? Optional.empty() : Optional.of(hosts(hosts)),
                 Optional.empty(),
-                Map.of());
+                Map.of(),
+                reason == DegradedReason.INCOMPLETE);
     }
 
     private static Answer answer(WebResponse response) {
         return new Answer(
                 Optional.of(hosts(StandardCharsets.UTF_8.decode(response.body().duplicate()))),
                 Optional.ofNullable(response.headers().get("X-Consul-Index")),
-                response.headers());
+                response.headers(),
+                false);
     }
 
     private static Answer polled(Optional<Answer> changed, String token) {
-        return new Answer(changed.flatMap(Answer::hosts), Optional.of(token), Map.of());
+        return new Answer(
+                changed.flatMap(Answer::hosts),
+                Optional.of(token),
+                Map.of(),
+                changed.filter(Answer::incomplete).isPresent());
     }
 
     private static Set<String> hosts(CharSequence text) {
-        return HOST.matcher(text).results().map(MatchResult::group).collect(Collectors.toSet());
+        // Searching whole responses for the pattern would take half of a simulation's time.
+        String all = text.toString();
+        Set<String> hosts = new HashSet<>();
+        for (int end = all.indexOf(DOMAIN); end >= 0; end = all.indexOf(DOMAIN, end + 1)) {
+            int start = Math.max(0, all.lastIndexOf('-', end));
+            while (start > 0 && Character.isLowerCase(all.charAt(start - 1))) {
+                start--;
+            }
+            hosts.add(all.substring(start, end));
+        }
+        hosts.removeIf(HOST.asMatchPredicate().negate());
+        return hosts;
     }
 }

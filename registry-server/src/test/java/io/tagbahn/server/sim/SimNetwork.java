@@ -58,6 +58,12 @@ public final class SimNetwork {
         cutOneWay(b, a);
     }
 
+    /** Undoes {@link #cut}. */
+    public void restore(HostPort a, HostPort b) {
+        cuts.remove(new Link(a, b));
+        cuts.remove(new Link(b, a));
+    }
+
     /** Drops the datagrams to an address. Streams still reach it. */
     public void cutDatagramsTo(HostPort address) {
         withoutDatagrams.add(address);
