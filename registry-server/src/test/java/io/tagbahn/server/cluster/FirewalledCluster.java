@@ -148,6 +148,8 @@ final class FirewalledCluster {
     private boolean hasRecovered(int size) {
         return serving().size() == size
                 && serving().stream()
+                        .allMatch(node -> node.cluster.view().returning().isEmpty())
+                && serving().stream()
                         .allMatch(node -> node.cluster.view().currentRing().size() == size
                                 && node.cluster
                                         .ownership()
