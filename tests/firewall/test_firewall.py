@@ -156,4 +156,5 @@ class FirewallTest(unittest.TestCase):
             silent.drop("tcp dport 21300")
             command = [LAUNCHER, "deregister", "blue", "--if-safe", "--tls", f"--registry={silent.ip}:21300"]
             with self.assertRaisesRegex(AssertionError, "exited with 3"):
-                workspace.run(command, seconds=2 * BOUND_SECONDS)
+                # Three attempts take 15 s, and the change may take 60 s. A class archive would add to the first start.
+                workspace.run(command, {"TAGBAHN_CDS": "off"}, seconds=45)
