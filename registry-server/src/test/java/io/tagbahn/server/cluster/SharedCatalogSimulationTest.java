@@ -8,6 +8,7 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CatalogPage;
 import io.tagbahn.model.CatalogResponse;
 import io.tagbahn.server.listing.SharedCatalog;
+import io.tagbahn.server.sim.SwimCluster;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -194,6 +195,30 @@ class SharedCatalogSimulationTest {
         reader.catchUp("n1");
         assertThat(List.copyOf(reader.entries)).hasSize(TAGS).isEqualTo(reader.listing("n1"));
         assertThat(reader.waste).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void positionFromBeforeAPartitionDoesNotRelyOnTheReturningMember(int cutOff) {
+        SimulatedShop shop = new SimulatedShop(new SimulatedCluster(1, 2), 3);
+        SimulatedCatalogReader reader = loaded(shop, "");
+        shop.cluster.members.network().side(SwimCluster.address(cutOff), 1);
+        shop.cluster.run(Duration.ofSeconds(30));
+        shop.await(shop.register("n0", BLUE, "late", tags("urn:late:", 20)));
+
+        shop.cluster.members.network().heal();
+        assertThat(shop.cluster.runUntil(
+                        () -> !shop.cluster
+                                .node("n0")
+                                .cluster
+                                .view()
+                                .returning()
+                                .isEmpty(),
+                        Duration.ofSeconds(30)))
+                .isTrue();
+        reader.catchUp("n0");
+
+        assertThat(reader.entries).containsAll(tags("urn:late:", 20));
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.store.Utf8;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -175,7 +176,10 @@ public final class CatalogReader {
                         .filter(each -> position.ring().equals(OptionalLong.of(each.hash())))
                         .findFirst();
         boolean isUncovered = position.ring().isEmpty() && position.layout() == ~view.layout();
-        boolean isKnown = ring.isPresent() || (isUncovered && worst == Coverage.UNCOVERED);
+        // A returning member reports its share as complete, although it lacks the writes of this side.
+        boolean isCovered = ring.isPresent()
+                && Collections.disjoint(view.returning(), position.nodes().keySet());
+        boolean isKnown = isCovered || (isUncovered && worst == Coverage.UNCOVERED);
         return isKnown && view.reachable().keySet().containsAll(position.nodes().keySet())
                 ? Optional.of(new Source(view, ring, position))
                 : Optional.empty();
