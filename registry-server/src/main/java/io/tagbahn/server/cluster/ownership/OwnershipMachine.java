@@ -189,7 +189,7 @@ final class OwnershipMachine {
             resumingUntilNanos = nowNanos + BACKLOG.toNanos();
             missedWrites(paused.reason(), Trust.CUT_OFF, nowNanos);
         } else if (event instanceof OwnershipEvent.DeclaredDead) {
-            missedWrites("other members declared this node dead", Trust.CUT_OFF, nowNanos);
+            missedWrites("a member that could not reach this node declared it dead", Trust.CUT_OFF, nowNanos);
         } else if (event instanceof OwnershipEvent.Rejoined) {
             missedWrites("this node could not exchange writes with the others", Trust.CUT_OFF, nowNanos);
             if (view.reachable().size() == 1) {

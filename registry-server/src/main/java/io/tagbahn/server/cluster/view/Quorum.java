@@ -76,7 +76,8 @@ public record Quorum(Set<String> voters, Set<String> members, Set<String> confir
         String absent = String.join(",", absent());
         return isReachable()
                 ? ""
-                : "; start the missing nodes, or, if they are gone for good, restart this node with cluster.lost-nodes="
+                : "; check the network, and start the missing nodes, or, if they are gone for good,"
+                        + " restart this node with cluster.lost-nodes="
                         + absent;
     }
 }
