@@ -2,14 +2,12 @@
 package io.tagbahn.text;
 
 import io.tagbahn.annotation.Internal;
-import io.tagbahn.model.Diagnostic;
-import io.tagbahn.model.ReleasedMessages;
 import java.util.Collection;
 import java.util.List;
 
 /**
  * The diagnostics of a result that ask for a change to the query: a term is deprecated, means nothing, or has lost its
- * concept. Earlier releases recognize them by their first words; see {@link ReleasedMessages}.
+ * concept. Earlier releases recognise them by their first words, which therefore must not change.
  *
  * @hidden
  */
@@ -25,42 +23,44 @@ public final class TermWarnings {
     public static final String UNKNOWN =
             "is unknown: no ontology and no visible tag has it (a limited token may hide tags)";
 
+    private static final String START = "the term '";
+
     private TermWarnings() {}
 
     /** @param problem continues the sentence of which the term is the subject */
     public static String about(String term, String problem) {
-        return Diagnostic.about(term, problem).text();
+        return START + term + "' " + problem;
     }
 
     /**
      * Returns true for the warning about a term that means nothing.
      *
-     * @deprecated Use {@link Diagnostic#kind}, which does not depend on the text.
+     * @deprecated Use {@code Diagnostic.kind()}, which does not depend on the text.
      */
     @Deprecated(since = "0.6.0")
     public static boolean isMeaningless(String diagnostic) {
-        return ReleasedMessages.diagnostic(diagnostic).kind() == Diagnostic.Kind.MEANINGLESS_TERM;
+        return diagnostic.startsWith(START) && diagnostic.contains("' " + MEANINGLESS);
     }
 
     /**
      * Returns true for the warning about an unknown term in a selector.
      *
-     * @deprecated Use {@link Diagnostic#kind}, which does not depend on the text.
+     * @deprecated Use {@code Diagnostic.kind()}, which does not depend on the text.
      */
     @Deprecated(since = "0.6.0")
     public static boolean isUnknown(String diagnostic) {
-        return ReleasedMessages.diagnostic(diagnostic).kind() == Diagnostic.Kind.UNKNOWN_TERM;
+        return diagnostic.startsWith(START) && diagnostic.contains("' " + UNKNOWN);
     }
 
     /**
      * Returns the warnings about terms that are among the diagnostics of a result.
      *
-     * @deprecated Use {@link Diagnostic#kind}, which does not depend on the text.
+     * @deprecated Use {@code Diagnostic.kind()}, which does not depend on the text.
      */
     @Deprecated(since = "0.6.0")
     public static List<String> among(Collection<String> diagnostics) {
-        return diagnostics.stream()
-                .filter(text -> ReleasedMessages.diagnostic(text).isTermWarning())
-                .toList();
+        return diagnostics.isEmpty()
+                ? List.of()
+                : diagnostics.stream().filter(text -> text.startsWith(START)).toList();
     }
 }
