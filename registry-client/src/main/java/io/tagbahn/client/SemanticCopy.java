@@ -88,8 +88,14 @@ public final class SemanticCopy implements AutoCloseable {
 
     private final ClientRuntime runtime;
     private final OntologySource ontologies;
-    private final OwnerThread thread = new OwnerThread(new ThreadPoolExecutor(
-            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(WAITING_MAX), Threads.daemon("tagbahn-client-copy")));
+    private final ThreadPoolExecutor executor = new ThreadPoolExecutor(
+            0,
+            1,
+            OwnerThread.IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(WAITING_MAX),
+            Threads.daemon("tagbahn-client-copy"));
+    private final OwnerThread thread = new OwnerThread(executor);
 
     private final QueryReports reports;
     private final RecentValues recentValues;
@@ -481,5 +487,6 @@ public final class SemanticCopy implements AutoCloseable {
         }
         liveQueries.all().forEach(LiveQuery::close);
         runOnThread(data::close);
+        executor.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
     }
 }

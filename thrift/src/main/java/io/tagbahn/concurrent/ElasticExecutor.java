@@ -78,7 +78,7 @@ public final class ElasticExecutor implements Executor {
 
     private static ScheduledThreadPoolExecutor monitor() {
         ScheduledThreadPoolExecutor monitor = new ScheduledThreadPoolExecutor(1, Threads.daemon("tagbahn-monitor"));
-        monitor.setKeepAliveTime(1, TimeUnit.SECONDS);
+        monitor.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
         monitor.allowCoreThreadTimeOut(true);
         return monitor;
     }

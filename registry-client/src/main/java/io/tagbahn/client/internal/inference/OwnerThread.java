@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OwnerThread implements Executor {
 
+    /** How long the idle threads of an index or a copy wait for work. Starting them again is a large part of the cost of a small change. */
+    public static final long IDLE_SECONDS = 5;
+
     private final Executor serial;
 
     /** Set for each task, because an idle executor replaces its thread. */

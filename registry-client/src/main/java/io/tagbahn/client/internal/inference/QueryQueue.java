@@ -66,7 +66,7 @@ final class QueryQueue {
         return new ThreadPoolExecutor(
                 0,
                 Integer.MAX_VALUE,
-                1,
+                OwnerThread.IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
                 task -> Threads.daemon("tagbahn-client-sparql", FactGraph.STACK_BYTES, task));

@@ -129,7 +129,12 @@ final class ReasonerRuns {
     /** Creates the executor on which the reasoner runs. Its queue holds one task, because runs do not overlap. */
     static ExecutorService newWorker() {
         return new ThreadPoolExecutor(
-                0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.daemon("tagbahn-client-facts"));
+                0,
+                1,
+                OwnerThread.IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                Threads.daemon("tagbahn-client-facts"));
     }
 
     /** Sets the reasoner for the current ontologies. No run starts before the first call. */
