@@ -302,7 +302,9 @@ final class CallDispatcher {
                 return;
             }
             race.run(pick.known(), Duration.ofNanos(leftNanos / 2)).thenAccept(winner -> {
-                send(nodes.take(winner), deadlineNanos - nanos.getAsLong());
+                if (!result.isDone()) {
+                    send(nodes.take(winner), deadlineNanos - nanos.getAsLong());
+                }
                 pick.released();
             });
         }
