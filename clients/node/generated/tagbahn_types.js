@@ -9776,6 +9776,7 @@ const OntologyReceipt = module.exports.OntologyReceipt = class {
     this.effect = null;
     this.impact = null;
     this.refused = null;
+    this.superseded = null;
     if (args) {
       if (args.info !== undefined && args.info !== null) {
         this.info = new ttypes.OntologyInfo(args.info);
@@ -9795,6 +9796,9 @@ const OntologyReceipt = module.exports.OntologyReceipt = class {
       }
       if (args.refused !== undefined && args.refused !== null) {
         this.refused = args.refused;
+      }
+      if (args.superseded !== undefined && args.superseded !== null) {
+        this.superseded = args.superseded;
       }
     }
   }
@@ -9855,6 +9859,13 @@ const OntologyReceipt = module.exports.OntologyReceipt = class {
           input.skip(ftype);
         }
         break;
+        case 6:
+        if (ftype == Thrift.Type.BOOL) {
+          this.superseded = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         default:
           input.skip(ftype);
       }
@@ -9896,6 +9907,11 @@ const OntologyReceipt = module.exports.OntologyReceipt = class {
     if (this.refused !== null && this.refused !== undefined) {
       output.writeFieldBegin('refused', Thrift.Type.BOOL, 5);
       output.writeBool(this.refused);
+      output.writeFieldEnd();
+    }
+    if (this.superseded !== null && this.superseded !== undefined) {
+      output.writeFieldBegin('superseded', Thrift.Type.BOOL, 6);
+      output.writeBool(this.superseded);
       output.writeFieldEnd();
     }
     output.writeFieldStop();

@@ -9108,17 +9108,19 @@ class OntologyReceipt(object):
      - effect
      - impact
      - refused: True if `ifSafe` refused the change.
+     - superseded: True if the change is not in effect, because a later one has replaced it. Nodes before 0.6.0 omit it.
 
     """
     thrift_spec = None
 
 
-    def __init__(self, info = None, warnings = None, effect = None, impact = None, refused = None,):
+    def __init__(self, info = None, warnings = None, effect = None, impact = None, refused = None, superseded = None,):
         self.info = info
         self.warnings = warnings
         self.effect = effect
         self.impact = impact
         self.refused = refused
+        self.superseded = superseded
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -9162,6 +9164,11 @@ class OntologyReceipt(object):
                     self.refused = iprot.readBool()
                 else:
                     iprot.skip(ftype)
+            elif fid == 6:
+                if ftype == TType.BOOL:
+                    self.superseded = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
             else:
                 iprot.skip(ftype)
             iprot.readFieldEnd()
@@ -9195,6 +9202,10 @@ class OntologyReceipt(object):
         if self.refused is not None:
             oprot.writeFieldBegin('refused', TType.BOOL, 5)
             oprot.writeBool(self.refused)
+            oprot.writeFieldEnd()
+        if self.superseded is not None:
+            oprot.writeFieldBegin('superseded', TType.BOOL, 6)
+            oprot.writeBool(self.superseded)
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
@@ -12639,6 +12650,7 @@ OntologyReceipt.thrift_spec = (
     (3, TType.STRUCT, 'effect', [OntologyEffect, None], None, ),  # 3
     (4, TType.STRUCT, 'impact', [OntologyImpact, None], None, ),  # 4
     (5, TType.BOOL, 'refused', None, None, ),  # 5
+    (6, TType.BOOL, 'superseded', None, None, ),  # 6
 )
 all_structs.append(ChangeOntologyQuery)
 ChangeOntologyQuery.thrift_spec = (

@@ -1030,6 +1030,8 @@ struct OntologyReceipt {
   4: optional OntologyImpact impact
   /** True if `ifSafe` refused the change. */
   5: optional bool refused
+  /** True if the change is not in effect, because a later one has replaced it. Nodes before 0.6.0 omit it. */
+  6: optional bool superseded
 }
 
 /** Uploads a document, as `PutOntologyQuery` does, or removes one. */

@@ -2,6 +2,7 @@
 package io.tagbahn.model;
 
 import io.tagbahn.annotation.Internal;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -34,6 +35,11 @@ public final class ReleasedMessages {
             return Optional.of(ErrorCause.HEAP_LIMIT);
         }
         return Optional.empty();
+    }
+
+    /** Returns whether the warnings of an {@link OntologyReceipt} say that its change was superseded. */
+    public static boolean isSuperseded(List<String> warnings) {
+        return warnings.stream().anyMatch(warning -> warning.startsWith("not in effect"));
     }
 
     /** Classifies a diagnostic that has arrived without its kind. */

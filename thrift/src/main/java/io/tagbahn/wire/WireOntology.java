@@ -7,6 +7,7 @@ import io.tagbahn.model.OntologyEffect;
 import io.tagbahn.model.OntologyImpact;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.OntologyReceipt;
+import io.tagbahn.model.ReleasedMessages;
 import io.tagbahn.thrift.ImpactChange;
 import java.util.Optional;
 
@@ -55,6 +56,7 @@ public final class WireOntology {
                 .ifPresent(effect -> wire.setEffect(new io.tagbahn.thrift.OntologyEffect(
                         effect.tagsGaining(), effect.tagsLosing(), effect.examples())));
         receipt.impact().ifPresent(impact -> wire.setImpact(toWire(impact)));
+        wire.setSuperseded(receipt.superseded());
         return receipt.refused() ? wire.setRefused(true) : wire;
     }
 
@@ -94,7 +96,8 @@ public final class WireOntology {
                         .map(effect -> new OntologyEffect(
                                 effect.getTagsGaining(), effect.getTagsLosing(), effect.getExamples())),
                 Optional.ofNullable(wire.getImpact()).map(WireOntology::fromWire),
-                wire.isRefused());
+                wire.isRefused(),
+                wire.isSetSuperseded() ? wire.isSuperseded() : ReleasedMessages.isSuperseded(wire.getWarnings()));
     }
 
     private static OntologyImpact fromWire(io.tagbahn.thrift.OntologyImpact wire) {

@@ -9,7 +9,10 @@ import io.tagbahn.model.Diagnostics;
 import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
 import io.tagbahn.model.NotFound;
+import io.tagbahn.model.OntologyInfo;
+import io.tagbahn.model.OntologyReceipt;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.RegistryException;
@@ -46,6 +49,23 @@ final class WireCausesTest {
                 .containsExactly(ErrorCause.OVERRIDE_LIMIT);
         assertThat(received(overloaded("the ontology needs more memory than this node has free in its heap of 64 MiB")))
                 .containsExactly(ErrorCause.HEAP_LIMIT);
+    }
+
+    @Test
+    void warningsOfAReceiptDecideOnlyIfItsNodeIsOfAnEarlierRelease() {
+        io.tagbahn.thrift.OntologyReceipt warned = receipt("not in effect: superseded by a later change", false);
+
+        assertThat(WireOntology.fromWire(receipt("other words", true)).superseded())
+                .isTrue();
+        assertThat(WireOntology.fromWire(warned).superseded()).isFalse();
+        warned.unsetSuperseded();
+        assertThat(WireOntology.fromWire(warned).superseded()).isTrue();
+    }
+
+    private static io.tagbahn.thrift.OntologyReceipt receipt(String warning, boolean superseded) {
+        OntologyInfo info = new OntologyInfo(new Iri("urn:shop"), "", 1, 0, 0, 0);
+        return WireOntology.toWire(
+                new OntologyReceipt(info, List.of(warning), Optional.empty(), Optional.empty(), false, superseded));
     }
 
     @Test

@@ -47,11 +47,6 @@ public final class Shop {
                 Map.entry(TRIAL, random.nextBoolean() ? CANARY : SHIPPING)));
     }
 
-    /** Returns true if the warnings about an upload say that another one has taken its place. */
-    public static boolean isSuperseded(List<String> warnings) {
-        return warnings.stream().anyMatch(warning -> warning.startsWith("not in effect"));
-    }
-
     /** Returns some concepts that have nothing below them in any taxonomy, or none. */
     public static List<String> anyTags(RandomGenerator random) {
         List<String> tags = new ArrayList<>(TAGS);

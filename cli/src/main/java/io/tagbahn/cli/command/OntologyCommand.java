@@ -196,7 +196,8 @@ public final class OntologyCommand implements Callable<Integer> {
             List<String> warnings = Stream.concat(ontology.warnings().stream(), answer.warnings().stream())
                     .distinct()
                     .toList();
-            return new OntologyReceipt(answer.info(), warnings, answer.effect(), answer.impact(), answer.refused());
+            return new OntologyReceipt(
+                    answer.info(), warnings, answer.effect(), answer.impact(), answer.refused(), answer.superseded());
         }
 
         private OntologyReader reader() {

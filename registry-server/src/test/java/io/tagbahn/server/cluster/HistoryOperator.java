@@ -101,7 +101,7 @@ final class HistoryOperator {
                 Optional.empty(),
                 ChangeOptions.APPLY);
         return services.ontologies().put(put, CONTEXT).thenAccept(receipt -> {
-            if (Shop.isSuperseded(receipt.warnings())) {
+            if (receipt.superseded()) {
                 throw new NotReady("the upload was superseded", Optional.empty());
             }
         });

@@ -64,6 +64,8 @@ final class OntologyChange {
         this.deadlineNanos = deadlineNanos;
     }
 
+    private record Outcome(List<String> warnings, boolean superseded) {}
+
     CompletionStage<OntologyReceipt> put(OntologyPut put, AllNamespaces allNamespaces) {
         OntologyRepository repository = repository();
         int bytesMax = repository.config().document().bytesMax();
@@ -87,7 +89,7 @@ final class OntologyChange {
     /** Removes the ontology without computing the impact. */
     CompletionStage<Void> removeUnreviewed() {
         String active = repository().active().closure().version();
-        return inTurn(locked -> locked.replicateRemoval(active)).thenAccept(warnings -> {});
+        return inTurn(locked -> locked.replicateRemoval(active)).thenAccept(outcome -> {});
     }
 
     private OntologyRepository repository() {
@@ -119,15 +121,15 @@ final class OntologyChange {
             String reviewed = draft.before().version(); // so that the draft is garbage when the removal is applied
             return impact(draft.before(), draft.after(), Optional.empty(), allNamespaces)
                     .thenCompose(impact -> {
-                        CompletionStage<List<String>> outcome = isApplied(impact)
+                        CompletionStage<Outcome> outcome = isApplied(impact)
                                 ? replicateRemoval(reviewed)
-                                : CompletableFuture.completedFuture(List.of());
-                        return outcome.thenApply(warnings -> receipt(info, warnings, Optional.empty(), impact));
+                                : CompletableFuture.completedFuture(new Outcome(List.of(), false));
+                        return outcome.thenApply(ended -> receipt(info, ended, Optional.empty(), impact));
                     });
         });
     }
 
-    private CompletionStage<List<String>> replicateRemoval(String reviewed) {
+    private CompletionStage<Outcome> replicateRemoval(String reviewed) {
         OntologyHead head = OntologyHead.removed(iri.value(), version);
         return replicate(head, new byte[0], Optional.empty(), reviewed);
     }
@@ -149,22 +151,22 @@ final class OntologyChange {
             OntologyDraft draft, OntologyReview.Review review, OntologyImpact impact) {
         if (isApplied(impact)) {
             OntologyInfo info = info(draft.ontology(), version, ontologies.author());
-            return apply(draft).thenApply(warnings -> {
+            return apply(draft).thenApply(outcome -> {
                 // The review's warnings come last, because a long list is cut off.
+                List<String> warnings = new ArrayList<>(outcome.warnings());
                 warnings.addAll(review.warnings());
-                return receipt(info, warnings, Optional.empty(), impact);
+                return receipt(info, new Outcome(warnings, outcome.superseded()), Optional.empty(), impact);
             });
         }
         Optional<OntologyEffect> effect = options.dryRun() ? Optional.of(review.effect()) : Optional.empty();
         return CompletableFuture.completedFuture(receipt(
                 info(draft.ontology(), ChangesInProgress.knownVersion(repository(), iri), ""),
-                review.warnings(),
+                new Outcome(review.warnings(), false),
                 effect,
                 impact));
     }
 
-    /** Returns the warnings about the outcome. */
-    private CompletionStage<List<String>> apply(OntologyDraft draft) {
+    private CompletionStage<Outcome> apply(OntologyDraft draft) {
         OntologyHead head = new OntologyHead(
                 draft.ontology().iri().value(),
                 version,
@@ -176,11 +178,11 @@ final class OntologyChange {
     }
 
     /**
-     * Applies a change on all reachable nodes, and returns the warnings about the outcome.
+     * Applies a change on all reachable nodes.
      *
      * @param reviewed the version of the closure against which the impact was computed
      */
-    private CompletionStage<List<String>> replicate(
+    private CompletionStage<Outcome> replicate(
             OntologyHead head, byte[] document, Optional<OntologyDraft> draft, String reviewed) {
         // The repository runs this in the same task that applies the change.
         Runnable admission = () -> {
@@ -199,7 +201,8 @@ final class OntologyChange {
                     AuditEntry.addNodes(details, result);
                     result.requireDurable();
                     List<String> warnings = new ArrayList<>();
-                    if (!repository().active().head(head.iri()).equals(Optional.of(head))) {
+                    boolean superseded = !repository().active().head(head.iri()).equals(Optional.of(head));
+                    if (superseded) {
                         details.put("superseded", "true");
                         warnings.add("not in effect: superseded by a later change");
                     }
@@ -208,7 +211,7 @@ final class OntologyChange {
                                 + " (unreachable, or the update failed); replication will be retried");
                     }
                     result.unsavedWarning().ifPresent(warnings::add);
-                    return warnings;
+                    return new Outcome(warnings, superseded);
                 });
     }
 
@@ -225,14 +228,16 @@ final class OntologyChange {
     }
 
     private OntologyReceipt receipt(
-            OntologyInfo info, List<String> warnings, Optional<OntologyEffect> effect, OntologyImpact impact) {
+            OntologyInfo info, Outcome outcome, Optional<OntologyEffect> effect, OntologyImpact impact) {
         details.put("impact", summary(impact));
+        List<String> warnings = outcome.warnings();
         List<String> reported = warnings;
         if (warnings.size() > WARNINGS_MAX) {
             reported = new ArrayList<>(warnings.subList(0, WARNINGS_MAX));
             reported.add("and " + (warnings.size() - WARNINGS_MAX) + " more warnings");
         }
-        return new OntologyReceipt(info, reported, effect, Optional.of(impact), options.refuses(impact));
+        return new OntologyReceipt(
+                info, reported, effect, Optional.of(impact), options.refuses(impact), outcome.superseded());
     }
 
     /** Counts the consequences of a change for the audit log, and quotes the first breaking one. */
