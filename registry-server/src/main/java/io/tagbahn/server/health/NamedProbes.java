@@ -12,7 +12,7 @@ import io.tagbahn.server.protocol.HealthVerdict;
 public final class NamedProbes {
 
     /** A service that sheds load is alive. Consul reports this as a warning, and so do named checks. */
-    private static final String THROTTLED = "HTTP 429";
+    private static final String THROTTLED = ProbeResult.httpStatus("429");
 
     /** Nodes store and replicate this prefix as the state of a check, so it must not change. */
     private static final String WARNING = "warning: ";

@@ -31,6 +31,11 @@ public record ProbeResult(Kind kind, String reason) {
         reason = reason.length() > REASON_CHARS_MAX ? reason.substring(0, REASON_CHARS_MAX) : reason;
     }
 
+    /** Returns the reason for an unwanted HTTP status. Nodes store and replicate it as the state of a check, so it must not change. */
+    public static String httpStatus(CharSequence code) {
+        return "HTTP " + code;
+    }
+
     public static ProbeResult failed(String reason) {
         return new ProbeResult(Kind.FAILED, reason);
     }

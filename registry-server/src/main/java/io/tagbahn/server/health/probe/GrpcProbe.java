@@ -20,6 +20,7 @@ import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2StreamChannelBootstrap;
 import io.netty.handler.codec.http2.Http2StreamFrame;
 import io.tagbahn.model.HealthProbe;
+import io.tagbahn.server.health.ProbeResult;
 import java.util.OptionalInt;
 
 /**
@@ -139,7 +140,7 @@ final class GrpcProbe extends SimpleChannelInboundHandler<Http2StreamFrame> {
     private void headers(Http2Headers headers) {
         CharSequence http = headers.status();
         if (http != null && !http.toString().equals("200")) {
-            probe.failed("HTTP " + (http.length() == 3 ? http : "status is invalid"));
+            probe.failed(http.length() == 3 ? ProbeResult.httpStatus(http) : "HTTP status is invalid");
         }
         CharSequence status = headers.get("grpc-status");
         if (status != null) {

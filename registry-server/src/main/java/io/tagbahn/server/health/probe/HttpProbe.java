@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.tagbahn.model.HealthProbe;
+import io.tagbahn.server.health.ProbeResult;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -90,7 +91,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
             } else if (kind == HttpStatusClass.REDIRECTION) {
                 probe.failed("HTTP " + response.status().code() + " (redirects are not followed)");
             } else if (kind != HttpStatusClass.INFORMATIONAL || ++interim > INTERIM_MAX) {
-                probe.failed("HTTP " + response.status().code());
+                probe.failed(ProbeResult.httpStatus(response.status().codeAsText()));
             }
         }
     }
