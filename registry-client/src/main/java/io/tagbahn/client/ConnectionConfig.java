@@ -19,7 +19,7 @@ import java.util.Optional;
  * @param frameBytesMax maximum size of a request or response in bytes; 1,024 to 268,435,456, default 16,384,000
  * @param compact whether to use Thrift's compact protocol instead of the binary protocol; default false
  * @param handshakeTimeout how long a call waits for the TLS handshake once the socket is connected, unless the host has another IP address
- *     to try; 1 ms to 1 min, or by default empty, which means {@code connectTimeout}
+ *     to try; 1 ms to 1 min, or by default empty, which means {@code connectTimeout}; since 0.6.0
  */
 public record ConnectionConfig(
         Duration connectTimeout,
