@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +51,12 @@ final class ReasoningBudget {
     static <T> T run(ReasoningLimits limits, MemoryBudget memory, Function<ReasoningBudget, T> task) {
         ReasoningBudget budget = new ReasoningBudget(limits.size(), memory);
         FutureTask<T> result = new FutureTask<>(() -> task.apply(budget));
-        Thread thread = new Thread(null, result, THREAD_NAME, STACK_BYTES);
+        AtomicLong cpuNanos = new AtomicLong();
+        Runnable measured = () -> {
+            result.run();
+            cpuNanos.set(CpuClock.ownNanos().orElse(0));
+        };
+        Thread thread = new Thread(null, measured, THREAD_NAME, STACK_BYTES);
         thread.setDaemon(true);
         thread.start();
         try {
@@ -68,6 +74,7 @@ final class ReasoningBudget {
         } finally {
             budget.cancelled = true;
             awaitEnd(thread);
+            CpuClock.addDelegated(thread.isAlive() ? limits.time().toNanos() : cpuNanos.get());
         }
     }
 

@@ -20,6 +20,7 @@ import io.tagbahn.model.CallerKind;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Unreachable;
+import io.tagbahn.semantics.CpuClock;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -197,6 +198,11 @@ final class ClientRuntime implements ClientContext, AutoCloseable {
     @Override
     public LongSupplier nanos() {
         return shared.nanos;
+    }
+
+    @Override
+    public long threadCpuNanos() {
+        return CpuClock.nanos();
     }
 
     Map<String, Executor> threads() {

@@ -334,8 +334,9 @@ final class ReasonerRuns {
         changes = new HashMap<>();
         TagIndex tags = target.runStarted();
         boolean withGraph = keepsGraph;
-        CompletionStage<Result> work =
-                CompletableFuture.supplyAsync(() -> conclude(current, input, tags, withGraph), worker);
+        RunCost cost = new RunCost(client);
+        CompletionStage<Result> work = CompletableFuture.supplyAsync(
+                () -> cost.measure(() -> conclude(current, input, tags, withGraph)), worker);
         client.addCloseAction(closeAction); // only during the run, because nobody closes an index
         work.whenComplete((result, error) -> {
             client.removeCloseAction(closeAction);
@@ -349,7 +350,7 @@ final class ReasonerRuns {
                             explainDelay(run);
                         }
                         lastUsed = current;
-                        finish(run, current, beganNanos, result, error);
+                        finish(run, current, cost, result, error);
                         run.done().complete(null);
                     })
                     .request();
@@ -390,15 +391,14 @@ final class ReasonerRuns {
         return new Result(tags.on(conclusions.closure()), conclusions);
     }
 
-    private void finish(
-            Run run, TagReasoner used, long beganNanos, @Nullable Result result, @Nullable Throwable error) {
+    private void finish(Run run, TagReasoner used, RunCost cost, @Nullable Result result, @Nullable Throwable error) {
         thread.assertCurrent();
         if (worker.isShutdown()) {
             return;
         }
         running = null;
         if (isPaced(used)) {
-            pace.charge(beganNanos, client.nanos().getAsLong());
+            cost.chargeTo(pace);
         }
         ended++;
         lastQueried = used.queried();

@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -288,25 +287,24 @@ final class SelectorRuns {
 
         private void start(ReasonerRuns.Graph graph) {
             Backlog backlog = new Backlog(client.polling());
-            AtomicLong beganNanos = new AtomicLong(backlog.sinceNanos());
-            CompletableFuture<Providers> work =
-                    queue.submit(selector.text(), graphRun == NO_RUN ? Urgency.AWAITED : ofLaterRuns, () -> {
-                        beganNanos.set(client.nanos().getAsLong());
-                        return select(selector, graph.facts(), backlog.sinceNanos());
-                    });
+            RunCost cost = new RunCost(client);
+            CompletableFuture<Providers> work = queue.submit(
+                    selector.text(),
+                    graphRun == NO_RUN ? Urgency.AWAITED : ofLaterRuns,
+                    () -> cost.measure(() -> select(selector, graph.facts(), backlog.sinceNanos())));
             Run run = new Run(backlog, graph, work, new CompletableFuture<>());
             pending = run;
             CompletionStage<Providers> ended = work;
             ended.whenComplete((found, error) -> runOnThread(() -> {
                 if (!work.isCancelled()) {
-                    finish(graph.run(), beganNanos.get(), found, error);
+                    finish(graph.run(), cost, found, error);
                     run.done().complete(null);
                     listener.accept(selector);
                 }
             }));
         }
 
-        private void finish(long run, long beganNanos, @Nullable Providers found, @Nullable Throwable error) {
+        private void finish(long run, RunCost cost, @Nullable Providers found, @Nullable Throwable error) {
             pending = null;
             graphRun = run;
             if (found != null) {
@@ -315,7 +313,7 @@ final class SelectorRuns {
                 failure = Optional.empty();
                 largestResult = Math.max(largestResult, found.iris().size());
             } else if (error != null && !queue.isClosed()) {
-                fail(Futures.cause(error), beganNanos);
+                fail(Futures.cause(error), cost);
             }
         }
 
@@ -327,11 +325,11 @@ final class SelectorRuns {
         }
 
         /** A failing query pauses before it reads the next change. It is also repeated later, because the machine may have been busy. */
-        private void fail(Throwable cause, long beganNanos) {
+        private void fail(Throwable cause, RunCost cost) {
             InvalidArgument reason = asInvalidQuery(cause);
             setFailure(reason);
             long nowNanos = client.nanos().getAsLong();
-            pace.charge(beganNanos, nowNanos);
+            cost.chargeTo(pace);
             client.polling().after(pace.delay(nowNanos), () -> runOnThread(() -> listener.accept(selector)));
             client.polling()
                     .after(

@@ -26,6 +26,9 @@ public interface ClientContext {
 
     LongSupplier nanos();
 
+    /** Reads a clock that counts the CPU time of the current thread, and of the runs of the reasoner for which it has waited. */
+    long threadCpuNanos();
+
     /** Returns the context for polling loops, which run until the client is closed. */
     PollingContext polling();
 

@@ -55,6 +55,20 @@ class InferenceTimingTest {
     }
 
     @Test
+    void runThatWaitedForACoreDoesNotDelayTheNextProvider() {
+        LiveQuery fast = client.follow(FAST_PAYMENT);
+        client.runStall = Duration.ofSeconds(4);
+        client.node.register(1, provider("acme", 1));
+        client.timer.run(Duration.ofSeconds(5));
+
+        client.runStall = Duration.ZERO;
+        client.node.register(2, provider("giro", 1));
+        client.timer.run(Duration.ofSeconds(1));
+
+        assertThat(ports(answer(fast))).containsExactly(1, 2);
+    }
+
+    @Test
     void runThatReachedItsTimeLimitIsRepeatedAfterAPause() {
         SimulatedInference limited = new SimulatedInference(
                 rules(TestShop.ENDLESS_RULE).withLimits(ReasoningLimits.DEFAULT.withTime(Duration.ofMillis(1))));

@@ -20,7 +20,7 @@ class ReasonerPaceTest {
         long busyNanos = 0;
         long nowNanos = 0;
         while (nowNanos < 600 * SECOND) {
-            pace.charge(nowNanos, nowNanos + runNanos);
+            pace.charge(nowNanos, runNanos);
             busyNanos += runNanos;
             nowNanos += runNanos + pace.delay(nowNanos + runNanos).toNanos();
         }

@@ -54,6 +54,9 @@ final class SimulatedInference implements ClientContext {
     /** How long each query takes that starts from now on. */
     Duration queryTime = Duration.ofMillis(10);
 
+    /** How long each run of the reasoner also waits for a core. */
+    Duration runStall = Duration.ZERO;
+
     int runsStarted;
     int queriesStarted;
     TokenSource token = TokenSource.NONE;
@@ -62,6 +65,8 @@ final class SimulatedInference implements ClientContext {
     private final PollingContext polling;
     private final OntologySource ontologies;
     private final List<LiveQuery> queries = new ArrayList<>();
+    private long cpuNanos;
+    private Duration cpuOfTask = Duration.ZERO;
     private @Nullable RegistryCopy data;
     private CompletableFuture<Void> started = new CompletableFuture<>();
 
@@ -84,18 +89,32 @@ final class SimulatedInference implements ClientContext {
             @Override
             public void execute(Runnable run) {
                 runsStarted++;
-                timer.after(runTime, run);
+                timer.after(runTime.plus(runStall), costing(runTime, run));
             }
         };
         ExecutorService queryWorkers = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new SynchronousQueue<>()) {
             @Override
             public void execute(Runnable query) {
                 queriesStarted++;
-                timer.after(queryTime, query);
+                timer.after(queryTime, costing(queryTime, query));
             }
         };
         tags = new NamespaceTags(
                 this, ontologies, new OwnerThread(timer), worker, queryWorkers, new ReasonerPace(timer.getAsLong()));
+    }
+
+    private Runnable costing(Duration cpuTime, Runnable task) {
+        return () -> {
+            cpuOfTask = cpuTime;
+            task.run();
+        };
+    }
+
+    /** Any two consecutive readings differ by the CPU time of the current task. */
+    @Override
+    public long threadCpuNanos() {
+        cpuNanos += cpuOfTask.toNanos();
+        return cpuNanos;
     }
 
     /** Follows a query as a copy does, and returns once it has a result or has failed. */

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import io.tagbahn.annotation.Internal;
+import java.lang.management.ManagementFactory;
+import java.util.OptionalLong;
+
+/**
+ * Measures the CPU time of a thread, including the runs of the reasoner for which it has waited. Thread-safe.
+ *
+ * @hidden
+ */
+@Internal
+public final class CpuClock {
+
+    private static final ThreadLocal<Long> DELEGATED_NANOS = ThreadLocal.withInitial(() -> 0L);
+
+    private CpuClock() {}
+
+    /** Reads the clock of the current thread. If the JVM cannot measure CPU time, the clock counts elapsed time. */
+    public static long nanos() {
+        OptionalLong own = ownNanos();
+        return own.isPresent() ? own.getAsLong() + DELEGATED_NANOS.get() : System.nanoTime();
+    }
+
+    /** Counts CPU time that another thread has spent on behalf of the current one. */
+    static void addDelegated(long nanos) {
+        DELEGATED_NANOS.set(DELEGATED_NANOS.get() + nanos);
+    }
+
+    /** Returns the CPU time since the current thread started, if the JVM can measure it. */
+    static OptionalLong ownNanos() {
+        try {
+            long nanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+            return nanos < 0 ? OptionalLong.empty() : OptionalLong.of(nanos);
+        } catch (UnsupportedOperationException | NoClassDefFoundError e) {
+            return OptionalLong.empty(); // a custom runtime may lack the module java.management
+        }
+    }
+}

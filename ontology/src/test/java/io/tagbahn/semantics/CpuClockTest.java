@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class CpuClockTest {
+
+    @Test
+    void countsTheThreadOfTheReasoner() {
+        long workNanos = Duration.ofMillis(200).toNanos();
+        long beforeNanos = CpuClock.nanos();
+
+        long spentNanos = ReasoningBudget.run(ReasoningLimits.DEFAULT, MemoryBudget.UNLIMITED, budget -> {
+            while (CpuClock.nanos() < workNanos) {
+                budget.check();
+            }
+            return CpuClock.nanos();
+        });
+
+        assertThat(CpuClock.nanos() - beforeNanos).isGreaterThanOrEqualTo(spentNanos);
+    }
+}
