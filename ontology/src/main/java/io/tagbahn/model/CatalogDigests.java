@@ -53,6 +53,34 @@ public final class CatalogDigests {
         }
     }
 
+    /**
+     * Keeps the digests of a changing set of entries, so that a request for them reads no entry. Not thread-safe.
+     *
+     * @hidden
+     */
+    @Internal
+    public static final class Accumulator {
+
+        private final long[] finest = new long[BUCKETS_MAX];
+
+        public void add(long hash) {
+            finest[bucketOf(hash, BUCKETS_MAX)] += hash;
+        }
+
+        public void remove(long hash) {
+            finest[bucketOf(hash, BUCKETS_MAX)] -= hash;
+        }
+
+        /** Returns the digests, in a suitable number of buckets for this many entries. */
+        public CatalogDigests digests(int entries) {
+            long[] merged = new long[bucketsFor(entries)];
+            for (int bucket = 0; bucket < BUCKETS_MAX; bucket++) {
+                merged[bucket * merged.length / BUCKETS_MAX] += finest[bucket];
+            }
+            return new CatalogDigests(merged);
+        }
+    }
+
     /** Returns the first eight bytes of the SHA-256 hash of the entry's UTF-8 encoding, as a big-endian number. */
     public static long hash(String entry) {
         try {

@@ -21,6 +21,7 @@ final class CatalogEntries {
     }
 
     private final Map<String, Long> hashes = new ConcurrentHashMap<>();
+    private final CatalogDigests.Accumulator sums = new CatalogDigests.Accumulator();
 
     int size() {
         return hashes.size();
@@ -30,19 +31,34 @@ final class CatalogEntries {
         return hashes.containsKey(entry);
     }
 
+    /** Only the writing thread may call this. */
     CatalogDigests digests() {
-        return CatalogDigests.of(
-                hashes.values().stream().mapToLong(Long::longValue), CatalogDigests.bucketsFor(size()));
+        return sums.digests(size());
     }
 
     Change apply(List<String> added, List<String> removed) {
-        List<String> gone =
-                removed.stream().filter(entry -> hashes.remove(entry) != null).toList();
+        List<String> gone = removed.stream().filter(this::remove).toList();
         return new Change(
                 added.stream()
-                        .filter(entry -> hashes.put(entry, CatalogDigests.hash(entry)) == null)
+                        .filter(entry -> put(entry, CatalogDigests.hash(entry)))
                         .toList(),
                 gone);
+    }
+
+    private boolean put(String entry, long hash) {
+        boolean isNew = hashes.put(entry, hash) == null;
+        if (isNew) {
+            sums.add(hash);
+        }
+        return isNew;
+    }
+
+    private boolean remove(String entry) {
+        Long hash = hashes.remove(entry);
+        if (hash != null) {
+            sums.remove(hash);
+        }
+        return hash != null;
     }
 
     /** Begins to replace the entries of some buckets, or all entries. */
@@ -85,8 +101,8 @@ final class CatalogEntries {
         }
 
         Change commit() {
-            unconfirmed.forEach(hashes::remove);
-            hashes.putAll(added);
+            unconfirmed.forEach(CatalogEntries.this::remove);
+            added.forEach(CatalogEntries.this::put);
             return new Change(List.copyOf(added.keySet()), List.copyOf(unconfirmed));
         }
     }
