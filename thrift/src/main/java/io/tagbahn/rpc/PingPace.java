@@ -22,7 +22,7 @@ public final class PingPace {
 
     /** Returns the interval that a server with this many connections asks for. */
     public static Duration requestedFor(int connections) {
-        return withinBounds(INTERVAL_PER_CONNECTION.multipliedBy(connections));
+        return withinBounds(Duration.ofNanos(INTERVAL_PER_CONNECTION.toNanos() * connections));
     }
 
     public Duration interval() {

@@ -62,6 +62,6 @@ public record VoterSet(long version, List<String> members, Optional<String> tieB
     }
 
     public boolean supersedes(VoterSet other) {
-        return AGE.compare(this, other) > 0;
+        return !equals(other) && AGE.compare(this, other) > 0; // a tie would format both sets
     }
 }
