@@ -70,6 +70,10 @@ public final class Lag {
         return sinceNanos.isEmpty() ? 0 : Math.max(0, client.nanos().getAsLong() - sinceNanos.getAsLong());
     }
 
+    OptionalLong sinceNanos() {
+        return sinceNanos;
+    }
+
     boolean lacksAnyChange() {
         return sinceNanos.isPresent();
     }

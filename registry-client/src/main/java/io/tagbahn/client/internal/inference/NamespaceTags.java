@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
@@ -286,6 +287,11 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
     @Override
     public boolean expectsRemovals() {
         return listener.filter(Listener::expectsRemovals).isPresent();
+    }
+
+    @Override
+    public OptionalLong behindSinceNanos() {
+        return entries.behindSinceNanos();
     }
 
     private void apply(List<String> added, List<String> removed) {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -61,6 +62,9 @@ final class ReasonerRuns {
 
         /** Returns whether facts will probably be removed in a moment. */
         boolean expectsRemovals();
+
+        /** See {@link CatalogMirror#behindSinceNanos}. */
+        OptionalLong behindSinceNanos();
     }
 
     /** @param done completes when the run has ended, even if it has failed */
@@ -68,7 +72,7 @@ final class ReasonerRuns {
 
     /**
      * @param run the number of the run that built the graph
-     * @param changedNanos when the client learned of the oldest change that this run was the first to read
+     * @param changedNanos since when answers may have lacked the oldest change that this run was the first to read
      * @param queried the predicates that a query may use on this graph
      */
     record Graph(FactGraph facts, long run, long changedNanos, PredicateSet queried) {}
@@ -304,7 +308,7 @@ final class ReasonerRuns {
 
     private void enqueue() {
         if (queued == null) {
-            queued = new Run(new Backlog(client.polling()), new CompletableFuture<>());
+            queued = new Run(new Backlog(client.polling(), target.behindSinceNanos()), new CompletableFuture<>());
             startTask.request();
             target.statusChanged();
         }
@@ -321,7 +325,7 @@ final class ReasonerRuns {
         Duration delay = pace.delay(beganNanos);
         if (target.expectsRemovals()) {
             delay = Collections.max(List.of(
-                    delay, REMOVAL_WAIT.minusNanos(beganNanos - run.backlog().sinceNanos())));
+                    delay, REMOVAL_WAIT.minusNanos(beganNanos - run.backlog().arrivedNanos())));
         }
         if (isPaced(current) && !delay.isZero()) {
             client.polling().after(delay, startTask::request);
@@ -376,7 +380,7 @@ final class ReasonerRuns {
 
     private void explainDelay(Run run) {
         Duration delay =
-                Duration.ofNanos(client.nanos().getAsLong() - run.backlog().sinceNanos());
+                Duration.ofNanos(client.nanos().getAsLong() - run.backlog().arrivedNanos());
         if (delay.compareTo(Lag.PATIENCE) >= 0) {
             incremental.obstacle().ifPresent(obstacle -> warnings.fellBehind(delay, obstacle));
         }

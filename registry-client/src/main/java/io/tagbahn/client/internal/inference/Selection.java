@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +55,7 @@ final class Selection implements HostWatches.Subscriber {
     private final Optional<ForeignFacts> foreignFacts;
     private final Map<String, Row> rows = new HashMap<>();
 
-    /** The tags whose hosts are on their way, with the time at which they matched, oldest first. */
+    /** The tags whose hosts are on their way, with the time since which the answer has lacked them, oldest first. */
     private final Map<String, Long> pendingSinceNanos = new LinkedHashMap<>();
 
     /** The pending tags that the first answer waits for. A later answer waits for them only if it would have no host to call. */
@@ -62,6 +63,9 @@ final class Selection implements HostWatches.Subscriber {
 
     /** The tags whose watches are failing or marked. */
     private final Map<String, HostWatches.Hosts> degraded = new HashMap<>();
+
+    /** Since when the tags had lacked a change at the last answer. The matches that this change brings are as late. */
+    private OptionalLong laggedSinceNanos = OptionalLong.empty();
 
     private @Nullable Search search;
     private boolean needsSearch;
@@ -91,6 +95,9 @@ final class Selection implements HostWatches.Subscriber {
     Optional<SemanticAnswer> answer(TagIndex index, DegradedReason catalogReason, Lag lag) {
         thread.assertCurrent();
         Matches matches = currentMatches(index);
+        Lag ofTags = new Lag();
+        tags.noteLag(ofTags);
+        laggedSinceNanos = ofTags.sinceNanos();
         lag.consulted(new Consulted(tags, matches));
         DegradedReason reason = catalogReason.worst(reasonOfWatches());
         pendingSinceNanos.values().stream().findFirst().ifPresent(lag::lacksChange);
@@ -213,7 +220,7 @@ final class Selection implements HostWatches.Subscriber {
             watches.subscribe(match.tag(), this)
                     .ifPresentOrElse(
                             known -> setHosts(row, known),
-                            () -> pendingSinceNanos.putIfAbsent(match.tag(), nanos.getAsLong()));
+                            () -> pendingSinceNanos.putIfAbsent(match.tag(), laggedSinceNanos.orElseGet(nanos)));
         }
     }
 
