@@ -58,7 +58,9 @@ import io.tagbahn.server.store.Buckets;
 import io.tagbahn.server.store.DeregisterResult;
 import io.tagbahn.server.store.InstanceSnapshot;
 import io.tagbahn.server.store.InstanceView;
+import io.tagbahn.server.store.Now;
 import io.tagbahn.server.store.RegisterResult;
+import io.tagbahn.server.store.RegistrationStore;
 import io.tagbahn.server.store.Tombstone;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,6 +72,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -407,7 +410,9 @@ final class InProcessReplica implements Replica {
     @Override
     public CompletionStage<CopyPage> copiesOf(String requester, List<InstanceId> ids, long deadlineNanos) {
         CopyPages.Request pageRequest = copyRequest(requester);
-        return local.write(deadlineNanos, (store, now) -> CopyPages.of(pageRequest, ids, store, now));
+        BiFunction<RegistrationStore, Now, CopyPage> read = (store, now) -> CopyPages.of(pageRequest, ids, store, now);
+        // All callers of a host read its record when it leaves, and need not queue for the writer's thread.
+        return ids.size() == 1 ? local.write(ids.get(0), 0, deadlineNanos, read) : local.write(deadlineNanos, read);
     }
 
     @Override
