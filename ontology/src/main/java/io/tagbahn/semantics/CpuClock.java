@@ -29,7 +29,7 @@ public final class CpuClock {
     }
 
     /** Returns the CPU time since the current thread started, if the JVM can measure it. */
-    static OptionalLong ownNanos() {
+    private static OptionalLong ownNanos() {
         try {
             long nanos = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
             return nanos < 0 ? OptionalLong.empty() : OptionalLong.of(nanos);

@@ -5,11 +5,16 @@ import io.tagbahn.annotation.Internal;
 import io.tagbahn.semantics.TagReasoner.Conclusions;
 import io.tagbahn.semantics.local.FactGroups;
 import io.tagbahn.semantics.rules.RuleLocality;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 
 /**
@@ -32,6 +37,21 @@ public final class IncrementalReasoner {
     private Optional<String> obstacle = Optional.empty();
     private long wholeRuns;
 
+    /** Local runs reuse a thread. A JVM starts one thread at a time, so on a busy machine a start delays every other one, such as that for a call's retry. */
+    private final ExecutorService threads;
+
+    /** @param idleTime how long the reasoner's thread waits for the next change */
+    public IncrementalReasoner(Duration idleTime) {
+        // A run that ignores its cancellation must not block the next one.
+        this.threads = new ThreadPoolExecutor(
+                0,
+                Integer.MAX_VALUE,
+                idleTime.toNanos(),
+                TimeUnit.NANOSECONDS,
+                new SynchronousQueue<>(),
+                ReasoningBudget::newThread);
+    }
+
     /**
      * Applies changes, and runs the reasoner. Blocks until it finishes or reaches a limit. The changes are kept even if it fails.
      *
@@ -51,7 +71,7 @@ public final class IncrementalReasoner {
         if (local.isPresent()) {
             LocalConclusions kept = local.get();
             changed.removeIf(description -> !facts.isWhole(description) && !kept.hasRead(description));
-            obstacle = kept.update(changed, memory);
+            obstacle = kept.update(changed, memory, threads);
             local = local.filter(same -> obstacle.isEmpty());
         }
         changed = new HashSet<>(); // clear() would keep a large table, and scan it each time
@@ -84,5 +104,10 @@ public final class IncrementalReasoner {
     /** Returns the number of runs that have read all facts. */
     public long wholeRuns() {
         return wholeRuns;
+    }
+
+    /** Ends the idle thread at once. No run may follow. Thread-safe. */
+    public void close() {
+        threads.shutdown();
     }
 }

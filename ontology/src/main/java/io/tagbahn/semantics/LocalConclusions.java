@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
@@ -146,7 +147,7 @@ final class LocalConclusions {
      *
      * @return the reason why a whole run is needed instead, if it is
      */
-    Optional<String> update(Set<String> changed, LongFunction<MemoryBudget> memory) {
+    Optional<String> update(Set<String> changed, LongFunction<MemoryBudget> memory, Executor threads) {
         Optional<String> obstacle = backwardFailure
                 .filter(any -> !changed.isEmpty())
                 .or(() -> changed.stream().filter(pinned::contains).findFirst().map(LocalConclusions::pinnedReason));
@@ -161,7 +162,8 @@ final class LocalConclusions {
                             .flatMap(each -> Stream.ofNullable(parts.get(each)))
                             .mapToLong(Part::size)
                             .sum();
-            Reasoning.Inference inference = infer(input, batch, kept, memory.apply(kept * ReasoningBudget.FACT_BYTES));
+            Reasoning.Inference inference =
+                    infer(input, batch, kept, memory.apply(kept * ReasoningBudget.FACT_BYTES), threads);
             obstacle = backwardFailure(inference)
                     .or(() -> descriptionsToPin(spellings, inference).stream()
                             .filter(each -> !pinned.contains(each))
@@ -175,9 +177,9 @@ final class LocalConclusions {
         return obstacle;
     }
 
-    private Reasoning.Inference infer(FactInput input, Batch batch, long kept, MemoryBudget memory) {
+    private Reasoning.Inference infer(FactInput input, Batch batch, long kept, MemoryBudget memory, Executor threads) {
         try {
-            return ReasoningBudget.run(reasoner.reasoning().limits(), memory, budget -> {
+            return ReasoningBudget.runOn(threads, reasoner.reasoning().limits(), memory, budget -> {
                 budget.keep(kept);
                 Graph data = ModelFactory.createDefaultModel().getGraph();
                 input.addTo(data, plan.predicates(), budget);

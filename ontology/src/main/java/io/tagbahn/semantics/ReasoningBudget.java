@@ -4,7 +4,9 @@ package io.tagbahn.semantics;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.text.Causes;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -49,16 +51,50 @@ final class ReasoningBudget {
      * @throws CancellationException if the calling thread is interrupted
      */
     static <T> T run(ReasoningLimits limits, MemoryBudget memory, Function<ReasoningBudget, T> task) {
+        return supervise(limits, memory, task, work -> {
+            Thread thread = newThread(work);
+            thread.start();
+            return () -> thread.join(STOP_MILLIS_MAX);
+        });
+    }
+
+    /** Like {@link #run(ReasoningLimits, MemoryBudget, Function)}, on a thread that outlives the run. */
+    static <T> T runOn(
+            Executor threads, ReasoningLimits limits, MemoryBudget memory, Function<ReasoningBudget, T> task) {
+        return supervise(limits, memory, task, work -> {
+            CountDownLatch ended = new CountDownLatch(1);
+            threads.execute(() -> {
+                work.run();
+                ended.countDown();
+            });
+            return () -> ended.await(STOP_MILLIS_MAX, TimeUnit.MILLISECONDS);
+        });
+    }
+
+    static Thread newThread(Runnable work) {
+        Thread thread = new Thread(null, work, THREAD_NAME, STACK_BYTES);
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    /** A run that has been handed to a thread. */
+    private interface Started {
+        void awaitEnd() throws InterruptedException;
+    }
+
+    private static <T> T supervise(
+            ReasoningLimits limits,
+            MemoryBudget memory,
+            Function<ReasoningBudget, T> task,
+            Function<Runnable, Started> start) {
         ReasoningBudget budget = new ReasoningBudget(limits.size(), memory);
         FutureTask<T> result = new FutureTask<>(() -> task.apply(budget));
-        AtomicLong cpuNanos = new AtomicLong();
-        Runnable measured = () -> {
+        AtomicLong cpuNanos = new AtomicLong(limits.time().toNanos()); // the cost of a run that does not end
+        Started started = start.apply(() -> {
+            long beforeNanos = CpuClock.nanos();
             result.run();
-            cpuNanos.set(CpuClock.ownNanos().orElse(0));
-        };
-        Thread thread = new Thread(null, measured, THREAD_NAME, STACK_BYTES);
-        thread.setDaemon(true);
-        thread.start();
+            cpuNanos.set(CpuClock.nanos() - beforeNanos);
+        });
         try {
             return result.get(limits.time().toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
@@ -73,15 +109,15 @@ final class ReasoningBudget {
             throw new CancellationException("reasoning was interrupted");
         } finally {
             budget.cancelled = true;
-            awaitEnd(thread);
-            CpuClock.addDelegated(thread.isAlive() ? limits.time().toNanos() : cpuNanos.get());
+            awaitEnd(started);
+            CpuClock.addDelegated(cpuNanos.get());
         }
     }
 
-    private static void awaitEnd(Thread thread) {
+    private static void awaitEnd(Started run) {
         boolean interrupted = Thread.interrupted();
         try {
-            thread.join(STOP_MILLIS_MAX);
+            run.awaitEnd();
         } catch (InterruptedException e) {
             interrupted = true;
         }

@@ -11,6 +11,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.TagReasoner.Conclusions;
 import io.tagbahn.semantics.rules.PredicateSet;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -39,7 +40,7 @@ class IncrementalReasonerTest {
 
     /** Keeps an index current as the client does. */
     private static final class Follower {
-        final IncrementalReasoner incremental = new IncrementalReasoner();
+        final IncrementalReasoner incremental = new IncrementalReasoner(Duration.ZERO);
         final TagReasoner reasoner;
         final boolean withGraph;
         Set<Tag> tags = Set.of();
@@ -93,6 +94,37 @@ class IncrementalReasonerTest {
         assertThat((double) wholeRuns / (HISTORIES * STEPS))
                 .as("the share of whole runs")
                 .isBetween(0.2, 0.7);
+    }
+
+    @Test
+    void localRunsReuseAThreadUntilTheReasonerCloses() throws InterruptedException {
+        TagReasoner reasoner = new TagReasoner(Reasoning.rdfs().withTags(), List.of(), OntologyScope.EVERYTHING);
+        IncrementalReasoner incremental = new IncrementalReasoner(Duration.ofHours(1));
+        try {
+            for (int kind = 0; kind < 3; kind++) {
+                Description provider = RandomDescriptions.description(":acme a :kind" + kind);
+                Map<String, Boolean> added = new HashMap<>();
+                Follower.factsOf(provider.tags()).forEach(fact -> added.put(fact, true));
+                incremental.conclude(reasoner, false, added, kept -> MemoryBudget.UNLIMITED);
+                while (reasonerThreads().stream().anyMatch(thread -> thread.getState() != Thread.State.TIMED_WAITING)) {
+                    Thread.onSpinWait();
+                }
+            }
+
+            assertThat(reasonerThreads()).hasSize(1);
+        } finally {
+            incremental.close();
+        }
+        for (Thread thread : reasonerThreads()) {
+            thread.join(Duration.ofMinutes(1).toMillis());
+        }
+        assertThat(reasonerThreads()).isEmpty();
+    }
+
+    private static List<Thread> reasonerThreads() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().equals(ReasoningBudget.THREAD_NAME))
+                .toList();
     }
 
     private static long checkHistory(Random random, List<String> trace) {

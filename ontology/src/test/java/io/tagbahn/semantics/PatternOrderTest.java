@@ -38,7 +38,7 @@ class PatternOrderTest {
                 new TagReasoner(Reasoning.rdfs(), List.of(), OntologyScope.EVERYTHING).querying(PredicateSet.ALL);
         return List.of(
                 TestFacts.graphOf(descriptions),
-                new IncrementalReasoner()
+                new IncrementalReasoner(Duration.ZERO)
                         .conclude(reasoner, true, facts, kept -> MemoryBudget.UNLIMITED)
                         .graph()
                         .orElseThrow());

@@ -90,7 +90,8 @@ final class ReasonerRuns {
     private final ExecutorService worker;
 
     /** Belongs to the worker during a run. */
-    private final IncrementalReasoner incremental = new IncrementalReasoner();
+    private final IncrementalReasoner incremental =
+            new IncrementalReasoner(Duration.ofSeconds(OwnerThread.IDLE_SECONDS));
 
     private final FactCounts counts = new FactCounts();
     private final FactDemand demand;
@@ -451,6 +452,7 @@ final class ReasonerRuns {
         startTask.end();
         warnings.close();
         worker.shutdownNow();
+        incremental.close();
         client.calls().counters().failingReasoners.remove(this);
         client.removeCloseAction(closeAction);
     }
