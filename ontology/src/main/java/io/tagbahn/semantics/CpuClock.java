@@ -17,10 +17,10 @@ public final class CpuClock {
 
     private CpuClock() {}
 
-    /** Reads the clock of the current thread. If the JVM cannot measure CPU time, the clock counts elapsed time. */
-    public static long nanos() {
+    /** Reads the clock of the current thread, or returns empty if the JVM cannot measure CPU time. */
+    public static OptionalLong nanos() {
         OptionalLong own = ownNanos();
-        return own.isPresent() ? own.getAsLong() + DELEGATED_NANOS.get() : System.nanoTime();
+        return own.isPresent() ? OptionalLong.of(own.getAsLong() + DELEGATED_NANOS.get()) : own;
     }
 
     /** Counts CPU time that another thread has spent on behalf of the current one. */

@@ -91,9 +91,9 @@ final class ReasoningBudget {
         FutureTask<T> result = new FutureTask<>(() -> task.apply(budget));
         AtomicLong cpuNanos = new AtomicLong(limits.time().toNanos()); // the cost of a run that does not end
         Started started = start.apply(() -> {
-            long beforeNanos = CpuClock.nanos();
+            long beforeNanos = CpuClock.nanos().orElse(0);
             result.run();
-            cpuNanos.set(CpuClock.nanos() - beforeNanos);
+            cpuNanos.set(CpuClock.nanos().orElse(0) - beforeNanos);
         });
         try {
             return result.get(limits.time().toNanos(), TimeUnit.NANOSECONDS);

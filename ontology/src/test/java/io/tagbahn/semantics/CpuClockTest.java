@@ -11,15 +11,15 @@ class CpuClockTest {
     @Test
     void countsTheThreadOfTheReasoner() {
         long workNanos = Duration.ofMillis(200).toNanos();
-        long beforeNanos = CpuClock.nanos();
+        long beforeNanos = CpuClock.nanos().orElseThrow();
 
         long spentNanos = ReasoningBudget.run(ReasoningLimits.DEFAULT, MemoryBudget.UNLIMITED, budget -> {
-            while (CpuClock.nanos() < workNanos) {
+            while (CpuClock.nanos().orElseThrow() < workNanos) {
                 budget.check();
             }
-            return CpuClock.nanos();
+            return CpuClock.nanos().orElseThrow();
         });
 
-        assertThat(CpuClock.nanos() - beforeNanos).isGreaterThanOrEqualTo(spentNanos);
+        assertThat(CpuClock.nanos().orElseThrow() - beforeNanos).isGreaterThanOrEqualTo(spentNanos);
     }
 }

@@ -202,7 +202,7 @@ final class ClientRuntime implements ClientContext, AutoCloseable {
 
     @Override
     public long threadCpuNanos() {
-        return CpuClock.nanos();
+        return CpuClock.nanos().orElseGet(nanos());
     }
 
     Map<String, Executor> threads() {
