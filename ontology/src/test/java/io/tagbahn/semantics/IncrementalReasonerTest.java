@@ -106,9 +106,7 @@ class IncrementalReasonerTest {
                 Map<String, Boolean> added = new HashMap<>();
                 Follower.factsOf(provider.tags()).forEach(fact -> added.put(fact, true));
                 incremental.conclude(reasoner, false, added, kept -> MemoryBudget.UNLIMITED);
-                while (reasonerThreads().stream().anyMatch(thread -> thread.getState() != Thread.State.TIMED_WAITING)) {
-                    Thread.onSpinWait();
-                }
+                awaitIdleThreads();
             }
 
             assertThat(reasonerThreads()).hasSize(1);
@@ -119,6 +117,15 @@ class IncrementalReasonerTest {
             thread.join(Duration.ofMinutes(1).toMillis());
         }
         assertThat(reasonerThreads()).isEmpty();
+    }
+
+    private static void awaitIdleThreads() {
+        long beganNanos = System.nanoTime();
+        while (reasonerThreads().stream().anyMatch(thread -> thread.getState() != Thread.State.TIMED_WAITING)) {
+            assertThat(Duration.ofNanos(System.nanoTime() - beganNanos))
+                    .as("the wait for idle threads")
+                    .isLessThan(Duration.ofMinutes(1));
+        }
     }
 
     private static List<Thread> reasonerThreads() {
