@@ -64,7 +64,7 @@ final class Selection implements HostWatches.Subscriber {
     /** The tags whose watches are failing or marked. */
     private final Map<String, HostWatches.Hosts> degraded = new HashMap<>();
 
-    /** Since when the tags had lacked a change at the last answer. The matches that this change brings are as late. */
+    /** Since when the tags had been behind at the last answer. New matches inherit this time, so a stale answer stays stale until their hosts arrive. */
     private OptionalLong laggedSinceNanos = OptionalLong.empty();
 
     private @Nullable Search search;
