@@ -149,8 +149,7 @@ final class HttpCall<T> implements ProtocolCall<Integer> {
             CompletionStage<Integer> status = attempt.status;
             status.whenComplete((code, error) -> {
                 if (attempt.status.isCancelled()) {
-                    attempt.body.expire();
-                    exchange.toCompletableFuture().cancel(true);
+                    attempt.abandon(exchange.toCompletableFuture());
                 }
             });
         }
@@ -226,7 +225,9 @@ final class HttpCall<T> implements ProtocolCall<Integer> {
 
         @Override
         public BodySubscriber<T> apply(ResponseInfo received) {
-            head = received;
+            synchronized (this) {
+                head = received;
+            }
             int code = received.statusCode();
             if (status.isDone() || (HttpRules.isOverloaded(code) && isRepeatable(HttpRules.kindOf(code)))) {
                 return BodySubscribers.mapping(BodySubscribers.ofPublisher(), unread -> {
@@ -236,6 +237,19 @@ final class HttpCall<T> implements ProtocolCall<Integer> {
             }
             isHandled = true;
             return body.open(handler, received);
+        }
+
+        /**
+         * Cancelling an exchange closes its connection, even if the JDK has read the body and given the connection to another request. So
+         * once the response has started, only its body is cancelled. The lock keeps it from starting during the cancellation.
+         */
+        void abandon(CompletableFuture<?> exchange) {
+            body.expire();
+            synchronized (this) {
+                if (head == null) {
+                    exchange.cancel(true);
+                }
+            }
         }
 
         void ended(@Nullable HttpResponse<T> received, @Nullable Throwable error) {

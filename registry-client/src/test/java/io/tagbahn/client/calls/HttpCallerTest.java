@@ -24,13 +24,18 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpResponse.BodySubscribers;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -283,5 +288,63 @@ final class HttpCallerTest {
                 .isEqualTo("late");
         assertThatThrownBy(() -> send(caller, request("POST"), BodyHandlers.ofString()))
                 .isInstanceOf(CallRejected.class);
+    }
+
+    @Test
+    void abandonedCallDoesNotCloseAConnectionThatAnotherCallHasTaken() throws Exception {
+        List<InetSocketAddress> connections = new CopyOnWriteArrayList<>();
+        AtomicReference<CompletableFuture<?>> first = new AtomicReference<>();
+        HttpCaller caller = callerOf(exchange -> {
+            connections.add(exchange.getRemoteAddress());
+            if (connections.size() == 2) {
+                first.get().cancel(true);
+            }
+            try (exchange) {
+                exchange.sendResponseHeaders(200, 2);
+                exchange.getResponseBody().write("ok".getBytes(StandardCharsets.UTF_8));
+            }
+        });
+        SlowResult slow = new SlowResult();
+        try {
+            first.set(caller.sendAsync(request("POST").build(), head -> slow));
+            assertThat(slow.read).succeedsWithin(PATIENCE);
+
+            assertThat(send(caller, request("POST"), BodyHandlers.ofString()).body())
+                    .isEqualTo("ok");
+            assertThat(first.get()).isCancelled();
+            assertThat(connections).hasSize(2).containsOnly(connections.get(0));
+        } finally {
+            slow.released.complete(null);
+        }
+    }
+
+    /** Reads a whole body, which returns its connection to the pool, but keeps the exchange from completing. */
+    private static final class SlowResult implements HttpResponse.BodySubscriber<Void> {
+        final CompletableFuture<Void> read = new CompletableFuture<>();
+        final CompletableFuture<Void> released = new CompletableFuture<>();
+
+        @Override
+        public CompletionStage<Void> getBody() {
+            released.join();
+            return read;
+        }
+
+        @Override
+        public void onSubscribe(Flow.Subscription subscription) {
+            subscription.request(Long.MAX_VALUE);
+        }
+
+        @Override
+        public void onNext(List<ByteBuffer> buffers) {}
+
+        @Override
+        public void onError(Throwable cause) {
+            read.completeExceptionally(cause);
+        }
+
+        @Override
+        public void onComplete() {
+            read.complete(null);
+        }
     }
 }
