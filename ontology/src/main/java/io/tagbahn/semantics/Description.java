@@ -76,6 +76,9 @@ public final class Description {
     /**
      * Reads a file in any RDF syntax that {@link OntologyReader} reads. Nothing that it refers to is fetched.
      *
+     * <p>The JSON-LD context {@code https://schema.org} is built in. Its terms start with {@code http://schema.org/}, so use that prefix in
+     * queries.
+     *
      * @throws InvalidArgument if the file is unreadable or invalid, or has no single provider with a type. The field is the
      *     file's name, and the reason of a syntax error starts with its line.
      * @throws IllegalStateException if Jena is not on the class path

@@ -115,7 +115,8 @@ public final class Registration implements AutoCloseable {
 
     /**
      * Replaces all tags, for example with those of a new {@link io.tagbahn.semantics.Description}, and waits up to {@code
-     * call.writeTimeout} for the registry.
+     * call.writeTimeout} for the registry. Callers learn of the change shortly afterwards, so a few calls can still arrive that only the
+     * former tags match.
      *
      * <p>During an outage this method throws, but the update is not undone. The client registers the new tags as soon as the
      * registry is back, so you need not repeat the call. Until then, callers select this instance by its former tags.

@@ -313,6 +313,8 @@ public final class Caller implements AutoCloseable {
     /**
      * Waits until a call would need no response from the registry. A caller is also ready if it knows that the target has no hosts.
      *
+     * <p>The first calls of a JVM still load classes, and can exceed the default {@link CallerConfig#timeout} on a busy machine.
+     *
      * @return false if the wait timed out. The caller keeps trying
      * @throws RegistryException if the registry refuses the caller, for example because of its token, or if the query or the reasoner fails
      * @throws CallRejected if the caller is closed
