@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -297,7 +298,7 @@ final class HttpCallerTest {
         HttpCaller caller = callerOf(exchange -> {
             connections.add(exchange.getRemoteAddress());
             if (connections.size() == 2) {
-                first.get().cancel(true);
+                Objects.requireNonNull(first.get()).cancel(true);
             }
             try (exchange) {
                 exchange.sendResponseHeaders(200, 2);
