@@ -10,8 +10,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Scanner;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,8 +30,10 @@ class LostConnectionTest {
             command = CompletableFuture.supplyAsync(() -> TestingRun.of("discover", "cards", "--registry", address));
             connection = port.accept();
         }
-        try (connection) {
-            assertThat(connection.getInputStream().read()).isNotNegative();
+        try (connection;
+                Scanner requests = new Scanner(connection.getInputStream(), StandardCharsets.ISO_8859_1)) {
+            // The client asks for the node's status first, so the first bytes do not show that the call was sent.
+            assertThat(requests.findWithinHorizon("tagDiscover", 0)).isNotNull();
         }
 
         assertThat(command.join().exitCode()).isEqualTo(3);
