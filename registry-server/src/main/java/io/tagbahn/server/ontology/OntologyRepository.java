@@ -412,7 +412,15 @@ public final class OntologyRepository {
      * @return a stage that fails with {@link NotFound} if that version is no longer stored
      */
     public CompletionStage<byte[]> document(OntologyHead head) {
-        return submit(() -> stored(head, HeapBudget.forCopy()));
+        return submit(() -> readDocument(head));
+    }
+
+    /**
+     * Reads the document of a head on the repository's executor. Look up the head in the same task, because a change that
+     * is ahead in the queue replaces the document.
+     */
+    public byte[] readDocument(OntologyHead head) {
+        return stored(head, HeapBudget.forCopy());
     }
 
     private byte[] stored(OntologyHead head, HeapBudget memory) {
@@ -440,17 +448,15 @@ public final class OntologyRepository {
     }
 
     /**
-     * Parses the document of a head again, and keeps its triples.
+     * Parses the document of a head again, and keeps its triples. Call it as you would {@link #readDocument}.
      *
-     * @return a stage that fails as {@link #document} does, or with {@link Overloaded} if the heap has no room
+     * @throws Overloaded if the heap has no room
      */
-    public CompletionStage<Ontology> withTriples(OntologyHead head) {
-        return submit(() -> {
-            HeapBudget memory = HeapBudget.forCopy();
-            Ontology ontology = parseStored(head, memory);
-            keepRoomForNextClosure(active.ontologies().values(), List.of(), memory);
-            return ontology;
-        });
+    public Ontology readTriples(OntologyHead head) {
+        HeapBudget memory = HeapBudget.forCopy();
+        Ontology ontology = parseStored(head, memory);
+        keepRoomForNextClosure(active.ontologies().values(), List.of(), memory);
+        return ontology;
     }
 
     private Ontology parseStored(OntologyHead head, HeapBudget memory) {

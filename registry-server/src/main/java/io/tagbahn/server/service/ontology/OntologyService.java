@@ -228,9 +228,10 @@ public final class OntologyService {
             Iri iri, UnaryOperator<OntologyDocument> form, boolean gzip, CallContext context) {
         return guard.admit(context, Permissions.READ_ONTOLOGIES, PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
             OntologyRepository repository = gateway.ontologies().repository();
-            OntologyHead head = head(repository, repository.active().named(iri));
-            OntologyInfo info = info(repository.active(), head);
-            return repository.document(head).thenApply(stored -> {
+            return repository.submit(() -> {
+                OntologyHead head = head(repository, repository.active().named(iri));
+                OntologyInfo info = info(repository.active(), head);
+                byte[] stored = repository.readDocument(head);
                 OntologyDocument document = form.apply(new OntologyDocument(info, stored, head.mediaType()));
                 byte[] sent = gzip ? Compression.compress(document.document()) : document.document();
                 if (sent.length > limits.answerBytesMax()) {
@@ -256,7 +257,7 @@ public final class OntologyService {
     public CompletionStage<Ontology> withTriples(Iri iri, CallContext context) {
         return guard.admit(context, Permissions.READ_ONTOLOGIES, PUT_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
             OntologyRepository repository = gateway.ontologies().repository();
-            return repository.withTriples(head(repository, iri));
+            return repository.submit(() -> repository.readTriples(head(repository, iri)));
         });
     }
 
