@@ -9,11 +9,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /** A link to a server that can be cut, frozen and restored. */
 final class TcpProxy implements AutoCloseable {
@@ -22,6 +24,7 @@ final class TcpProxy implements AutoCloseable {
     private final ServerSocket server;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private volatile List<InetSocketAddress> targets;
+    private volatile Consumer<String> beforeRequest = request -> {};
     private volatile boolean cut;
     private volatile CompletableFuture<Void> thawed = CompletableFuture.completedFuture(null);
 
@@ -38,6 +41,11 @@ final class TcpProxy implements AutoCloseable {
     /** Gives new connections to these servers in turn, as a load balancer does. */
     void leadTo(InetSocketAddress... servers) {
         targets = List.of(servers);
+    }
+
+    /** Passes the bytes that a client has sent to an action, as Latin-1 text, before they are forwarded. */
+    void beforeRequest(Consumer<String> action) {
+        beforeRequest = action;
     }
 
     int connections() {
@@ -73,8 +81,8 @@ final class TcpProxy implements AutoCloseable {
                 }
                 Socket outbound = connectFor(inbound);
                 sockets.add(outbound);
-                start(() -> copy(inbound, outbound));
-                start(() -> copy(outbound, inbound));
+                start(() -> copy(inbound, outbound, true));
+                start(() -> copy(outbound, inbound, false));
             } catch (IOException e) {
                 sockets.removeIf(Socket::isClosed); // the target is down or this proxy is closed
             }
@@ -92,13 +100,16 @@ final class TcpProxy implements AutoCloseable {
         }
     }
 
-    private void copy(Socket from, Socket to) {
+    private void copy(Socket from, Socket to, boolean fromClient) {
         byte[] buffer = new byte[16 * 1024];
         try {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
                 thawed.join();
+                if (fromClient) {
+                    beforeRequest.accept(new String(buffer, 0, count, StandardCharsets.ISO_8859_1));
+                }
                 out.write(buffer, 0, count);
                 out.flush();
             }

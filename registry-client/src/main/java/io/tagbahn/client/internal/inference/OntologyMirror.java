@@ -5,12 +5,13 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.OntologyBudget;
 import io.tagbahn.client.internal.transport.RegistryCalls;
+import io.tagbahn.client.internal.transport.RegistryCalls.NodeAffinity;
 import io.tagbahn.client.internal.transport.RegistryNode;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Threads;
-import io.tagbahn.model.Criticality;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.NotFound;
 import io.tagbahn.model.OntologyDocument;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.RegistryException;
@@ -163,10 +164,10 @@ public final class OntologyMirror implements OntologySource {
     }
 
     private CompletableFuture<Compiled> fetch(String reported) {
-        OntologyBudget budget = reasoning.isPresent() ? OntologyBudget.forReasoner() : OntologyBudget.forClosure();
-        return download((node, context) -> node.semantics().listOntologies(context))
-                .thenComposeAsync(infos -> fetch(infos, budget), compiler)
-                .thenAcceptAsync(fetched -> compile(fetched, reported, budget), compiler)
+        // While a change reaches the nodes, one node may lack a document that another has listed.
+        NodeAffinity source = new NodeAffinity();
+        return list(source)
+                .thenComposeAsync(infos -> fetchAndCompile(source, infos, reported), compiler)
                 .handle((done, error) -> {
                     if (error != null) {
                         RegistryException cause = Failures.of(error);
@@ -180,7 +181,29 @@ public final class OntologyMirror implements OntologySource {
                 });
     }
 
-    private CompletableFuture<Map<String, Parsed>> fetch(List<OntologyInfo> infos, OntologyBudget budget) {
+    /** Starts again if a listed document is gone and the list has changed. */
+    private CompletableFuture<Void> fetchAndCompile(NodeAffinity source, List<OntologyInfo> infos, String reported) {
+        OntologyBudget budget = reasoning.isPresent() ? OntologyBudget.forReasoner() : OntologyBudget.forClosure();
+        return fetch(source, infos, budget)
+                .thenAcceptAsync(fetched -> compile(fetched, reported, budget), compiler)
+                .exceptionallyCompose(error -> {
+                    CompletableFuture<Void> failed = CompletableFuture.failedFuture(error);
+                    if (!(Futures.cause(error) instanceof NotFound)) {
+                        return failed;
+                    }
+                    return list(source)
+                            .thenComposeAsync(
+                                    now -> now.equals(infos) ? failed : fetchAndCompile(source, now, reported),
+                                    compiler);
+                });
+    }
+
+    private CompletableFuture<List<OntologyInfo>> list(NodeAffinity source) {
+        return download(source, (node, context) -> node.semantics().listOntologies(context));
+    }
+
+    private CompletableFuture<Map<String, Parsed>> fetch(
+            NodeAffinity source, List<OntologyInfo> infos, OntologyBudget budget) {
         Map<String, Parsed> fetched = new HashMap<>();
         List<OntologyInfo> changed = new ArrayList<>();
         for (OntologyInfo info : infos) {
@@ -195,15 +218,17 @@ public final class OntologyMirror implements OntologySource {
         budget.requireDownloads(changed);
         CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
         for (OntologyInfo info : changed) {
-            all = all.thenCompose(before -> download((node, context) ->
-                            node.semantics().getOntology(info.iri(), budget.documentBytesMax(), context)))
+            all = all.thenCompose(before -> download(
+                            source,
+                            (node, context) ->
+                                    node.semantics().getOntology(info.iri(), budget.documentBytesMax(), context)))
                     .thenAcceptAsync(document -> fetched.put(info.iri().value(), parse(document, budget)), compiler);
         }
         return all.thenApply(done -> fetched);
     }
 
-    private <T> CompletableFuture<T> download(RegistryCalls.NodeCall<T> call) {
-        return runtime.calls().call(DOWNLOAD_TIMEOUT, Criticality.NORMAL, call);
+    private <T> CompletableFuture<T> download(NodeAffinity source, RegistryCalls.NodeCall<T> call) {
+        return runtime.calls().pinnedCall(DOWNLOAD_TIMEOUT, source, call);
     }
 
     private Parsed parse(OntologyDocument document, OntologyBudget budget) {
