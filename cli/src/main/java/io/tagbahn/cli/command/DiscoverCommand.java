@@ -66,7 +66,7 @@ import picocli.CommandLine.Parameters;
             "  tagbahn discover --all payment --not deprecated --where zone=eu-1",
             "  tagbahn discover --concept payment --explain",
             "  tagbahn discover --concept payment --why cards",
-            "  tagbahn discover --sparql cheapest.rq --bind days=2 --bind currency=:EUR",
+            "  tagbahn discover --sparql cheapest.rq --bind currency=:EUR",
             "  tagbahn discover --concept :euro-payment --reasoner owl \\",
             "      --prefix =https://shop.example/ns#"
         })
