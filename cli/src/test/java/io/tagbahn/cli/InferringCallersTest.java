@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -115,6 +116,33 @@ final class InferringCallersTest {
                 .contains(
                         "The selection euro-payment of the caller by-owl depends on the definition of <https://shop.example/ns#euro-offer>");
         shop.succeed("ontology put --dry-run --if-safe --ignore-caller by-owl", file);
+    }
+
+    @Test
+    void refusalListsAQueryOnceHoweverManyValuesItHas() throws IOException {
+        shop.succeed("namespace create amounts");
+        deploy("amounts", "lender", "a :loan ; :limit 1000");
+        String token = shop.token("read namespace=amounts");
+        String query = "PREFIX : <https://shop.example/ns#>\n"
+                + "SELECT ?provider { ?provider :limit ?limit . :policy :daysMax ?days FILTER (?%s <= ?limit) }";
+        SparqlSelector byAmount =
+                SparqlSelector.read(Files.writeString(folder.resolve("amount.rq"), query.formatted("amount")));
+        SparqlSelector bySum = SparqlSelector.read(Files.writeString(folder.resolve("sum.rq"), query.formatted("sum")));
+        ask("by-amount", token, Reasoning.rdfs(), index -> {
+            IntStream.range(1, 150).forEach(amount -> index.select(byAmount.with("amount", amount)));
+            return index.select(byAmount.with("amount", 150));
+        });
+        ask("by-sum", token, Reasoning.rdfs(), index -> index.select(bySum.with("sum", 5)));
+        String file = write("changed.ttl", SHOP.replace(":daysMax 2", ":daysMax 0"));
+
+        Outcome outcome = run(shop.root(), "ontology put --dry-run --if-safe", file);
+
+        assertThat(outcome.out())
+                .containsOnlyOnce("amount.rq")
+                .contains(
+                        "The selection --sparql amount.rq of the caller by-amount depends on",
+                        "The selection --sparql sum.rq --bind sum=5 of the caller by-sum depends on");
+        assertThat(outcome.exitCode()).isEqualTo(2);
     }
 
     @Test

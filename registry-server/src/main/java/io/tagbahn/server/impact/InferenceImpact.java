@@ -14,6 +14,7 @@ import io.tagbahn.semantics.SelectionReport;
 import io.tagbahn.server.callers.QueryText;
 import io.tagbahn.server.callers.RecordedLookup;
 import io.tagbahn.server.callers.RecordedQuery;
+import io.tagbahn.server.callers.ValueRows;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -33,7 +34,8 @@ final class InferenceImpact {
     /** What a verdict depends on. */
     private record Terms(Optional<MatchQuery> concept, List<String> ofRules) {}
 
-    private record Asked(Namespace namespace, String text) {}
+    /** The rows of one change. The query is without its values, because a caller can bind new ones for every call. */
+    private record Dependency(Namespace namespace, String query, String cause) {}
 
     private final Comparison comparison;
     private final Set<String> entries;
@@ -55,16 +57,22 @@ final class InferenceImpact {
         }
         Function<Terms, Optional<String>> judge = readDefinitions();
         QueryText texts = new QueryText(comparison.before().concepts());
-        List<Change> changes = new ArrayList<>();
-        byTerms.forEach((terms, callers) -> judge.apply(terms)
-                .ifPresent(cause -> callers.stream()
-                        .collect(Collectors.groupingBy(
-                                row -> new Asked(row.caller().namespace(), texts.of(row.query()))))
-                        .forEach((asked, alike) -> changes.add(change(asked, alike, cause)))));
-        changes.stream()
-                .distinct()
+        Map<Dependency, List<RecordedLookup>> affected = new HashMap<>();
+        byTerms.forEach((terms, alike) -> judge.apply(terms).ifPresent(cause -> {
+            for (RecordedLookup row : alike) {
+                var dependency = new Dependency(row.caller().namespace(), withoutValues(row, texts), cause);
+                affected.computeIfAbsent(dependency, first -> new ArrayList<>()).add(row);
+            }
+        }));
+        affected.entrySet().stream()
+                .map(entry -> change(entry.getKey(), entry.getValue(), texts))
                 .sorted(Comparator.comparing(Change::summary))
                 .forEach(findings::add);
+    }
+
+    private static String withoutValues(RecordedLookup row, QueryText texts) {
+        SelectionReport.Question question = ValueRows.questionOf(row);
+        return question.concept().isPresent() ? texts.of(row.query()) : question.text();
     }
 
     private static Terms termsOf(RecordedLookup row) {
@@ -112,19 +120,23 @@ final class InferenceImpact {
                 .map(term -> "the definition of <" + term + ">, which changes");
     }
 
-    private static Change change(Asked asked, List<RecordedLookup> rows, String cause) {
+    /** Shows the values only if all rows have the same ones. */
+    private static Change change(Dependency dependency, List<RecordedLookup> rows, QueryText texts) {
+        List<String> asked =
+                rows.stream().map(row -> texts.of(row.query())).distinct().toList();
+        String query = asked.size() == 1 ? asked.get(0) : dependency.query();
         Names callers = Names.of(rows.stream().map(row -> row.caller().label()).toList());
         Names services =
                 Names.of(rows.stream().flatMap(row -> row.lastFound().stream()).toList());
         return new Change(
                 Change.LOOKUP_CHANGED,
                 true,
-                Optional.of(asked.namespace().name()),
+                Optional.of(dependency.namespace().name()),
                 Optional.empty(),
-                Optional.of(asked.text()),
+                Optional.of(query),
                 new Dependents(services, new Names(), new Names(), new Names(), callers).affected(),
-                "The selection " + asked.text() + " of " + callers.phrase("caller", "callers") + " depends on " + cause
-                        + ".",
+                "The selection " + query + " of " + callers.phrase("caller", "callers") + " depends on "
+                        + dependency.cause() + ".",
                 Optional.of(
                         "The registry cannot run a caller's reasoning. Test each caller with the new ontology, and then pass its name to --ignore-caller."
                                 + " If 'tagbahn callers' shows that the selection is no longer in use, pass a shorter --callers-since."),
