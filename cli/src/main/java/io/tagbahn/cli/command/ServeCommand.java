@@ -39,6 +39,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "docs/reference/settings.md lists the settings. Options override --set, which overrides the file.",
+            "The node also serves HTTP, by default on 127.0.0.1:8500. To change that address, set http.listen.",
             "Exits with 2 if a setting is invalid, and with 3 if the port or the data directory is",
             "unavailable.",
             "",
