@@ -198,12 +198,14 @@ class SparqlLimitsTest extends SparqlFixture {
                 "SELECT (COUNT(?s) AS ?x) { ?s tb:id ?o } HAVING (REGEX(\"aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa!\", \"^(a|a|aa)+\\\\1b$\"))",
             })
     void endlessQueriesTimeOut(String query) {
-        // On a busy machine, reading the registry may take longer than this.
+        // On a busy machine, the deadline can pass while the node reads the registry, before the query has started.
         AtomicReference<HttpResponse<String>> ended = new AtomicReference<>();
         eventually(() -> {
             HttpResponse<String> answer = get(query, "tagbahn-deadline-millis", "700");
             ended.set(answer);
-            return answer.statusCode() != 429 && !answer.body().contains("not-ready");
+            return answer.statusCode() != 429
+                    && !answer.body().contains("not-ready")
+                    && !answer.body().contains("TRY_ELSEWHERE");
         });
         assertRefused(requireNonNull(ended.get()), "took longer than");
         assertThat(ask("ASK { ?i tb:id \"c\" }")).isTrue();
