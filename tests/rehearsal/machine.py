@@ -60,11 +60,19 @@ def write(name: str, text: str) -> Path:
 
 
 def run(command: Command, variables: Mapping[str, str] | None = None) -> str:
+    """Runs a command to its end, and returns its output."""
     environment = {**os.environ, **(variables or {})}
-    done = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=PATIENCE_SECONDS)
-    if done.returncode != 0:
-        raise RuntimeError(f"{' '.join(map(str, command))} exited with {done.returncode}: {done.stdout}{done.stderr}")
-    return done.stdout
+    pipe = subprocess.PIPE
+    with subprocess.Popen(command, env=environment, stdout=pipe, stderr=pipe, start_new_session=True) as process:
+        # An operator works on another machine. Here, the callers could starve a command until its requests time out.
+        prefer(process)
+        try:
+            output, errors = (stream.decode() for stream in process.communicate(timeout=PATIENCE_SECONDS))
+        finally:
+            process.kill()
+    if process.returncode != 0:
+        raise RuntimeError(f"{' '.join(map(str, command))} exited with {process.returncode}: {output}{errors}")
+    return output
 
 
 def start(name: str, command: Command, variables: Mapping[str, str] | None = None) -> Process:
