@@ -62,7 +62,10 @@ import org.apache.thrift.TBase;
 import org.apache.thrift.TFieldIdEnum;
 import org.jspecify.annotations.Nullable;
 
-/** A blocking Thrift caller that uses generated types over a real connection. */
+/**
+ * A blocking Thrift caller that uses generated types over a real connection. It retries a write that a node refuses after a
+ * pause, because a busy machine can pause a test for longer than its peer timeout.
+ */
 final class TestingCaller implements AutoCloseable {
 
     private static final Duration DEADLINE = Duration.ofSeconds(60);
@@ -92,7 +95,7 @@ final class TestingCaller implements AutoCloseable {
         this.retries = true;
     }
 
-    /** Returns a caller on the same connection that retries when it is asked to, for a node that a test overloads or runs with the defaults. */
+    /** Returns a caller on the same connection that also retries after overload, for a node that a test overloads or runs with the defaults. */
     TestingCaller retrying() {
         return new TestingCaller(this);
     }
@@ -107,8 +110,8 @@ final class TestingCaller implements AutoCloseable {
             if (error.isEmpty()) {
                 return value.apply(result);
             }
-            Optional<Duration> again = error.flatMap(TestingCaller::again);
-            if (!retries || again.isEmpty() || System.nanoTime() - endNanos >= 0) {
+            Optional<Duration> again = error.flatMap(retries ? TestingCaller::again : TestingCaller::afterPause);
+            if (again.isEmpty() || System.nanoTime() - endNanos >= 0) {
                 throw error.get();
             }
             LockSupport.parkNanos(again.get().toNanos());
@@ -117,12 +120,15 @@ final class TestingCaller implements AutoCloseable {
 
     /** The delay before a rejected call may be retried; empty if a retry cannot help. */
     static Optional<Duration> again(RegistryException error) {
-        if (error instanceof NotReady refusal
-                && String.valueOf(refusal.getMessage()).contains("paused or cut off")) {
-            return refusal.retryAfter();
-        }
         return error instanceof Overloaded busy && busy.signal() != Signal.STOP
                 ? Optional.of(busy.retryAfter().orElse(ASK_AGAIN))
+                : afterPause(error);
+    }
+
+    private static Optional<Duration> afterPause(RegistryException error) {
+        return error instanceof NotReady refusal
+                        && String.valueOf(refusal.getMessage()).contains("paused or cut off")
+                ? refusal.retryAfter()
                 : Optional.empty();
     }
 

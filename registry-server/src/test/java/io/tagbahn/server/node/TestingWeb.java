@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node;
 
+import static io.tagbahn.testsupport.Timeouts.PATIENCE;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.server.cluster.ownership.Ownership;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -14,6 +18,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 
 /** An HTTP client for a node that does not follow redirects. Bodies are written with single quotes. */
 final class TestingWeb {
@@ -91,9 +96,19 @@ final class TestingWeb {
         return request.timeout(deadline.orElse(Duration.ZERO).plusSeconds(60));
     }
 
+    /** Retries a write that a node refuses after a pause, as {@link TestingCaller} does. */
     Answer send(HttpRequest.Builder request) {
+        NotReady afterPause = Ownership.refusalAfterPause();
+        long endNanos = System.nanoTime() + PATIENCE.toNanos();
         try {
-            return new Answer(client.send(request.build(), HttpResponse.BodyHandlers.ofString()));
+            while (true) {
+                HttpResponse<String> response = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+                boolean isRefused = isRetryable(response) && response.body().contains(afterPause.getMessage());
+                if (!isRefused || System.nanoTime() - endNanos >= 0) {
+                    return new Answer(response);
+                }
+                LockSupport.parkNanos(afterPause.retryAfter().orElseThrow().toNanos());
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
