@@ -58,7 +58,8 @@ class ClusterHealthCheckTest {
         web.start();
         grpc = new TestingGrpc();
         tcp = new ServerSocket(0, 50, LOOPBACK);
-        cluster = new TestingCluster(folder, 2, Map.of("cluster.peer-timeout", "1s"));
+        // The instances send no heartbeats, so their leases must outlast a test on a busy machine.
+        cluster = new TestingCluster(folder, 2, Map.of("cluster.peer-timeout", "1s", "lease.default", "10m"));
     }
 
     @AfterEach
