@@ -8,6 +8,7 @@ import io.tagbahn.model.Signal;
 import io.tagbahn.net.EventLoops;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.rpc.RpcClientConfig;
+import io.tagbahn.server.cluster.ownership.Ownership;
 import io.tagbahn.thrift.CallContext;
 import io.tagbahn.thrift.CatalogPage;
 import io.tagbahn.thrift.CatalogQuery;
@@ -126,8 +127,9 @@ final class TestingCaller implements AutoCloseable {
     }
 
     private static Optional<Duration> afterPause(RegistryException error) {
+        String message = Ownership.refusalAfterPause().getMessage();
         return error instanceof NotReady refusal
-                        && String.valueOf(refusal.getMessage()).contains("paused or cut off")
+                        && String.valueOf(refusal.getMessage()).contains(message)
                 ? refusal.retryAfter()
                 : Optional.empty();
     }
