@@ -229,7 +229,7 @@ class ClusterHealthCheckTest {
 
     @Test
     void deniedAddressReliesOnHeartbeatsOnly() {
-        cluster = new TestingCluster(folder, 2, Map.of("health.deny", "127.0.0.0/8"));
+        cluster = new TestingCluster(folder, 2, Map.of("health.deny", "127.0.0.0/8", "lease.default", "10m"));
         cluster.start("a");
         cluster.at("a").register(webInstance());
         TestingCluster.eventually(
