@@ -15,11 +15,13 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Words an exception for users and operators, without the names of Java classes.
@@ -73,6 +75,13 @@ public final class Causes {
         return cause instanceof UnknownHostException && !message.contains(" ")
                 ? "unknown host " + message
                 : uncapitalize(message);
+    }
+
+    /** Returns whether an exception or one of its causes has a type. */
+    public static boolean include(Throwable failure, Class<? extends Throwable> type) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(DEPTH_MAX)
+                .anyMatch(type::isInstance);
     }
 
     /** Skips exceptions that only carry another one. */

@@ -8,6 +8,7 @@ import io.tagbahn.client.calls.HttpRules;
 import io.tagbahn.client.calls.ProbeSchedule;
 import io.tagbahn.client.calls.ProbeSchedule.Prospect;
 import io.tagbahn.model.Instance;
+import io.tagbahn.text.Causes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.loadbalancer.CompletionContext;
@@ -199,7 +201,11 @@ final class BackupFailover implements LoadBalancerLifecycle<Object, Object, Serv
 
     private static FailureKind outcomeOf(CompletionContext<Object, ServiceInstance, Object> completion) {
         if (completion.getThrowable() != null) {
-            return FailureKind.of(completion.getThrowable());
+            // The outcome causes no retry, so a failed handshake can mark the host as unreachable without proof that
+            // nothing was sent.
+            return Causes.include(completion.getThrowable(), SSLHandshakeException.class)
+                    ? FailureKind.NOT_SENT
+                    : FailureKind.of(completion.getThrowable());
         } else if (completion.getClientResponse() instanceof ClientHttpResponse) {
             return FailureKind.HOST_FAILED; // Spring passes the raw response only if it could not read the status
         }

@@ -3,12 +3,15 @@ package io.tagbahn.client.calls;
 
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unreachable;
+import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
+import java.security.cert.CertificateException;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -16,9 +19,10 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLHandshakeException;
 
 /**
- * Recognizes a failure that happened before anything was sent. HTTP clients wrap it in exceptions of their own, so the
- * whole chain of causes is read. A wrong "yes" would execute a call twice, so any sign that a request went out decides
- * against it, and messages are never read.
+ * Decides whether an exception of the application's own client proves that nothing was sent. A wrong "yes" would execute a call twice.
+ *
+ * <p>Clients wrap their I/O errors, so the outermost I/O error decides. It must be a failure to connect, and no exception in the chain
+ * may show a sign that a request went out.
  */
 final class ConnectFailures {
 
@@ -31,11 +35,21 @@ final class ConnectFailures {
      */
     private static final Pattern ABOUT_A_RESPONSE = Pattern.compile("Response|Remote|Decod|NotReadable|Json|Jackson");
 
+    private static final Pattern CONNECT_TIMEOUT = Pattern.compile("(Connect|Handshake)TimeoutException$");
+
     /** The methods in which {@code HttpURLConnection} connects again after it has sent the request. */
     private static final Set<String> RECONNECTING = Set.of(
             "sun.net.www.http.HttpClient.parseHTTP",
             "sun.net.www.http.HttpClient.parseHTTPHeader",
             "sun.net.www.protocol.http.HttpURLConnection.followRedirect");
+
+    /** The timers of the JDK's {@code HttpClient}. They create a failure to connect while another thread may be sending the request. */
+    private static final Set<String> RACING_TIMERS = Set.of(
+            "jdk.internal.net.http.PlainHttpConnection$ConnectTimerEvent", "jdk.internal.net.http.ResponseTimerEvent");
+
+    /** A blocking socket throws the same types whether it connects or reads, so only the method tells them apart. */
+    private static final Set<String> CONNECTING =
+            Set.of("java.net.Socket.connect", "sun.security.ssl.SSLSocketImpl.startHandshake");
 
     private ConnectFailures() {}
 
@@ -51,12 +65,13 @@ final class ConnectFailures {
                 // These state the outcome of all their attempts, whereas their cause is only the last failure.
                 return link instanceof NotSent || link instanceof Unreachable;
             }
-            if ((!failedToConnect && hasType(link, ABOUT_A_RESPONSE.asPredicate()))
+            failedToConnect |= isConnectFailure(link);
+            if ((!failedToConnect && !isWrapper(link))
                     || wasThrownIn(link, RECONNECTING::contains)
+                    || comesFromARacingTimer(link)
                     || (readSuppressed && hidesASentAttempt(link))) {
                 return false;
             }
-            failedToConnect |= isConnectFailure(link);
         }
         return failedToConnect;
     }
@@ -66,11 +81,25 @@ final class ConnectFailures {
                 || error instanceof NoRouteToHostException
                 || error instanceof UnknownHostException
                 || error instanceof UnresolvedAddressException
-                || error instanceof SSLHandshakeException
-                || hasType(error, name -> name.endsWith("ConnectTimeoutException"))
-                // A blocking socket throws the same types for a timeout or a network error whether it connects or
-                // reads.
-                || wasThrownIn(error, "java.net.Socket.connect"::equals);
+                // Only the client's own refusal is early enough. Under TLS 1.3, the host's follows the request.
+                || (error instanceof SSLHandshakeException && Causes.include(error, CertificateException.class))
+                || hasType(error, CONNECT_TIMEOUT.asPredicate())
+                || wasThrownIn(error, CONNECTING::contains);
+    }
+
+    /** Returns whether an exception only passes its cause on, and reports no event of its own. */
+    private static boolean isWrapper(Throwable error) {
+        if (error instanceof IOException) {
+            return error.getClass() == IOException.class
+                    && String.valueOf(error.getCause()).endsWith(Objects.toString(error.getMessage(), ""));
+        }
+        return !hasType(error, ABOUT_A_RESPONSE.asPredicate().or(name -> name.contains("Timeout")));
+    }
+
+    private static boolean comesFromARacingTimer(Throwable error) {
+        return Arrays.stream(error.getStackTrace())
+                .limit(1)
+                .anyMatch(frame -> RACING_TIMERS.contains(frame.getClassName()));
     }
 
     /** Clients that retry by themselves, such as OkHttp, attach the failures of their other attempts. */

@@ -34,9 +34,9 @@ public enum FailureKind {
      * {@code IllegalStateException}, {@code NullPointerException}) are {@link #CALLER_FAILED}. Unknown exceptions are
      * {@link #HOST_FAILED}.
      *
-     * <p>A connection failure is a failure to resolve the host, to connect or to complete the TLS handshake. It is also
-     * recognized as the cause of another exception, unless there is a sign that a request went out before it. Not every
-     * HTTP client leaves such a sign. For a call that is not idempotent, make one request per attempt, and turn off the
+     * <p>A connection failure is a failure to resolve the host or to connect, or this client's refusal of the host's certificate. It is also
+     * recognized inside an HTTP client's wrappers, but not as the cause of a timeout or of another I/O error. An exception cannot always
+     * show that an earlier request went out. For a call that is not idempotent, therefore, make one request per attempt, and turn off the
      * HTTP client's own retries and redirects.
      */
     public static FailureKind of(Throwable error) {

@@ -11,9 +11,12 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.rmi.ServerException;
+import java.security.cert.CertificateException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
@@ -24,9 +27,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class FailureKindTest {
 
     static Stream<Exception> beforeSending() {
-        SocketTimeoutException connecting = new SocketTimeoutException("Connect timed out");
-        connecting.setStackTrace(
-                new StackTraceElement[] {new StackTraceElement("java.net.Socket", "connect", "Socket.java", 1)});
         return Stream.of(
                 new ConnectException("Connection refused"),
                 suppressing(new ConnectException("the second address"), new ConnectException("the first address")),
@@ -34,8 +34,9 @@ final class FailureKindTest {
                 new UnknownHostException("books.example"),
                 new UnresolvedAddressException(),
                 new HttpConnectTimeoutException("timed out"),
-                new SSLHandshakeException("the certificate has expired"),
-                connecting,
+                causedBy(new SSLHandshakeException("the certificate has expired"), new CertificateException()),
+                thrownIn("sun.security.ssl.SSLSocketImpl", "startHandshake", new SSLHandshakeException("no cipher")),
+                thrownIn("java.net.Socket", "connect", new SocketTimeoutException("Connect timed out")),
                 new NotSent("no connection in the pool"));
     }
 
@@ -56,6 +57,15 @@ final class FailureKindTest {
         return Stream.of(
                 new IOException("500: " + refused),
                 new SocketTimeoutException("Read timed out"),
+                causedBy(new HttpTimeoutException("request timed out"), refused),
+                causedBy(new TimeoutException(), refused),
+                new IOException("fixed content-length: 9, bytes received: 0", refused),
+                new SSLHandshakeException("Received fatal alert: bad_certificate"),
+                thrownIn(
+                        "jdk.internal.net.http.PlainHttpConnection$ConnectTimerEvent",
+                        "handle",
+                        new ConnectException()),
+                thrownIn("jdk.internal.net.http.ResponseTimerEvent", "handle", new HttpConnectTimeoutException("")),
                 suppressing(new SocketException("Connection reset"), refused),
                 suppressing(new ConnectException("Connection refused"), new SocketException("Connection reset")),
                 new CallOutcomeUnknown("the first of two attempts timed out", TestingHosts.hosts(1), refused),
@@ -76,6 +86,16 @@ final class FailureKindTest {
         one.initCause(new IOException(one));
 
         assertThat(FailureKind.of(one)).isEqualTo(FailureKind.HOST_FAILED);
+    }
+
+    private static Exception causedBy(Exception error, Exception cause) {
+        error.initCause(cause);
+        return error;
+    }
+
+    private static Exception thrownIn(String type, String method, Exception error) {
+        error.setStackTrace(new StackTraceElement[] {new StackTraceElement(type, method, null, 1)});
+        return error;
     }
 
     private static Exception suppressing(Exception error, Exception suppressed) {
