@@ -2,6 +2,11 @@
 package io.tagbahn.client.calls;
 
 import io.tagbahn.model.Instance;
+import io.tagbahn.thrift.ServicePeer;
+import io.tagbahn.wire.WireInstance;
+import java.io.IOException;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** The call was sent and may or may not have been executed. Retry it only if it is idempotent. */
 public final class CallOutcomeUnknown extends CallFailure {
 
-    private final List<Instance> hosts;
+    private transient List<Instance> hosts;
 
     CallOutcomeUnknown(String message, List<Instance> hosts, @Nullable Throwable cause) {
         super(
@@ -27,5 +32,16 @@ public final class CallOutcomeUnknown extends CallFailure {
      */
     public List<Instance> hosts() {
         return hosts;
+    }
+
+    /** An {@link Instance} is not serializable, but its Thrift form is. */
+    private void writeObject(ObjectOutputStream out) throws IOException {
+        out.defaultWriteObject();
+        out.writeObject(hosts.stream().map(WireInstance::toPeer).toArray(ServicePeer[]::new));
+    }
+
+    private void readObject(ObjectInputStream in) throws IOException, ClassNotFoundException {
+        in.defaultReadObject();
+        hosts = List.copyOf(WireInstance.fromPeers(List.of((ServicePeer[]) in.readObject())));
     }
 }

@@ -4,6 +4,7 @@ package io.tagbahn.client.calls;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The host is overloaded and did not execute the call. Throw this from the call's function, for example on HTTP 429, or
@@ -11,7 +12,7 @@ import java.util.Optional;
  */
 public final class HostRejected extends CallFailure {
 
-    private final Optional<Duration> retryAfter;
+    private final @Nullable Duration retryAfter;
 
     public HostRejected(String message) {
         this(message, Optional.empty());
@@ -24,10 +25,10 @@ public final class HostRejected extends CallFailure {
      */
     public HostRejected(String message, Optional<Duration> retryAfter) {
         super(message, null);
-        this.retryAfter = Objects.requireNonNull(retryAfter, "retryAfter");
+        this.retryAfter = Objects.requireNonNull(retryAfter, "retryAfter").orElse(null);
     }
 
     public Optional<Duration> retryAfter() {
-        return retryAfter;
+        return Optional.ofNullable(retryAfter);
     }
 }
