@@ -17,6 +17,7 @@ import java.net.http.HttpResponse.BodySubscribers;
 import java.net.http.HttpResponse.ResponseInfo;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -209,7 +210,8 @@ final class HttpCall<T> implements ProtocolCall<Integer> {
                 .map(ResponseInfo::headers)
                 .flatMap(headers -> HttpRules.retryAfter(
                         headers.firstValue("Retry-After").orElse(null),
-                        headers.firstValue("Date").orElse(null)));
+                        headers.firstValue("Date").orElse(null),
+                        Instant.now()));
     }
 
     /** The exchange with one host. */

@@ -4,8 +4,12 @@ package io.tagbahn.client.calls;
 import io.tagbahn.annotation.Internal;
 import java.time.DateTimeException;
 import java.time.Duration;
-import java.time.ZonedDateTime;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.temporal.ChronoField;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -22,6 +26,8 @@ public final class HttpRules {
 
     private static final Set<String> IDEMPOTENT = Set.of("GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE");
     private static final Pattern SECONDS = Pattern.compile("[0-9]{1,18}");
+    private static final DateTimeFormatter ASCTIME =
+            DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss uuuu", Locale.US).withZone(ZoneOffset.UTC);
 
     private HttpRules() {}
 
@@ -55,23 +61,43 @@ public final class HttpRules {
      * Returns the pause that a {@code Retry-After} header asks for, unless it is absent, malformed or in the past.
      *
      * @param date the response's {@code Date}. A point in time is compared with it, because the host's clock may differ from ours
+     * @param now takes the place of a date that is absent or malformed
      */
-    public static Optional<Duration> retryAfter(@Nullable String value, @Nullable String date) {
+    public static Optional<Duration> retryAfter(@Nullable String value, @Nullable String date, Instant now) {
         if (value != null && SECONDS.matcher(value).matches()) {
             return Optional.of(Duration.ofSeconds(Long.parseLong(value)));
         }
-        if (value == null || date == null) {
+        return parseDate(value, now)
+                .map(end -> Duration.between(parseDate(date, now).orElse(now), end))
+                .filter(pause -> !pause.isNegative());
+    }
+
+    /** Reads the three formats of RFC 9110, section 5.6.7. */
+    private static Optional<Instant> parseDate(@Nullable String text, Instant now) {
+        if (text == null) {
             return Optional.empty();
         }
+        DateTimeFormatter format = DateTimeFormatter.RFC_1123_DATE_TIME;
+        if (text.contains("day,")) {
+            format = rfc850(now);
+        } else if (text.indexOf(' ') == 3) {
+            format = ASCTIME;
+        }
         try {
-            return Optional.of(Duration.between(parseDate(date), parseDate(value)))
-                    .filter(pause -> !pause.isNegative());
+            return Optional.of(format.parse(text, Instant::from));
         } catch (DateTimeException e) {
             return Optional.empty();
         }
     }
 
-    private static ZonedDateTime parseDate(String text) {
-        return ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME);
+    /** Its year has two digits, and is at most 50 years ahead. */
+    private static DateTimeFormatter rfc850(Instant now) {
+        return new DateTimeFormatterBuilder()
+                .appendPattern("EEEE, dd-MMM-")
+                .appendValueReduced(
+                        ChronoField.YEAR, 2, 2, now.atZone(ZoneOffset.UTC).getYear() - 49)
+                .appendPattern(" HH:mm:ss 'GMT'")
+                .toFormatter(Locale.US)
+                .withZone(ZoneOffset.UTC);
     }
 }

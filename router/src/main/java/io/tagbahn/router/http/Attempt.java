@@ -20,6 +20,7 @@ import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.StreamResetException;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
@@ -370,7 +371,9 @@ final class Attempt {
     Optional<Duration> retryAfter() {
         return overloaded && response != null
                 ? HttpRules.retryAfter(
-                        response.getHeader(HttpHeaders.RETRY_AFTER), response.getHeader(HttpHeaders.DATE))
+                        response.getHeader(HttpHeaders.RETRY_AFTER),
+                        response.getHeader(HttpHeaders.DATE),
+                        Instant.now())
                 : Optional.empty();
     }
 
