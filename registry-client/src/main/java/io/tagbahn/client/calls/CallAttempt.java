@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 /** Runs a call's function on one host, within a timeout, and classifies its outcome. It has exactly one outcome, whatever happens. */
 final class CallAttempt<T> {
 
-    /** How long to wait for a connection while another host could take the call. A lost SYN takes a second. */
-    static final Duration CONNECT_MAX = Duration.ofMillis(500);
+    /** How long a proxy waits for a connection while another host could take the call. A lost SYN takes a second. */
+    private static final Duration CONNECT_MAX = Duration.ofMillis(500);
 
     /** An attempt that fails after this fraction of its timeout counts as timed out, whatever its exception. */
     private static final double TIMED_OUT = 0.95;
@@ -64,7 +64,7 @@ final class CallAttempt<T> {
     /**
      * Runs the function. It rethrows an {@link Error} without telling the listener.
      *
-     * @param timer null if the function blocks, and so cannot be cancelled
+     * @param timer null if the function enforces its own timeout
      * @param hasAlternative whether another host could take the call after this one
      */
     void start(CalledHost host, @Nullable Scheduler timer, BooleanSupplier hasAlternative) {
@@ -110,7 +110,7 @@ final class CallAttempt<T> {
             return () -> {};
         }
         Duration limit = Duration.ofNanos(Math.min(CONNECT_MAX.toNanos(), timeout.toNanos() / 3));
-        return relayed.loop().after(limit, () -> {
+        return context.pauses().after(relayed.loop(), limit, () -> {
             if (relayed.isConnecting()) {
                 failed(new NotSent("no connection within " + limit.toMillis() + " ms"));
                 cancel();
@@ -123,9 +123,10 @@ final class CallAttempt<T> {
             return;
         }
         if (function instanceof RelayedCall<T> relayed && relayed.isStream()) {
-            relayed.streamOutcome().ifPresentOrElse(this::awaitResponse, () -> feedback.record(Outcome.STREAM, false));
+            relayed.streamOutcome()
+                    .ifPresentOrElse(this::awaitResponse, () -> feedback.record(Outcome.UNTIMED_ANSWER, false));
         } else {
-            feedback.record(Outcome.ANSWER, false);
+            feedback.record(feedback.wasCallerPaused() ? Outcome.UNTIMED_ANSWER : Outcome.ANSWER, false);
         }
         listener.succeeded(value);
     }
@@ -135,7 +136,7 @@ final class CallAttempt<T> {
         isStreaming = true;
         outcome.whenComplete((response, error) -> {
             if (error == null) {
-                feedback.record(Outcome.STREAM, false);
+                feedback.record(Outcome.UNTIMED_ANSWER, false);
             } else {
                 Throwable cause = Futures.cause(error);
                 recordFailure(cause, cause instanceof TimeoutException);
@@ -169,7 +170,7 @@ final class CallAttempt<T> {
     }
 
     private FailureKind recordFailure(Throwable cause, boolean isOver) {
-        FailureKind classified = classify(cause);
+        FailureKind classified = verify(classify(cause), cause);
         if (FailedAttempts.isAbandonment(classified, cause)) {
             recordAbandoned();
             return classified;
@@ -189,11 +190,30 @@ final class CallAttempt<T> {
         };
         ranOutOfTime = isOver;
         isLost = outcome != Outcome.ANSWER && outcome != Outcome.NOTHING;
-        feedback.record(outcome, isOver && kind == FailureKind.HOST_FAILED);
+        if (outcome.isFailure() && isCallersOwnTimeout(cause, isOver)) {
+            feedback.record(Outcome.NOTHING, false);
+        } else {
+            feedback.record(outcome, isOver && kind == FailureKind.HOST_FAILED);
+        }
         if (function instanceof ProtocolCall<T> protocol) {
             protocol.retryAfter().ifPresent(feedback::avoidHostFor);
         }
         return kind;
+    }
+
+    /** A protocol knows whether it has sent the request, whatever the exception suggests. */
+    private FailureKind verify(FailureKind kind, Throwable cause) {
+        if (function instanceof ProtocolCall<T> protocol
+                && (kind == FailureKind.NOT_SENT || kind == FailureKind.HOST_FAILED)) {
+            return protocol.gotNoConnection(cause) ? FailureKind.NOT_SENT : FailureKind.HOST_FAILED;
+        }
+        return kind;
+    }
+
+    private boolean isCallersOwnTimeout(Throwable cause, boolean isOver) {
+        return (isOver || ConnectFailures.isTimeout(cause))
+                && (feedback.wasCallerPaused()
+                        || (function instanceof ProtocolCall<T> protocol && protocol.wasAwaitingOwnBody()));
     }
 
     private void recordAbandoned() {

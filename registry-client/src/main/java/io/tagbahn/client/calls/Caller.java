@@ -451,7 +451,7 @@ public final class Caller implements AutoCloseable {
         return callAsyncAt(values.destination(selector), timeout, idempotency, call);
     }
 
-    <T extends @Nullable Object> CompletionStage<T> callAsyncAt(
+    private <T extends @Nullable Object> CompletionStage<T> callAsyncAt(
             Destination destination, Duration timeout, Idempotency idempotency, AsyncHostCall<T> call) {
         Objects.requireNonNull(call, "call");
         return new GuardedCall<>(context, destination, idempotency, timeout, call, context.callTimer(), false).start();

@@ -22,6 +22,7 @@ import java.util.random.RandomGenerator;
  * @param kinds classifies the exception of a failed attempt
  * @param timer runs the caller's own work, and never application code
  * @param callTimer runs the steps of calls, which include application code; its tasks may run concurrently
+ * @param callbacks runs application code without a delay
  */
 record CallerContext(
         CallTarget target,
@@ -38,6 +39,8 @@ record CallerContext(
         CallerCounters counters,
         Scheduler timer,
         Scheduler callTimer,
+        Executor callbacks,
+        PauseDetector pauses,
         LongSupplier nanos,
         RandomGenerator random,
         BooleanSupplier isClosed)
@@ -84,6 +87,8 @@ record CallerContext(
                 counters,
                 timer,
                 (delay, step) -> timer.after(delay, () -> callbacks.execute(step)),
+                callbacks,
+                new PauseDetector(timer, nanos, isClosed),
                 nanos,
                 random,
                 isClosed);

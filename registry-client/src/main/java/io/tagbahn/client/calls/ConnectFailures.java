@@ -93,7 +93,11 @@ final class ConnectFailures {
             return error.getClass() == IOException.class
                     && String.valueOf(error.getCause()).endsWith(Objects.toString(error.getMessage(), ""));
         }
-        return !hasType(error, ABOUT_A_RESPONSE.asPredicate().or(name -> name.contains("Timeout")));
+        return !hasType(error, ABOUT_A_RESPONSE.asPredicate()) && !isTimeout(error);
+    }
+
+    static boolean isTimeout(Throwable error) {
+        return hasType(error, name -> name.contains("Timeout"));
     }
 
     private static boolean comesFromARacingTimer(Throwable error) {

@@ -20,10 +20,15 @@ import org.jspecify.annotations.Nullable;
  */
 record FailedAttempts(FailureKind kind, Throwable cause, int count, List<Instance> executors) {
 
-    /** Adds a failure to the earlier ones, if any. */
-    static FailedAttempts after(@Nullable FailedAttempts earlier, Instance host, FailureKind kind, Throwable cause) {
+    /**
+     * Adds a failure to the earlier ones, if any.
+     *
+     * @param wasSent whether the host may have executed the call, whatever the kind of the failure
+     */
+    static FailedAttempts after(
+            @Nullable FailedAttempts earlier, Instance host, FailureKind kind, Throwable cause, boolean wasSent) {
         List<Instance> executors = new ArrayList<>(earlier == null ? List.of() : earlier.executors);
-        if ((kind == FailureKind.HOST_FAILED || isAbandonment(kind, cause)) && !executors.contains(host)) {
+        if ((wasSent || kind == FailureKind.HOST_FAILED || isAbandonment(kind, cause)) && !executors.contains(host)) {
             executors.add(host);
         }
         return new FailedAttempts(kind, cause, earlier == null ? 1 : earlier.count + 1, executors);

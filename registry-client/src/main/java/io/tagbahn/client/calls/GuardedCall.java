@@ -33,7 +33,7 @@ final class GuardedCall<T> {
 
     private final Scheduler timer;
     private final Executor executor;
-    private final boolean blocking;
+    private final boolean hasOwnTimeout;
     private final long deadlineNanos;
     private final Duration timeout;
     private final CompletableFuture<T> result = new CompletableFuture<>();
@@ -59,7 +59,7 @@ final class GuardedCall<T> {
 
     /**
      * @param executor runs the steps that follow a wait, and all retries
-     * @param blocking whether the function blocks, in which case its attempts cannot be cancelled
+     * @param hasOwnTimeout whether the function ends its attempts in time by itself, as one that blocks must
      */
     GuardedCall(
             CallerContext context,
@@ -68,7 +68,7 @@ final class GuardedCall<T> {
             Duration timeout,
             AsyncHostCall<T> function,
             Executor executor,
-            boolean blocking) {
+            boolean hasOwnTimeout) {
         this.context = context;
         this.destination = destination;
         this.roster = context.roster();
@@ -77,7 +77,7 @@ final class GuardedCall<T> {
         this.relayed = function instanceof RelayedCall<T> call ? call : null;
         this.timer = relayed == null ? context.callTimer() : relayed.loop();
         this.executor = executor;
-        this.blocking = blocking;
+        this.hasOwnTimeout = hasOwnTimeout;
         this.timeout = timeout;
         this.deadlineNanos = context.nanos().getAsLong() + timeout.toNanos();
     }
@@ -276,7 +276,7 @@ final class GuardedCall<T> {
         try {
             next.start(
                     new CalledHost(host.instance(), share, number, host.distance()),
-                    blocking ? null : timer,
+                    hasOwnTimeout ? null : timer,
                     () -> hasUntriedHost() && !isLastAttempt());
         } catch (Error e) {
             result.completeExceptionally(e);
@@ -311,7 +311,8 @@ final class GuardedCall<T> {
 
     private void attemptFailed(HostPicker.Chosen chosen, HostSet hosts, FailureKind kind, Throwable cause) {
         TrackedHost host = chosen.host();
-        FailedAttempts failed = FailedAttempts.after(failures, host.instance(), kind, cause);
+        boolean wasSent = function instanceof ProtocolCall<T> protocol && protocol.wasSentEarlier();
+        FailedAttempts failed = FailedAttempts.after(failures, host.instance(), kind, cause, wasSent);
         failures = failed;
         if (kind == FailureKind.REJECTED) {
             failed.retryAfter()
@@ -362,9 +363,8 @@ final class GuardedCall<T> {
         // One overloaded host says nothing about the others. Restrict the budget only if most calls end up rejected.
         boolean crowded = kind == FailureKind.REJECTED
                 && throttle.map(each -> each.refusedShare() > 0).orElse(true);
-        // A call that reached no host has added no load, and a proxy sends many at once to a host that has just
-        // stopped.
-        boolean free = relayed != null && kind == FailureKind.NOT_SENT && elsewhere;
+        // A call that reached no host has added no load, and many may be waiting for a host that has just stopped.
+        boolean free = function instanceof ProtocolCall && kind == FailureKind.NOT_SENT && elsewhere;
         boolean granted = free
                 || failsOver
                 || (crowded

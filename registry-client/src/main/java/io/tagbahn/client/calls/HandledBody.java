@@ -1,65 +1,96 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
+import io.tagbahn.concurrent.Scheduler;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodySubscriber;
 import java.net.http.HttpResponse.ResponseInfo;
-import java.net.http.HttpTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes one response body to a handler, and can end it at a deadline, because the JDK's timeout covers only the headers. It also tells
- * the handler's own failures from those of the host. Thread-safe.
+ * The body of one response. It stays unread until {@link #read} passes it to a handler, so the JDK's exchange ends with the headers, and
+ * a response can be held back while other hosts are tried. It also tells the handler's own failures from those of the host. Thread-safe.
  */
 final class HandledBody<T> implements BodySubscriber<T> {
 
-    private final CompletableFuture<T> body = new CompletableFuture<>();
-    private volatile @Nullable BodySubscriber<T> subscriber;
-    private volatile Flow.@Nullable Subscription subscription;
+    private final Runnable onReadable;
+    private final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
+    /** The subscriber's last signal. */
+    private final CompletableFuture<Void> end = new CompletableFuture<>();
+
+    private final CompletableFuture<T> result = new CompletableFuture<>();
     private volatile @Nullable Throwable handlerFailure;
-    private volatile boolean isBroken;
 
-    /** Whether the subscriber has got its last signal. Guarded by this, which also keeps the signals serial. */
-    private boolean isEnded;
+    /** Null before its first signal and after its last. The lock keeps the signals serial. */
+    @GuardedBy("this")
+    private @Nullable BodySubscriber<T> subscriber;
 
-    /** Applies the handler. Call it once, before this object subscribes. */
-    HandledBody<T> open(BodyHandler<T> handler, ResponseInfo head) {
-        guarded(() -> subscriber = Objects.requireNonNull(handler.apply(head), "the body handler returned null"));
-        return this;
+    /** @param onReadable runs on a thread of the HTTP client on which a handler may block */
+    HandledBody(Runnable onReadable) {
+        this.onReadable = onReadable;
+    }
+
+    /**
+     * Applies a handler, which may block. Call it at most once.
+     *
+     * @param startTimer runs once the handler has been offered what has already arrived
+     */
+    CompletionStage<T> read(BodyHandler<T> handler, ResponseInfo head, Supplier<Scheduler.Scheduled> startTimer) {
+        if (result.isDone()) {
+            return result;
+        }
+        guarded(() -> {
+            BodySubscriber<T> target = Objects.requireNonNull(handler.apply(head), "the body handler returned null");
+            var unused = subscription.thenAccept(given -> subscribe(target, given));
+            Scheduler.Scheduled deadline = startTimer.get();
+            target.getBody().whenComplete((value, error) -> {
+                deadline.cancel();
+                if (error == null) {
+                    result.complete(value);
+                } else {
+                    handlerFailed(Futures.cause(error));
+                }
+            });
+        });
+        return result;
+    }
+
+    private synchronized void subscribe(BodySubscriber<T> target, Flow.Subscription given) {
+        subscriber = target;
+        guarded(() -> target.onSubscribe(given));
+        var unused = end.whenComplete((done, error) -> finish(target, error));
+    }
+
+    private synchronized void finish(BodySubscriber<T> target, @Nullable Throwable error) {
+        subscriber = null;
+        guarded(error == null ? target::onComplete : () -> target.onError(error));
     }
 
     Optional<Throwable> handlerFailure() {
         return Optional.ofNullable(handlerFailure);
     }
 
-    /** Fails the body and closes its connection, unless the handler has finished. */
-    void expire() {
-        abort(new HttpTimeoutException("the response body did not arrive in time"));
-    }
-
-    private void abort(Throwable cause) {
-        if (body.completeExceptionally(cause)) {
-            isBroken = true;
-            Flow.Subscription running = subscription;
-            if (running != null) {
-                running.cancel();
-                onError(cause);
-            }
+    /** Fails the body and closes its connection, even if the handler has returned a stream. A complete body keeps its connection. */
+    void abort(Throwable cause) {
+        result.completeExceptionally(cause);
+        if (!end.isDone()) {
+            var unused = subscription.thenAccept(Flow.Subscription::cancel);
+            end.completeExceptionally(cause);
         }
     }
 
-    private void failed(Throwable cause) {
-        if (!isBroken && !body.isDone()) {
+    private void handlerFailed(Throwable cause) {
+        if (!result.isDone()) {
             handlerFailure = cause;
         }
         abort(cause);
@@ -69,62 +100,37 @@ final class HandledBody<T> implements BodySubscriber<T> {
         try {
             applicationCode.run();
         } catch (RuntimeException e) {
-            failed(e);
+            handlerFailed(e);
         }
     }
 
     @Override
     public CompletionStage<T> getBody() {
+        onReadable.run();
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public void onSubscribe(Flow.Subscription given) {
+        subscription.complete(given);
+    }
+
+    @Override
+    public synchronized void onNext(List<ByteBuffer> buffers) {
         BodySubscriber<T> target = subscriber;
         if (target != null) {
-            guarded(() -> target.getBody().whenComplete((value, error) -> {
-                if (error == null) {
-                    body.complete(value);
-                } else {
-                    failed(Futures.cause(error));
-                }
-            }));
+            guarded(() -> target.onNext(buffers));
         }
-        return body;
-    }
-
-    @Override
-    public synchronized void onSubscribe(Flow.Subscription given) {
-        subscription = given;
-        signal(target -> target.onSubscribe(given));
-        if (body.isCompletedExceptionally()) {
-            given.cancel();
-            onError(new CancellationException("the call has ended"));
-        }
-    }
-
-    @Override
-    public void onNext(List<ByteBuffer> buffers) {
-        signal(target -> target.onNext(buffers));
     }
 
     @Override
     public void onError(Throwable cause) {
-        isBroken = true;
-        signalEnd(target -> target.onError(cause));
+        result.completeExceptionally(cause);
+        end.completeExceptionally(cause);
     }
 
     @Override
     public void onComplete() {
-        signalEnd(BodySubscriber::onComplete);
-    }
-
-    private void signalEnd(Consumer<BodySubscriber<T>> event) {
-        signal(target -> {
-            isEnded = true;
-            event.accept(target);
-        });
-    }
-
-    private synchronized void signal(Consumer<BodySubscriber<T>> event) {
-        BodySubscriber<T> target = subscriber;
-        if (target != null && !isEnded) {
-            guarded(() -> event.accept(target));
-        }
+        end.complete(null);
     }
 }

@@ -19,6 +19,7 @@ final class HostFeedback {
     private final TrackedHost host;
     private final HostSet hosts;
     private final long sentNanos;
+    private final long pausedBeforeNanos;
     private final AtomicBoolean isReleased = new AtomicBoolean();
     private final AtomicBoolean isCallReported = new AtomicBoolean();
     private volatile int inFlight;
@@ -32,6 +33,8 @@ final class HostFeedback {
         this.host = chosen.host();
         this.hosts = hosts;
         this.sentNanos = now();
+        context.pauses().attemptStarted();
+        this.pausedBeforeNanos = context.pauses().pausedNanos();
     }
 
     private long now() {
@@ -42,12 +45,18 @@ final class HostFeedback {
         return now() - sentNanos;
     }
 
+    /** Returns whether this process was paused for a quarter of the attempt, whose duration then says nothing about the host. */
+    boolean wasCallerPaused() {
+        return context.pauses().pausedNanos() - pausedBeforeNanos > elapsedNanos() / 4;
+    }
+
     /** Stops counting the attempt as in flight. Returns true only the first time, after which exactly one outcome must be recorded. */
     boolean release() {
         if (!isReleased.compareAndSet(false, true)) {
             return false;
         }
         inFlight = host.release();
+        context.pauses().attemptEnded();
         return true;
     }
 
@@ -67,6 +76,7 @@ final class HostFeedback {
     void recordAbandoned(boolean wasAwaitingHost) {
         boolean timedOut = wasAwaitingHost
                 && elapsedNanos() >= SILENCE_MIN.toNanos()
+                && !wasCallerPaused()
                 && !host.respondedAfter(sentNanos)
                 && hasAvailablePeer();
         record(timedOut ? Outcome.ABANDONED : Outcome.NOTHING, timedOut);

@@ -10,6 +10,7 @@ import java.net.http.HttpResponse.BodyHandler;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p>The chosen host's address replaces the host and port of the request's URI. The request's timeout, or else {@link
  * CallerConfig#timeout}, covers all attempts and the body handler. A handler that returns a stream has finished once it returns it.
  *
- * <p>Any request is repeated if it got no connection, or if a provider under a selector's {@code LIMIT} responds with 429. An idempotent
+ * <p>Any request is repeated if no byte of it was sent, or if a provider under a selector's {@code LIMIT} responds with 429. An idempotent
  * request is also repeated after any 429, after 503, and if no response starts. A body of unknown length is never sent twice. The last response is
  * returned whatever its status, and it is the only one that the body handler sees. A 4xx other than 429 does not count against the host.
  *
@@ -39,40 +40,41 @@ public final class HttpCaller implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(HttpCaller.class);
 
-    private final Caller caller;
-    private final HttpClients clients;
+    private static final String RETRY_PROPERTY = "jdk.httpclient.enableAllMethodRetry";
+    private static final AtomicBoolean hasWarnedOfRetries = new AtomicBoolean();
 
-    private HttpCaller(Caller caller, HttpClients clients) {
+    private final Caller caller;
+    private final HttpTransport transport;
+
+    private HttpCaller(Caller caller, HttpTransport transport) {
         this.caller = caller;
-        this.clients = clients;
+        this.transport = transport;
     }
 
     /**
-     * Wraps a caller, with a client that prefers HTTP/1.1. A connection and its TLS handshake may take 500 ms, so that a host that drops
-     * packets leaves time for another. If no other host is left, they may take three seconds. For distant hosts, or for other certificates,
-     * supply your own client.
+     * Wraps a caller, with a client that prefers HTTP/1.1 and uses no proxy. While another host could take the call, a connection and its TLS
+     * handshake get a quarter of the remaining time, within limits. For other certificates or for a proxy, supply your own client.
      */
     public static HttpCaller of(Caller caller) {
         Objects.requireNonNull(caller, "caller");
-        return new HttpCaller(caller, HttpClients.create());
+        return start(caller, HttpTransport.create(HttpClient.newBuilder()));
     }
 
-    /** Wraps a caller, with a client that stays open when this object closes. Logs a warning if that client has no connect timeout, or follows redirects. */
+    /**
+     * Wraps a caller, with a client that stays open when this object closes. The client needs no connect timeout. If it has one that is
+     * shorter than a call's remaining time, that timeout applies, and can end a request that has just been sent.
+     */
     public static HttpCaller of(Caller caller, HttpClient client) {
         Objects.requireNonNull(caller, "caller");
-        if (Objects.requireNonNull(client, "client").connectTimeout().isEmpty()) {
-            log.warn(
-                    "the HTTP client of {} has no connect timeout, so a host that drops packets will use up a call's time;"
-                            + " set HttpClient.Builder.connectTimeout",
-                    caller);
+        return start(caller, HttpTransport.supplied(Objects.requireNonNull(client, "client")));
+    }
+
+    private static HttpCaller start(Caller caller, HttpTransport transport) {
+        String retries = System.getProperty(RETRY_PROPERTY, "false");
+        if ((retries.isEmpty() || Boolean.parseBoolean(retries)) && !hasWarnedOfRetries.getAndSet(true)) {
+            log.warn("{} is set, so the JDK may execute a POST twice; remove that system property", RETRY_PROPERTY);
         }
-        if (client.followRedirects() != HttpClient.Redirect.NEVER) {
-            log.warn(
-                    "the HTTP client of {} follows redirects, so a request whose redirect fails may be executed twice;"
-                            + " use HttpClient.Redirect.NEVER",
-                    caller);
-        }
-        return new HttpCaller(caller, HttpClients.supplied(client));
+        return new HttpCaller(caller, transport);
     }
 
     /** Returns the wrapped caller, which has the counters and the hosts. */
@@ -93,7 +95,7 @@ public final class HttpCaller implements AutoCloseable {
      * @throws InvalidArgument if the caller's selector lacks a value
      */
     public <T> HttpResponse<T> send(HttpRequest request, BodyHandler<T> handler) {
-        return new HttpCall<>(caller, clients, caller.ownDestination(), request, handler).send();
+        return new HttpCall<>(caller, transport, caller.ownDestination(), request, handler).send();
     }
 
     /**
@@ -102,25 +104,25 @@ public final class HttpCaller implements AutoCloseable {
      * @throws InvalidArgument if the selector lacks a value, or the caller cannot run selectors
      */
     public <T> HttpResponse<T> send(SparqlSelector selector, HttpRequest request, BodyHandler<T> handler) {
-        return new HttpCall<>(caller, clients, caller.destinationOf(selector), request, handler).send();
+        return new HttpCall<>(caller, transport, caller.destinationOf(selector), request, handler).send();
     }
 
     /** The non-blocking form of {@link #send(HttpRequest, BodyHandler)}. Cancelling the future abandons the request. */
     public <T> CompletableFuture<HttpResponse<T>> sendAsync(HttpRequest request, BodyHandler<T> handler) {
-        return new HttpCall<>(caller, clients, caller.ownDestination(), request, handler).sendAsync();
+        return new HttpCall<>(caller, transport, caller.ownDestination(), request, handler).sendAsync();
     }
 
     /** The non-blocking form of {@link #send(SparqlSelector, HttpRequest, BodyHandler)}. It throws at once if the selector cannot run. */
     public <T> CompletableFuture<HttpResponse<T>> sendAsync(
             SparqlSelector selector, HttpRequest request, BodyHandler<T> handler) {
-        return new HttpCall<>(caller, clients, caller.destinationOf(selector), request, handler).sendAsync();
+        return new HttpCall<>(caller, transport, caller.destinationOf(selector), request, handler).sendAsync();
     }
 
     /** Closes the caller. Requests in flight run to completion. Idempotent. */
     @Override
     public void close() {
         caller.close();
-        clients.close();
+        transport.close();
     }
 
     @Override

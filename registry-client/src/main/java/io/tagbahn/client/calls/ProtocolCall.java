@@ -18,6 +18,21 @@ public interface ProtocolCall<T> extends AsyncHostCall<T> {
     /** Called before each attempt, with a test of whether another host could take the call after it. */
     default void beforeAttempt(BooleanSupplier hasAlternative) {}
 
+    /** Returns whether the attempt that has just failed with this exception has certainly found no connection for its request. */
+    default boolean gotNoConnection(Throwable cause) {
+        return cause instanceof NotSent;
+    }
+
+    /** Returns whether an attempt that {@link #gotNoConnection} had sent its request on an earlier connection. */
+    default boolean wasSentEarlier() {
+        return false;
+    }
+
+    /** Returns whether the attempt that has just failed was waiting for the application to supply the request's body. */
+    default boolean wasAwaitingOwnBody() {
+        return false;
+    }
+
     /** Returns whether the attempt that has just failed may be repeated. */
     boolean mayRetry(FailureKind kind);
 

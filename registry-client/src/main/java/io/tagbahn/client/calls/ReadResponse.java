@@ -7,10 +7,18 @@ import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLSession;
 
-/** A response whose body was read after its head had been received. */
-record ReadResponse<T>(HttpResponse<T> head, T body) implements HttpResponse<T> {
+/**
+ * A response whose body was read after its head had been received.
+ *
+ * @param sent the request, or empty if the client may have followed a redirect
+ * @param exchange the JDK's own response. It may be waiting in the common pool, so it is used only for what the head lacks
+ */
+record ReadResponse<T>(
+        Optional<HttpRequest> sent, HttpResponse.ResponseInfo head, CompletableFuture<HttpResponse<T>> exchange, T body)
+        implements HttpResponse<T> {
 
     @Override
     public int statusCode() {
@@ -19,12 +27,12 @@ record ReadResponse<T>(HttpResponse<T> head, T body) implements HttpResponse<T> 
 
     @Override
     public HttpRequest request() {
-        return head.request();
+        return sent.orElseGet(() -> exchange.join().request());
     }
 
     @Override
     public Optional<HttpResponse<T>> previousResponse() {
-        return head.previousResponse();
+        return exchange.join().previousResponse();
     }
 
     @Override
@@ -34,12 +42,12 @@ record ReadResponse<T>(HttpResponse<T> head, T body) implements HttpResponse<T> 
 
     @Override
     public Optional<SSLSession> sslSession() {
-        return head.sslSession();
+        return exchange.join().sslSession();
     }
 
     @Override
     public URI uri() {
-        return head.uri();
+        return request().uri();
     }
 
     @Override
@@ -49,6 +57,6 @@ record ReadResponse<T>(HttpResponse<T> head, T body) implements HttpResponse<T> 
 
     @Override
     public String toString() {
-        return head.toString();
+        return "(" + request().method() + " " + uri() + ") " + statusCode();
     }
 }

@@ -281,7 +281,7 @@ final class TrackedHost {
     void record(long permit, Outcome outcome, int under, long sentNanos, long nowNanos, boolean timedOut) {
         boolean recovering = isFailing();
         switch (outcome) {
-            case ANSWER, STREAM -> breaker.ifPresent(each -> each.succeeded(permit));
+            case ANSWER, UNTIMED_ANSWER -> breaker.ifPresent(each -> each.succeeded(permit));
             case HOST_FAILURE, UNREACHABLE, ABANDONED -> {
                 if (timedOut && respondedAfter(sentNanos)) {
                     breaker.ifPresent(each -> each.released(permit)); // the request was slow, not the host
@@ -342,8 +342,8 @@ final class TrackedHost {
     /** What the outcome of an attempt says about the host. */
     enum Outcome {
         ANSWER,
-        /** The host accepted a stream, whose duration says nothing about latency. */
-        STREAM,
+        /** The host has answered, but the duration says nothing about its latency, as for a stream or during a pause of the caller. */
+        UNTIMED_ANSWER,
         HOST_FAILURE,
         /** The host accepted no connection. */
         UNREACHABLE,
@@ -357,7 +357,7 @@ final class TrackedHost {
         }
 
         boolean isSuccess() {
-            return this == ANSWER || this == STREAM;
+            return this == ANSWER || this == UNTIMED_ANSWER;
         }
 
         boolean isRefusal() {

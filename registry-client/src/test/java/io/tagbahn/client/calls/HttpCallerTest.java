@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.ServiceName;
+import io.tagbahn.testsupport.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,7 +38,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -56,7 +56,7 @@ final class HttpCallerTest {
 
     private static final HttpClient PATIENT = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(PATIENCE)
+            .connectTimeout(PATIENCE.dividedBy(2))
             .build();
 
     private final boolean isAsync;
@@ -186,31 +186,27 @@ final class HttpCallerTest {
     }
 
     @Test
-    void onlyAnUnsafeClientCausesWarnings() throws IOException {
-        List<String> warnings = new ArrayList<>();
-        Logger log = Logger.getLogger(HttpCaller.class.getName());
-        log.setFilter(line -> !warnings.add(line.getMessage()));
-        try {
-            Caller caller = callerOf(responding(200, "")).caller();
-            HttpClient unsafe = HttpClient.newBuilder()
-                    .followRedirects(HttpClient.Redirect.NORMAL)
-                    .build();
-            send(HttpCaller.of(caller, unsafe), request("PUT"), BodyHandlers.discarding());
-            HttpCaller.of(caller).close();
-        } finally {
-            log.setFilter(null);
-        }
+    void postWhoseRedirectFailsIsNotRepeated() throws IOException {
+        HttpHandler redirecting = exchange -> {
+            exchange.getResponseHeaders().set("Location", "http://127.0.0.1:" + FreePorts.next() + "/");
+            responding(303, "").handle(exchange);
+        };
+        HttpCaller caller = HttpCaller.of(
+                callerOf(redirecting, responding(200, "")).caller(),
+                HttpClient.newBuilder()
+                        .followRedirects(HttpClient.Redirect.NORMAL)
+                        .build());
 
-        assertThat(warnings)
-                .satisfiesExactly(
-                        first -> assertThat(first).contains("no connect timeout"),
-                        second -> assertThat(second).contains("follows redirects"));
+        assertThatThrownBy(() -> send(caller, request("POST"), BodyHandlers.discarding()))
+                .isInstanceOf(CallOutcomeUnknown.class);
+        assertThat(received).hasSize(1);
     }
 
     @Test
     @Tag("slow")
     void lastHostGetsMoreTimeForItsHandshake() throws IOException {
-        CallerConfig config = CallerConfig.defaults().withTimeout(PATIENCE).withRetry(RetryConfig.none());
+        CallerConfig config =
+                CallerConfig.defaults().withTimeout(Duration.ofSeconds(5)).withRetry(RetryConfig.none());
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Instance host = Instance.of(new ServiceName("books"), HostPort.parse("127.0.0.1:" + silent.getLocalPort()));
             HttpCaller caller = HttpCaller.of(Caller.of(List.of(host), TestingHosts.BOOKS, config));

@@ -1,0 +1,349 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.calls;
+
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.HostPort;
+import io.tagbahn.text.Causes;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpResponse.BodySubscriber;
+import java.net.http.HttpResponse.ResponseInfo;
+import java.net.http.HttpTimeoutException;
+import java.nio.channels.ClosedChannelException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The exchange of an {@link HttpCall} with one host. Thread-safe.
+ *
+ * <p>It uses none of the JDK's timeouts. The connect timeout can end a request that has been sent, and the request's timeout covers either no
+ * body or, since Java 26, even a stream that the application is reading.
+ *
+ * <p>A pooled connection refers to its last attempt, and Java 17 ends a client only once it is unreachable. So no field may lead to the client.
+ */
+final class HttpAttempt<T> implements BodyHandler<T> {
+
+    /** An unwanted body is read for this long, which keeps its connection usable. */
+    private static final Duration DRAIN_MAX = Duration.ofMillis(500);
+
+    private final CallerContext context;
+    private final HttpRequest request;
+    /** The request with the observed body. */
+    private final HttpRequest outgoing;
+
+    private final BodyHandler<T> handler;
+    private final Predicate<FailureKind> isSafeToRepeat;
+    private final OutgoingBody requestBody;
+    private final HandledBody<T> responseBody = new HandledBody<>(this::readIfAsync);
+    private final CompletableFuture<HttpResponse<T>> exchange = new CompletableFuture<>();
+    private final boolean followsRedirects;
+    private final boolean isJdkClient;
+
+    /** Ends the attempt with the handler's result, with null if the response is held, or with the first failure. */
+    private final CompletableFuture<T> outcome = new CompletableFuture<>();
+
+    private volatile boolean isAsync;
+    private volatile Scheduler.Scheduled deadline = () -> {};
+    private volatile Runnable cancelExchange = () -> {};
+    private volatile @Nullable ResponseInfo head;
+    /** Whether the response stays unread, because another host might improve on it and a handler may work only once. */
+    private volatile boolean isHeld;
+
+    private volatile boolean isUnsent;
+    private volatile boolean wasAwaitingOwnBody;
+
+    /** @throws NotSent if the JDK does not accept the address */
+    HttpAttempt(
+            CallerContext context,
+            HttpClient client,
+            HttpRequest original,
+            HostPort address,
+            BodyHandler<T> handler,
+            Predicate<FailureKind> isSafeToRepeat) {
+        this.context = context;
+        this.handler = handler;
+        this.isSafeToRepeat = isSafeToRepeat;
+        HttpRequest.BodyPublisher body = original.bodyPublisher().orElseGet(BodyPublishers::noBody);
+        this.requestBody = new OutgoingBody(body);
+        HttpRequest.Builder copy = copyFor(address, original);
+        this.outgoing = copy.method(original.method(), requestBody).build();
+        original.timeout().ifPresent(copy::timeout);
+        this.request = copy.method(original.method(), body).build();
+        this.followsRedirects = client.followRedirects() != HttpClient.Redirect.NEVER;
+        this.isJdkClient = client.getClass().getModule().equals(HttpClient.class.getModule());
+    }
+
+    /** Copies all of a request but its method, body and timeout. */
+    private static HttpRequest.Builder copyFor(HostPort address, HttpRequest request) {
+        HttpRequest.Builder copy = HttpRequest.newBuilder().expectContinue(request.expectContinue());
+        request.version().ifPresent(copy::version);
+        request.headers().map().forEach((name, values) -> values.forEach(value -> copy.header(name, value)));
+        URI uri = request.uri();
+        String query = uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery();
+        try {
+            return copy.uri(URI.create(uri.getScheme() + "://" + address + uri.getRawPath() + query));
+        } catch (IllegalArgumentException e) {
+            throw new NotSent(
+                    "the JDK's HTTP client does not accept the address " + address
+                            + "; register an IP address, or a host name of letters, digits and hyphens",
+                    e);
+        }
+    }
+
+    void startTimers(Duration timeout, Duration connectTimeout) {
+        deadline = context.callTimer().after(timeout, () -> fail(timedOut(timeout)));
+        Scheduler.Scheduled connecting = connectTimeout.compareTo(timeout) >= 0
+                ? () -> {}
+                : context.pauses().after(context.callTimer(), connectTimeout, () -> {
+                    if (requestBody.withdraw()) {
+                        fail(timedOut(connectTimeout));
+                    }
+                });
+        var unused = outcome.whenComplete((value, error) -> {
+            deadline.cancel();
+            connecting.cancel();
+        });
+    }
+
+    private IOException timedOut(Duration limit) {
+        String within = " within " + limit.toMillis() + " ms";
+        if (requestBody.withdraw()) {
+            return new HttpConnectTimeoutException("no connection" + within);
+        }
+        wasAwaitingOwnBody = requestBody.isAwaitingSource();
+        return new HttpTimeoutException(
+                (wasAwaitingOwnBody ? "the request's body was not supplied" : "no complete response") + within);
+    }
+
+    /** Returns a stage that is complete. */
+    CompletionStage<Integer> send(HttpClient client) throws InterruptedException {
+        BlockingExchange blocking = new BlockingExchange();
+        cancelExchange = blocking::cancel;
+        try {
+            exchange.complete(blocking.send(client, outgoing(), this));
+            read();
+            outcome.get();
+        } catch (IOException | ExecutionException | RuntimeException e) {
+            fail(Futures.cause(e));
+        } catch (InterruptedException e) {
+            wasAwaitingOwnBody = requestBody.isAwaitingSource();
+            fail(e);
+            throw e;
+        }
+        return status();
+    }
+
+    /** The JDK completes its future in the common pool, which the application may have blocked. So a response does not wait for that future. */
+    CompletionStage<Integer> sendAsync(HttpClient client) {
+        isAsync = true;
+        try {
+            CompletableFuture<HttpResponse<T>> running = client.sendAsync(outgoing(), this);
+            cancelExchange = () -> running.cancel(true);
+            var unused = running.whenComplete((response, error) -> {
+                Futures.complete(exchange, response, error);
+                if (error != null) {
+                    fail(Futures.cause(error));
+                }
+            });
+        } catch (RuntimeException e) {
+            fail(e);
+        }
+        if (outcome.isCompletedExceptionally()) {
+            cancelUnansweredExchange();
+        }
+        CompletionStage<Integer> status = status();
+        status.whenComplete((code, error) -> {
+            if (error instanceof CancellationException) {
+                fail(error);
+            }
+        });
+        return status;
+    }
+
+    private HttpRequest outgoing() {
+        if (outcome.isDone()) {
+            throw new CancellationException();
+        }
+        return outgoing;
+    }
+
+    @Override
+    public synchronized BodySubscriber<T> apply(ResponseInfo received) {
+        requestBody.close();
+        isHeld = HttpRules.isOverloaded(received.statusCode()) && mayRetry(HttpRules.kindOf(received.statusCode()));
+        head = received;
+        return responseBody;
+    }
+
+    private void readIfAsync() {
+        if (isAsync) {
+            read();
+        }
+    }
+
+    private void read() {
+        if (isHeld) {
+            outcome.complete(null);
+        } else {
+            responseBody.read(handler, head().orElseThrow(), () -> deadline).whenComplete((value, error) -> {
+                if (error == null) {
+                    outcome.complete(value);
+                } else {
+                    fail(error);
+                }
+            });
+        }
+    }
+
+    private void fail(Throwable cause) {
+        if (!outcome.isDone()) {
+            requestBody.close();
+            isUnsent = requestBody.withdraw() || isUnsentByAnotherClient(cause);
+            if (outcome.completeExceptionally(
+                    requestBody.failure().<Throwable>map(own -> own).orElse(cause))) {
+                cancelUnansweredExchange();
+                responseBody.abort(cause);
+            }
+        }
+    }
+
+    /** A client that wraps the JDK's may ask for the body's length before it connects, which leaves only its exception as proof. */
+    private boolean isUnsentByAnotherClient(Throwable cause) {
+        return !isJdkClient
+                && !followsRedirects
+                && !isRepeatedByJdk()
+                && head == null
+                && requestBody.isUnread()
+                && ConnectFailures.nothingWasSent(cause);
+    }
+
+    /**
+     * Cancelling an exchange closes its connection, even if the JDK has read the body and given the connection to another request. So
+     * once the response has started, only its body is cancelled. The lock keeps it from starting during the cancellation.
+     */
+    private synchronized void cancelUnansweredExchange() {
+        if (head == null) {
+            cancelExchange.run();
+        }
+    }
+
+    /** Returns the response's status, as a failure if it counts against the host. */
+    private CompletionStage<Integer> status() {
+        CompletableFuture<Integer> status = new CompletableFuture<>();
+        var unused = outcome.whenComplete((value, error) -> {
+            if (!hasResponse()) {
+                status.completeExceptionally(explain(error));
+                return;
+            }
+            int code = head().orElseThrow().statusCode();
+            switch (HttpRules.kindOf(code)) {
+                case ANSWERED -> status.complete(code);
+                case REJECTED -> status.completeExceptionally(new HostRejected("status " + code));
+                default -> status.completeExceptionally(new IOException("status " + code));
+            }
+        });
+        return status;
+    }
+
+    private static Throwable explain(Throwable error) {
+        if (error instanceof ConnectException && Causes.include(error, ClosedChannelException.class)) {
+            // The JDK connects a second time on the closed channel, and reports only that.
+            return new ConnectException("connection refused, or no route to the host").initCause(error);
+        }
+        // The client reports some malformed responses as illegal arguments.
+        return error instanceof RuntimeException && !(error instanceof CallFailed) ? new IOException(error) : error;
+    }
+
+    Optional<ResponseInfo> head() {
+        return Optional.ofNullable(head);
+    }
+
+    boolean hasResponse() {
+        return (outcome.isDone() && !outcome.isCompletedExceptionally())
+                || responseBody.handlerFailure().isPresent();
+    }
+
+    /** Returns whether the attempt has failed, and no byte of its request can have reached the host. */
+    boolean isUnsent() {
+        return isUnsent;
+    }
+
+    /** Returns whether the JDK has tried to repeat the request after its connection broke, and has got no new connection. */
+    boolean failedToReconnect(Throwable cause) {
+        return !isUnsent
+                && head == null
+                && isRepeatedByJdk()
+                && (cause instanceof ConnectException || Causes.include(cause, SSLHandshakeException.class));
+    }
+
+    private boolean isRepeatedByJdk() {
+        return request.method().equals("GET") || request.method().equals("HEAD");
+    }
+
+    boolean mayRetry(FailureKind kind) {
+        return (head == null || isHeld) && requestBody.isRepeatable() && isSafeToRepeat.test(kind);
+    }
+
+    boolean isAwaitingHost() {
+        return head == null && !wasAwaitingOwnBody && !requestBody.isAwaitingSource();
+    }
+
+    boolean wasAwaitingOwnBody() {
+        return wasAwaitingOwnBody;
+    }
+
+    /**
+     * Returns the response of an attempt that has one. This applies the handler to a held response, and so may block.
+     *
+     * @param failure takes the place of a held response whose body does not arrive
+     */
+    CompletionStage<HttpResponse<T>> deliver(Duration timeout, @Nullable Throwable failure) {
+        CompletionStage<T> body = isHeld ? readHeld(handler, timeout) : outcome;
+        return body.handle((value, error) -> {
+            if (error != null) {
+                throw Caller.unchecked(responseBody.handlerFailure().orElse(failure));
+            }
+            return new ReadResponse<>(
+                    followsRedirects ? Optional.empty() : Optional.of(request), head().orElseThrow(), exchange, value);
+        });
+    }
+
+    /** Releases the connection of an attempt whose response will not be delivered. */
+    void discard() {
+        if (isHeld && hasResponse()) {
+            readHeld(BodyHandlers.replacing(null), DRAIN_MAX);
+        } else {
+            abandon();
+        }
+    }
+
+    /** Ends the exchange at any point, even after its response has been delivered. */
+    void abandon() {
+        IOException cause = new IOException("the call was abandoned");
+        fail(cause);
+        responseBody.abort(cause);
+    }
+
+    private CompletionStage<T> readHeld(BodyHandler<T> reader, Duration limit) {
+        return responseBody.read(
+                reader,
+                head().orElseThrow(),
+                () -> context.callTimer().after(limit, () -> responseBody.abort(timedOut(limit))));
+    }
+}

@@ -1,0 +1,192 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.calls;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.tagbahn.text.Causes;
+import java.io.IOException;
+import java.net.http.HttpRequest.BodyPublisher;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The body of one attempt's request. It proves whether the request was sent, and keeps a host from receiving a part as if it were the whole.
+ *
+ * <p>An HTTP client cannot write a request's headers without the length of its body, and the JDK's client asks for that only once it has a
+ * connection. So a request is unsent until {@link #contentLength} has returned, and {@link #withdraw} makes that final. Thread-safe.
+ */
+final class OutgoingBody implements BodyPublisher {
+
+    private enum Delivery {
+        UNSENT,
+        SENT,
+        WITHDRAWN
+    }
+
+    private final BodyPublisher source;
+    private final long length;
+    private final AtomicReference<Delivery> delivery = new AtomicReference<>(Delivery.UNSENT);
+    private volatile @Nullable Transfer transfer;
+    private volatile @Nullable CallFailed failure;
+
+    @GuardedBy("this")
+    private boolean isClosed;
+
+    OutgoingBody(BodyPublisher source) {
+        this.source = source;
+        try {
+            this.length = source.contentLength();
+        } catch (RuntimeException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private static CallFailed unreadable(Throwable cause) {
+        return new CallFailed("cannot read the request's body: " + Causes.describe(cause), cause);
+    }
+
+    /** Returns true if the request is unsent, in which case it can no longer be sent. Idempotent. */
+    boolean withdraw() {
+        return delivery.compareAndExchange(Delivery.UNSENT, Delivery.WITHDRAWN) != Delivery.SENT;
+    }
+
+    /** Keeps the client from starting to read a stream, which makes the result of {@link #isRepeatable} final. */
+    synchronized void close() {
+        isClosed = true;
+    }
+
+    boolean isUnread() {
+        return transfer == null;
+    }
+
+    /** A stream may be shorter the second time, and only a known length would reveal that. */
+    boolean isRepeatable() {
+        return length >= 0 || isUnread();
+    }
+
+    /** Returns whether the client has asked for more than the application has supplied. */
+    boolean isAwaitingSource() {
+        Transfer running = transfer;
+        return running != null && !running.isEnded && (running.upstream == null || running.demand.get() > 0);
+    }
+
+    Optional<CallFailed> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    @Override
+    public long contentLength() {
+        if (delivery.compareAndExchange(Delivery.UNSENT, Delivery.SENT) == Delivery.WITHDRAWN) {
+            throw new CancellationException("the request was withdrawn");
+        }
+        return length;
+    }
+
+    /** The client subscribes again after a redirect or a challenge. */
+    @Override
+    public void subscribe(Flow.Subscriber<? super ByteBuffer> subscriber) {
+        Transfer next = new Transfer(subscriber);
+        next.guarded(() -> {
+            start(next);
+            source.subscribe(next);
+        });
+    }
+
+    private synchronized void start(Transfer next) {
+        if (length < 0 && (isClosed || !isUnread())) {
+            throw new IllegalStateException("a body of unknown length can be sent only once");
+        }
+        transfer = next;
+    }
+
+    /** One reading of the source. It holds the last bytes back until the source has ended, because they make the host execute the request. */
+    private final class Transfer implements Flow.Subscriber<ByteBuffer>, Flow.Subscription {
+        private final Flow.Subscriber<? super ByteBuffer> client;
+        private final AtomicLong demand = new AtomicLong();
+        private volatile Flow.@Nullable Subscription upstream;
+        private volatile boolean isEnded;
+        private @Nullable ByteBuffer last;
+        private long readBytes;
+
+        Transfer(Flow.Subscriber<? super ByteBuffer> client) {
+            this.client = client;
+        }
+
+        void guarded(Runnable applicationCode) {
+            try {
+                applicationCode.run();
+            } catch (RuntimeException e) {
+                onError(e);
+            }
+        }
+
+        @Override
+        public void onSubscribe(Flow.Subscription subscription) {
+            upstream = subscription;
+            client.onSubscribe(this);
+        }
+
+        @Override
+        public void request(long buffers) {
+            demand.addAndGet(buffers);
+            read(buffers);
+        }
+
+        private void read(long buffers) {
+            Flow.Subscription subscription = upstream;
+            if (subscription != null && !isEnded) {
+                guarded(() -> subscription.request(buffers));
+            }
+        }
+
+        @Override
+        public void cancel() {
+            isEnded = true;
+            Optional.ofNullable(upstream).ifPresent(Flow.Subscription::cancel);
+        }
+
+        @Override
+        public void onNext(ByteBuffer buffer) {
+            readBytes += buffer.remaining();
+            if (length >= 0 && readBytes > length) {
+                onError(new IOException("it is longer than its stated " + length + " bytes"));
+            } else if (!buffer.hasRemaining()) {
+                read(1); // the JDK would send an empty chunk, which ends the body
+            } else if (readBytes == length) {
+                last = buffer;
+                read(1);
+            } else if (!isEnded) {
+                demand.decrementAndGet();
+                client.onNext(buffer);
+            }
+        }
+
+        @Override
+        public void onError(Throwable cause) {
+            if (!isEnded) {
+                failure = unreadable(cause);
+                cancel();
+                if (upstream == null) {
+                    client.onSubscribe(this);
+                }
+                client.onError(
+                        new IOException(cause)); // the JDK would take a bare ConnectException for its own, and retry
+            }
+        }
+
+        @Override
+        public void onComplete() {
+            if (readBytes < length) {
+                onError(new IOException("it ended after " + readBytes + " of " + length + " bytes"));
+            } else if (!isEnded) {
+                isEnded = true;
+                Optional.ofNullable(last).ifPresent(client::onNext);
+                client.onComplete();
+            }
+        }
+    }
+}
