@@ -19,7 +19,16 @@ final class Released {
     static final String END_OF_EXPORT = "# end of export\n";
 
     private static final List<String> NEWEST_FIRST = List.of(
-            "eee2616d", "01d94ea4", "74aad88b", "f9fd6a50", "d340ca40", "46d2cf7b", "f1ad5ac", "37a0be0", "4b4e41d");
+            "5b9a6aef",
+            "eee2616d",
+            "01d94ea4",
+            "74aad88b",
+            "f9fd6a50",
+            "d340ca40",
+            "46d2cf7b",
+            "f1ad5ac",
+            "37a0be0",
+            "4b4e41d");
 
     private Released() {}
 

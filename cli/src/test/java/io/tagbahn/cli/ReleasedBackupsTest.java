@@ -15,6 +15,7 @@ import io.tagbahn.client.calls.Caller;
 import io.tagbahn.client.calls.HostRejected;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.testsupport.Suites;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,22 +24,40 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A client that starts during an outage finds the ranking in a release's cache file. {@code RecordBackups} has the fees. */
+@ParameterizedClass
+@MethodSource("releases")
+@Tag(Suites.SPLIT)
 final class ReleasedBackupsTest {
 
-    private final Path fixture = Released.file("eee2616d/selections");
-    private final SparqlSelector cheapest = SparqlSelector.read(fixture.resolve("cheapest.rq"));
-    private final SparqlSelector euros = cheapest.with("days", 2).withTurtle("currency", ":EUR");
-    private final SparqlSelector dollars = euros.withTurtle("currency", ":USD");
+    private final Path fixture;
+    private final SparqlSelector cheapest;
+    private final SparqlSelector euros;
+    private final SparqlSelector dollars;
     private final Socket notListening = new Socket();
 
     private RegistryClient client;
     private SemanticCopy copy;
+
+    ReleasedBackupsTest(String release) {
+        fixture = Released.file(release + "/selections");
+        cheapest = SparqlSelector.read(fixture.resolve("cheapest.rq"));
+        euros = cheapest.with("days", 2).withTurtle("currency", ":EUR");
+        dollars = euros.withTurtle("currency", ":USD");
+    }
+
+    static Stream<String> releases() {
+        return Released.since("eee2616d");
+    }
 
     @BeforeEach
     void start(@TempDir Path folder) throws IOException {

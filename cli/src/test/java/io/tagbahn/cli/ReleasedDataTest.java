@@ -66,7 +66,8 @@ final class ReleasedDataTest {
             "f9fd6a50", "4536eef7dce13bc2322693392a4e690e",
             "74aad88b", "4536eef7dce13bc2322693392a4e690e",
             "01d94ea4", "4536eef7dce13bc2322693392a4e690e",
-            "eee2616d", "4536eef7dce13bc2322693392a4e690e");
+            "eee2616d", "4536eef7dce13bc2322693392a4e690e",
+            "5b9a6aef", "4536eef7dce13bc2322693392a4e690e");
 
     private final Path fixture;
 
