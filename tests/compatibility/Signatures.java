@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -21,7 +22,7 @@ import org.objectweb.asm.tree.ClassNode;
 
 /**
  * Writes one jar per module with the signatures of the frozen types: no code, no private members. The same classes always
- * give the same bytes.
+ * give the same bytes. Also writes records.txt with the components of the frozen records, which japicmp does not compare.
  *
  * <p>Arguments: frozen-api.txt, a compiled checkout, the output directory.
  */
@@ -39,6 +40,7 @@ final class Signatures {
 
     public static void main(String[] args) throws IOException {
         Map<String, Map<String, byte[]>> modules = new TreeMap<>();
+        Set<String> records = new TreeSet<>();
         Set<Path> listed = new HashSet<>();
         Set<Path> packages = new TreeSet<>();
         for (String line : Files.readAllLines(Path.of(args[0]))) {
@@ -58,7 +60,11 @@ final class Signatures {
                     packages.add(file.getParent());
                 }
                 if (isVisible(type, classes)) {
-                    stubs.put(type.name + ".class", stub(type, line.endsWith(" name-only")));
+                    boolean nameOnly = line.endsWith(" name-only");
+                    if (!nameOnly && type.superName.equals("java/lang/Record")) {
+                        records.add(words[0] + " " + type.name.replace('/', '.') + components(type));
+                    }
+                    stubs.put(type.name + ".class", stub(type, nameOnly));
                 }
             }
         }
@@ -70,9 +76,17 @@ final class Signatures {
             write(jar, module.getValue());
             System.out.println(jar.getFileName() + ": " + module.getValue().size() + " types");
         }
+        Files.writeString(Path.of(args[2], "records.txt"), String.join("\n", records) + "\n");
         for (Path directory : packages) {
             printUnlisted(directory, listed);
         }
+    }
+
+    /** Returns the names of a record's components, each after a space. */
+    private static String components(ClassNode type) {
+        return type.recordComponents == null
+                ? ""
+                : type.recordComponents.stream().map(each -> " " + each.name).collect(Collectors.joining());
     }
 
     private static void keepPeerTypes(Path jar, Map<String, byte[]> stubs) throws IOException {
