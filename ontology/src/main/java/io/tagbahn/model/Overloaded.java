@@ -3,17 +3,18 @@ package io.tagbahn.model;
 
 import java.time.Duration;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The call was shed before any work was done. {@link #signal()} says what to do next. */
 public final class Overloaded extends RegistryException {
 
     private final Signal signal;
-    private final Optional<Duration> retryAfter;
+    private final @Nullable Duration retryAfter;
 
     public Overloaded(String message, Signal signal, Optional<Duration> retryAfter) {
         super(message);
         this.signal = signal;
-        this.retryAfter = retryAfter;
+        this.retryAfter = retryAfter.orElse(null);
     }
 
     public Signal signal() {
@@ -22,6 +23,6 @@ public final class Overloaded extends RegistryException {
 
     /** Returns how long to wait, if the signal is {@link Signal#RETRY_AFTER}. */
     public Optional<Duration> retryAfter() {
-        return retryAfter;
+        return Optional.ofNullable(retryAfter);
     }
 }
