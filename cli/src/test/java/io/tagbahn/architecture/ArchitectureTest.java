@@ -27,6 +27,9 @@ final class ArchitectureTest {
     static final ArchTests publicApi = ArchTests.in(PublicApiRules.class);
 
     @ArchTest
+    static final ArchTests serialization = ArchTests.in(SerializationRules.class);
+
+    @ArchTest
     static final ArchTests routerDependencies = ArchTests.in(RouterDependenciesRules.class);
 
     @ArchTest
