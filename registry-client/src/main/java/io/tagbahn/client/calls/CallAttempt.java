@@ -193,6 +193,9 @@ final class CallAttempt<T> {
         if (outcome.isFailure() && isCallersOwnTimeout(cause, isOver)) {
             feedback.record(Outcome.NOTHING, false);
         } else {
+            if (isLost) {
+                feedback.noteFailure(cause);
+            }
             feedback.record(outcome, isOver && kind == FailureKind.HOST_FAILED);
         }
         if (function instanceof ProtocolCall<T> protocol) {

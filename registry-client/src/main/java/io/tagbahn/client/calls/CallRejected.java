@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The {@link Caller} rejected the call locally. No host received it, and an immediate retry would probably be rejected
  * too.
@@ -22,7 +24,11 @@ public final class CallRejected extends CallFailure {
     private final Reason reason;
 
     CallRejected(Reason reason, String message) {
-        super(message, null);
+        this(reason, message, null);
+    }
+
+    CallRejected(Reason reason, String message, @Nullable Throwable cause) {
+        super(message, cause);
         this.reason = reason;
     }
 

@@ -15,23 +15,23 @@ import org.jspecify.annotations.Nullable;
  * What the failed attempts of a call add up to, which decides the error that the application gets.
  *
  * @param kind of the last failure
- * @param cause of the last failure
  * @param executors the hosts that may have executed the call
  */
-record FailedAttempts(FailureKind kind, Throwable cause, int count, List<Instance> executors) {
+record FailedAttempts(FailureKind kind, HostFailure last, int count, List<Instance> executors) {
 
     /**
      * Adds a failure to the earlier ones, if any.
      *
      * @param wasSent whether the host may have executed the call, whatever the kind of the failure
      */
-    static FailedAttempts after(
-            @Nullable FailedAttempts earlier, Instance host, FailureKind kind, Throwable cause, boolean wasSent) {
+    static FailedAttempts after(@Nullable FailedAttempts earlier, HostFailure last, FailureKind kind, boolean wasSent) {
+        Instance host = last.host();
         List<Instance> executors = new ArrayList<>(earlier == null ? List.of() : earlier.executors);
-        if ((wasSent || kind == FailureKind.HOST_FAILED || isAbandonment(kind, cause)) && !executors.contains(host)) {
+        if ((wasSent || kind == FailureKind.HOST_FAILED || isAbandonment(kind, last.cause()))
+                && !executors.contains(host)) {
             executors.add(host);
         }
-        return new FailedAttempts(kind, cause, earlier == null ? 1 : earlier.count + 1, executors);
+        return new FailedAttempts(kind, last, earlier == null ? 1 : earlier.count + 1, executors);
     }
 
     static boolean isAbandonment(FailureKind kind, Throwable cause) {
@@ -45,6 +45,7 @@ record FailedAttempts(FailureKind kind, Throwable cause, int count, List<Instanc
 
     /** Returns the delay that a rejecting host has asked for. */
     Optional<Duration> retryAfter() {
+        Throwable cause = last.cause();
         if (cause instanceof HostRejected rejected) {
             return rejected.retryAfter();
         }
@@ -52,6 +53,7 @@ record FailedAttempts(FailureKind kind, Throwable cause, int count, List<Instanc
     }
 
     Throwable toError(CallTarget target) {
+        Throwable cause = last.cause();
         return switch (kind) {
             case ANSWERED -> unchecked();
             case CALLER_FAILED ->
@@ -64,11 +66,13 @@ record FailedAttempts(FailureKind kind, Throwable cause, int count, List<Instanc
     }
 
     private Throwable unchecked() {
+        Throwable cause = last.cause();
         return cause instanceof RuntimeException || cause instanceof Error ? cause : new CallFailed(cause);
     }
 
     private CallFailure ofHosts(CallTarget target) {
-        String detail = "after " + count + (count == 1 ? " attempt: " : " attempts: ") + Causes.describe(cause);
+        Throwable cause = last.cause();
+        String detail = "after " + count + (count == 1 ? " attempt" : " attempts") + "; last failure: " + last;
         if (outcomeUnknown()) {
             return new CallOutcomeUnknown("no valid response from " + target + ' ' + detail, executors, cause);
         }

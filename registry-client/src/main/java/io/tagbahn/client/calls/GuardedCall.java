@@ -312,7 +312,8 @@ final class GuardedCall<T> {
     private void attemptFailed(HostPicker.Chosen chosen, HostSet hosts, FailureKind kind, Throwable cause) {
         TrackedHost host = chosen.host();
         boolean wasSent = function instanceof ProtocolCall<T> protocol && protocol.wasSentEarlier();
-        FailedAttempts failed = FailedAttempts.after(failures, host.instance(), kind, cause, wasSent);
+        FailedAttempts failed = FailedAttempts.after(
+                failures, new HostFailure(hosts.providerOf(host), host.instance(), cause), kind, wasSent);
         failures = failed;
         if (kind == FailureKind.REJECTED) {
             failed.retryAfter()
@@ -420,8 +421,15 @@ final class GuardedCall<T> {
         }
     }
 
+    /** A proxy shows the message to clients that may be outsiders, so only its log names the host. */
     private void reject(CallRejected.Reason reason, String message) {
-        if (result.completeExceptionally(new CallRejected(reason, message))) {
+        boolean isDueToHosts = reason == CallRejected.Reason.BREAKER || reason == CallRejected.Reason.THROTTLE;
+        Optional<HostFailure> last =
+                relayed == null && isDueToHosts ? roster.hosts().lastFailure() : Optional.empty();
+        CallRejected error = last.map(
+                        failure -> new CallRejected(reason, message + "; last failure: " + failure, failure.cause()))
+                .orElseGet(() -> new CallRejected(reason, message));
+        if (result.completeExceptionally(error)) {
             context.counters().publish(new CallEvent.Rejected(reason));
         }
     }

@@ -3,6 +3,7 @@ package io.tagbahn.client.calls;
 
 import io.tagbahn.client.calls.TrackedHost.Outcome;
 import java.time.Duration;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Reports what one attempt, and the fate of its call, say about its host. Thread-safe. */
@@ -72,6 +73,10 @@ final class HostFeedback {
         }
     }
 
+    void noteFailure(Throwable cause) {
+        host.noteFailure(new HostFailure(hosts.providerOf(host), host.instance(), cause));
+    }
+
     /** Records that the client has given up. That is a timeout if the host was silent, and another host could take its calls. */
     void recordAbandoned(boolean wasAwaitingHost) {
         boolean timedOut = wasAwaitingHost
@@ -79,6 +84,9 @@ final class HostFeedback {
                 && !wasCallerPaused()
                 && !host.respondedAfter(sentNanos)
                 && hasAvailablePeer();
+        if (timedOut) {
+            noteFailure(new TimeoutException("no response before the client gave up"));
+        }
         record(timedOut ? Outcome.ABANDONED : Outcome.NOTHING, timedOut);
     }
 

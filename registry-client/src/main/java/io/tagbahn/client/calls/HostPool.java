@@ -12,9 +12,11 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -122,21 +124,30 @@ final class HostPool {
 
     private TrackedHost track(Instance instance, boolean isLate, long now) {
         int limitMax = config.bulkhead().map(BulkheadConfig::perHostMax).orElse(HostRoster.HOSTS_MAX);
+        AtomicReference<TrackedHost> tracked = new AtomicReference<>();
         Optional<CircuitBreaker> breaker = config.breaker()
-                .map(each -> new CircuitBreaker(each, nanos, (from, to) -> breakerChanged(instance, from, to)));
+                .map(each -> new CircuitBreaker(
+                        each, nanos, (from, to) -> breakerChanged(Objects.requireNonNull(tracked.get()), from, to)));
         TrackedHost host = new TrackedHost(
                 instance, breaker, latencies, limitMax, config.spread().slowStart(), now);
+        tracked.set(host);
         if (isLate) {
             host.beginSlowStart(now);
         }
         return host;
     }
 
-    private void breakerChanged(Instance instance, CircuitBreaker.State from, CircuitBreaker.State to) {
+    private void breakerChanged(TrackedHost host, CircuitBreaker.State from, CircuitBreaker.State to) {
+        Instance instance = host.instance();
         if (to == CircuitBreaker.State.OPEN) {
             counters.count(CallerCounters.Count.BREAKERS_OPENED);
         }
-        log.info("circuit breaker of {}: {} -> {}", instance.address(), from, to);
+        Optional<HostFailure> cause = host.lastFailure();
+        if (from == CircuitBreaker.State.CLOSED && cause.isPresent()) {
+            log.warn("circuit breaker of {}: {} -> {}; last failure: {}", instance.address(), from, to, cause.get());
+        } else {
+            log.info("circuit breaker of {}: {} -> {}", instance.address(), from, to);
+        }
         counters.publishLater(new CallEvent.BreakerChanged(instance, from.name(), to.name()));
     }
 

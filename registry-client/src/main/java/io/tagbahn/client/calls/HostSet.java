@@ -4,6 +4,7 @@ package io.tagbahn.client.calls;
 import io.tagbahn.client.Ranking;
 import io.tagbahn.client.resilience.WeightedChoice;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
@@ -74,6 +75,15 @@ record HostSet(boolean known, List<Tier> tiers, Tier all, Tier ejected, List<Hos
     boolean anyMatch(Predicate<TrackedHost> matches) {
         return all.choice.items().stream().anyMatch(matches)
                 || backups.stream().anyMatch(backup -> backup.anyMatch(matches));
+    }
+
+    /** Returns the last failure of the best host that is failing or refusing calls. */
+    Optional<HostFailure> lastFailure() {
+        return IntStream.range(0, size())
+                .mapToObj(this::host)
+                .filter(host -> host.isFailing() || host.isRefusing())
+                .flatMap(host -> host.lastFailure().stream())
+                .findFirst();
     }
 
     String providerOf(TrackedHost host) {

@@ -47,6 +47,7 @@ final class TrackedHost {
 
     private volatile boolean answered;
     private volatile Outcome lastOutcome = Outcome.NOTHING;
+    private volatile Optional<HostFailure> lastFailure = Optional.empty();
     private volatile boolean ramping;
     /** When the host last responded, or stopped being idle. Meaningful only while calls are in flight. */
     private volatile long quietSinceNanos;
@@ -327,6 +328,15 @@ final class TrackedHost {
                 limit.recordOverload(under, sentNanos, nowNanos);
             }
         }
+    }
+
+    /** Call it before {@link #record}, so that a breaker that opens can name the cause. */
+    void noteFailure(HostFailure failure) {
+        lastFailure = Optional.of(failure);
+    }
+
+    Optional<HostFailure> lastFailure() {
+        return lastFailure;
     }
 
     /** Counts a settled rejection toward the breaker, because its call could not move on. */
