@@ -15,6 +15,7 @@ import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.Sha256;
 import io.tagbahn.text.TextFile;
 import java.io.ByteArrayInputStream;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
@@ -195,6 +196,18 @@ public final class SparqlSelector implements HostQuery {
     @Internal
     public boolean isComplete() {
         return query.unboundVariable(values.keySet()).isEmpty();
+    }
+
+    /**
+     * Returns a complete selector, in which each variable that lacks a value has the value 1.
+     *
+     * @hidden
+     */
+    @Internal
+    public SparqlSelector withPlaceholders() {
+        return query.unboundVariable(values.keySet())
+                .map(variable -> with(variable, BigDecimal.ONE).withPlaceholders())
+                .orElse(this);
     }
 
     private SparqlSelector bind(String variable, Supplier<Term> value) {

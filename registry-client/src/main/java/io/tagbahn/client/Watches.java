@@ -116,6 +116,11 @@ public final class Watches {
         return copy.prepare(new RegistryCopy.Preparation(selector, ready));
     }
 
+    /** Runs a selector once, and discards the result. */
+    public static CompletableFuture<Void> warmUp(SemanticCopy copy, SparqlSelector selector) {
+        return copy.newValues().warmUp(selector);
+    }
+
     /** Notes a use of a set of values, and returns false if the values are worth a watch. */
     public static boolean isFirstUse(SemanticCopy copy, SparqlSelector selector) {
         return copy.isFirstUse(selector);

@@ -14,6 +14,7 @@ import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -56,6 +57,7 @@ public final class Caller implements AutoCloseable {
     private static final Duration READY_CHECK = Duration.ofMillis(100);
 
     static final RandomGenerator RANDOM = () -> ThreadLocalRandom.current().nextLong();
+    static final InstantSource CLOCK = InstantSource.system();
 
     private final CallerContext context;
     private final HostFeed feed;
@@ -71,6 +73,12 @@ public final class Caller implements AutoCloseable {
         this.feed = feed;
         this.values = new ValueRosters(context, feed);
         afterClose(end);
+    }
+
+    /** Returns whether a switch of the JDK is on, which it also is if its system property is empty. */
+    static boolean isEnabledInJdk(String property) {
+        String value = System.getProperty(property, "false");
+        return value.isEmpty() || Boolean.parseBoolean(value);
     }
 
     private void afterClose(Runnable action) {
@@ -313,7 +321,7 @@ public final class Caller implements AutoCloseable {
     /**
      * Waits until a call would need no response from the registry. A caller is also ready if it knows that the target has no hosts.
      *
-     * <p>The first calls of a JVM still load classes, and can exceed the default {@link CallerConfig#timeout} on a busy machine.
+     * <p>A selector's query has then run once, so the first call does not have to load Jena's code. No host gets a request for this.
      *
      * @return false if the wait timed out. The caller keeps trying
      * @throws RegistryException if the registry refuses the caller, for example because of its token, or if the query or the reasoner fails

@@ -22,6 +22,9 @@ final class CopyFeed implements HostFeed {
     private final Duration gracePeriod;
     private final TermWarningLog warningLog;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
+    /** Completes when the query has also run once. */
+    private final CompletableFuture<Void> warm;
+
     private final Optional<Watch> candidates;
     private final Optional<HostFeed> own;
 
@@ -30,10 +33,12 @@ final class CopyFeed implements HostFeed {
         this.gracePeriod = gracePeriod;
         if (query instanceof SparqlSelector selector) {
             this.warningLog = new TermWarningLog(selector.terms());
+            this.warm = ready.thenCompose(done -> Watches.warmUp(copy, selector));
             this.candidates = Optional.of(Watches.followCandidates(copy, selector, ready));
         } else {
             this.warningLog = new TermWarningLog(Set.of());
             this.candidates = Optional.empty();
+            this.warm = ready;
             ready.complete(null);
         }
         this.own = query instanceof SparqlSelector selector && !selector.isComplete()
@@ -69,7 +74,7 @@ final class CopyFeed implements HostFeed {
             return false;
         }
         try {
-            ready.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            warm.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
             return true;
         } catch (TimeoutException e) {
             return false;

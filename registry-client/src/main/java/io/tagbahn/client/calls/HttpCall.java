@@ -8,7 +8,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.ResponseInfo;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -219,6 +218,6 @@ final class HttpCall<T> implements ProtocolCall<Integer> {
                 .flatMap(headers -> HttpRules.retryAfter(
                         headers.firstValue("Retry-After").orElse(null),
                         headers.firstValue("Date").orElse(null),
-                        Instant.now()));
+                        Caller.CLOCK.instant()));
     }
 }

@@ -32,6 +32,8 @@ import org.slf4j.LoggerFactory;
  * request is also repeated after any 429, after 503, and if no response starts. A body of unknown length is never sent twice. The last response is
  * returned whatever its status, and it is the only one that the body handler sees. A 4xx other than 429 does not count against the host.
  *
+ * <p>Creating the first one in a JVM loads the code for HTTP and TLS, so do that while your service starts.
+ *
  * <p>Thread-safe. Only this class needs the module {@code java.net.http}.
  *
  * @since 0.6.0
@@ -46,7 +48,7 @@ public final class HttpCaller implements AutoCloseable {
     private final Caller caller;
     private final HttpTransport transport;
 
-    private HttpCaller(Caller caller, HttpTransport transport) {
+    HttpCaller(Caller caller, HttpTransport transport) {
         this.caller = caller;
         this.transport = transport;
     }
@@ -70,10 +72,10 @@ public final class HttpCaller implements AutoCloseable {
     }
 
     private static HttpCaller start(Caller caller, HttpTransport transport) {
-        String retries = System.getProperty(RETRY_PROPERTY, "false");
-        if ((retries.isEmpty() || Boolean.parseBoolean(retries)) && !hasWarnedOfRetries.getAndSet(true)) {
+        if (Caller.isEnabledInJdk(RETRY_PROPERTY) && !hasWarnedOfRetries.getAndSet(true)) {
             log.warn("{} is set, so the JDK may execute a POST twice; remove that system property", RETRY_PROPERTY);
         }
+        HttpWarmUp.runOnce();
         return new HttpCaller(caller, transport);
     }
 

@@ -88,6 +88,14 @@ public final class NewValues {
                 Set.of());
     }
 
+    /** Runs a selector only to load its code, so the registry does not hear of it. It never fails, because real values may succeed. */
+    public CompletableFuture<Void> warmUp(SparqlSelector selector) {
+        return data.selectOnce(selector.withPlaceholders(), Urgency.AWAITED, new Lag())
+                .thenAccept(
+                        answer -> answer.flatMap(Inferred::ranking).ifPresent(ranking -> ranking.forCalls(selector)))
+                .exceptionally(error -> null);
+    }
+
     /** Finds the selection of a remembered value for its report, after the queries that calls wait for. */
     public CompletableFuture<Optional<QueryReports.Selected>> judge(SparqlSelector selector) {
         Lag lag = new Lag();
