@@ -4,6 +4,7 @@ package io.tagbahn.client.calls;
 import static io.tagbahn.testsupport.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
@@ -14,12 +15,16 @@ import io.tagbahn.testsupport.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ProxySelector;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
@@ -27,17 +32,26 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Flow;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.SubmissionPublisher;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -218,6 +232,195 @@ final class HttpCallerTest {
                     .isInstanceOf(NotSent.class);
 
             assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThan(Duration.ofMillis(2_900));
+        }
+    }
+
+    /** Lists a host that never completes a TLS handshake. */
+    private ServerSocket addSilentHost() throws IOException {
+        ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        hosts.add(Instance.of(new ServiceName("books"), HostPort.parse("127.0.0.1:" + silent.getLocalPort())));
+        return silent;
+    }
+
+    @Test
+    void timeoutWithoutAConnectionIsNotSentAndLeavesNoInterrupt() throws IOException {
+        try (ServerSocket silent = addSilentHost()) {
+            HttpCaller caller = callerOf();
+            HttpRequest.Builder post =
+                    request("POST").uri(URI.create("https://books/")).timeout(Duration.ofSeconds(1));
+
+            assertThatThrownBy(() -> send(caller, post, BodyHandlers.discarding()))
+                    .isInstanceOf(NotSent.class)
+                    .hasMessageContaining(silent.getLocalPort() + ": no connection within");
+            assertThat(Thread.interrupted()).isFalse();
+        }
+    }
+
+    @Test
+    void bodyThatIsNotWholeIsNotExecutedAndDoesNotCountAgainstTheHost(@TempDir Path folder) throws IOException {
+        HttpCaller caller = callerOf(responding(200, ""), responding(200, ""));
+        Path file = Files.writeString(folder.resolve("upload"), "text");
+        BodyPublisher twoParts = BodyPublishers.concat(BodyPublishers.ofString("te"), BodyPublishers.ofString("xt"));
+        List<BodyPublisher> bodies = List.of(
+                BodyPublishers.ofFile(file),
+                BodyPublishers.fromPublisher(twoParts, 2),
+                BodyPublishers.fromPublisher(twoParts, 5),
+                BodyPublishers.ofInputStream(() -> {
+                    throw new IllegalStateException("closed");
+                }),
+                BodyPublishers.ofInputStream(() -> new InputStream() {
+                    @Override
+                    public int read() throws IOException {
+                        throw new ConnectException("the object store is down");
+                    }
+                }));
+        Files.delete(file);
+
+        for (BodyPublisher body : bodies) {
+            assertThatThrownBy(() -> send(caller, request("PUT").PUT(body), BodyHandlers.discarding()))
+                    .isInstanceOf(CallFailed.class)
+                    .hasMessageContaining("cannot read the request's body");
+        }
+
+        assertThat(received).isEmpty();
+        assertThat(caller.caller().counters().breakersOpened()).isZero();
+    }
+
+    @Test
+    void emptyBufferDoesNotEndAStreamedBody() throws IOException {
+        Flow.Publisher<ByteBuffer> parts = subscriber -> {
+            try (SubmissionPublisher<ByteBuffer> publisher = new SubmissionPublisher<>()) {
+                publisher.subscribe(subscriber);
+                Stream.of("te", "", "xt").map(StandardCharsets.UTF_8::encode).forEach(publisher::submit);
+            }
+        };
+
+        send(
+                callerOf(responding(200, "")),
+                request("POST").POST(BodyPublishers.fromPublisher(parts)),
+                BodyHandlers.discarding());
+
+        assertThat(received).singleElement().asString().endsWith(" text");
+    }
+
+    @Test
+    void errorsAndOneLineOfTheLogNameTheHostAndTheCause() throws IOException {
+        hosts.add(Instance.of(new ServiceName("books"), HostPort.parse("shop_books_1:80")));
+        HttpCaller caller = callerOf();
+        List<String> lines = new CopyOnWriteArrayList<>();
+        Logger log = Logger.getLogger(HostPool.class.getName());
+        log.setFilter(line -> !lines.add(line.getMessage()));
+        try {
+            for (int i = 0; i < 8; i++) {
+                assertThatThrownBy(() -> send(caller, request("POST"), BodyHandlers.discarding()))
+                        .hasMessageContainingAll("shop_books_1:80", "register an IP address");
+            }
+        } finally {
+            log.setFilter(null);
+        }
+
+        assertThat(lines)
+                .filteredOn(line -> line.contains("register an IP address"))
+                .hasSize(1);
+    }
+
+    @Test
+    void getThatTheJdkRepeatsAfterACrashIsNotReportedAsUnsent() throws Exception {
+        ServerSocket listener = addSilentHost();
+        FutureTask<Integer> crash = new FutureTask<>(() -> {
+            try (Socket connection = listener.accept();
+                    listener) {
+                return connection.getInputStream().read();
+            }
+        });
+        new Thread(crash, "crashing-host").start();
+
+        assertThatThrownBy(() -> send(callerOf(), request("GET").GET(), BodyHandlers.discarding()))
+                .isInstanceOf(CallOutcomeUnknown.class);
+        assertThat(crash.get()).isEqualTo('G');
+    }
+
+    @Test
+    void cancellingAsAStreamStartsClosesItsConnection() throws Exception {
+        Semaphore closed = new Semaphore(0);
+        HttpCaller caller = callerOf(exchange -> {
+            try {
+                exchange.sendResponseHeaders(200, 0);
+                while (true) {
+                    exchange.getResponseBody().write(new byte[8_192]);
+                }
+            } catch (IOException e) {
+                closed.release();
+            }
+        });
+
+        for (int i = 0; i < 40; i++) {
+            CountDownLatch started = new CountDownLatch(1);
+            CompletableFuture<HttpResponse<InputStream>> call = caller.sendAsync(
+                    request("POST").build(),
+                    head -> BodySubscribers.mapping(BodySubscribers.ofInputStream(), stream -> {
+                        started.countDown();
+                        return stream;
+                    }));
+            started.await();
+            if (!call.cancel(true)) {
+                call.join().body().close();
+            }
+
+            assertThat(closed.tryAcquire(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void builtInClientUsesNoProxyAndEndsWithItsCallerAlthoughTheHostKeepsTheConnection() throws IOException {
+        Caller hostsCaller = callerOf(exchange -> {
+                    exchange.sendResponseHeaders(200, -1);
+                    exchange.close();
+                })
+                .caller();
+        Set<Thread> before = Thread.getAllStackTraces().keySet();
+        ProxySelector usual = ProxySelector.getDefault();
+        ProxySelector.setDefault(
+                ProxySelector.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.next())));
+        try (HttpCaller caller = HttpCaller.of(hostsCaller)) {
+            callers.add(caller);
+            assertThat(send(caller, request("POST"), BodyHandlers.discarding()).statusCode())
+                    .isEqualTo(200);
+        } finally {
+            ProxySelector.setDefault(usual);
+        }
+
+        await().pollInterval(Duration.ofMillis(500)).untilAsserted(() -> {
+            System.gc();
+            assertThat(Thread.getAllStackTraces().keySet())
+                    .filteredOn(thread -> !before.contains(thread))
+                    .noneMatch(thread -> thread.getName().matches("HttpClient.*|tagbahn-caller-http.*"));
+        });
+    }
+
+    @Test
+    void blockedCommonPoolLosesNoCall() throws Exception {
+        HttpCaller caller = callerOf(responding(429, ""), responding(200, "ok"));
+        int workers = ForkJoinPool.getCommonPoolParallelism();
+        CountDownLatch blocked = new CountDownLatch(workers);
+        Semaphore released = new Semaphore(0);
+        try {
+            for (int i = 0; i < workers; i++) {
+                ForkJoinPool.commonPool().execute(() -> {
+                    blocked.countDown();
+                    released.acquireUninterruptibly();
+                });
+            }
+            blocked.await();
+
+            HttpResponse<String> response = send(caller, request("PUT"), BodyHandlers.ofString());
+
+            assertThat(response.body()).isEqualTo("ok");
+            assertThat(response.uri()).hasPort(hosts.get(1).port());
+        } finally {
+            released.release(workers);
         }
     }
 

@@ -38,6 +38,11 @@ final class SteppedTime implements Scheduler, LongSupplier {
         return () -> tasks.remove(task);
     }
 
+    /** Advances time without running a task, as in a pause of the process. */
+    void freeze(Duration duration) {
+        nowNanos += duration.toNanos();
+    }
+
     /** Advances time. */
     void pass(Duration duration) {
         long endNanos = nowNanos + duration.toNanos();
