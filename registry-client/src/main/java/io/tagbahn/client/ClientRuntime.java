@@ -20,7 +20,6 @@ import io.tagbahn.model.CallerKind;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Unreachable;
-import io.tagbahn.semantics.CpuClock;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -35,6 +34,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -140,10 +140,18 @@ final class ClientRuntime implements ClientContext, AutoCloseable {
     /** The composition root: the only place where the client gets the system clock and a random source. */
     static ClientRuntime start(RegistryClientConfig config, Optional<Executor> callbackExecutor) {
         ConfigConflicts.check(config);
-        SharedResources shared = new SharedResources(config, InstantSource.system(), System::nanoTime, new Random());
+        return start(
+                config,
+                new SharedResources(
+                        config, InstantSource.system(), System::nanoTime, new Random(), ClientEnvironment.REAL),
+                callbackExecutor);
+    }
+
+    static ClientRuntime start(
+            RegistryClientConfig config, SharedResources shared, Optional<Executor> callbackExecutor) {
         Callbacks callbacks = callbackExecutor
                 .map(executor -> Callbacks.supplied(executor, shared.dispatcher))
-                .orElseGet(() -> new Callbacks(shared.callbacks));
+                .orElseGet(() -> new Callbacks(shared.environment.executor(shared.callbacks)));
         return new ClientRuntime(config, shared, callbacks, Optional.empty());
     }
 
@@ -158,7 +166,8 @@ final class ClientRuntime implements ClientContext, AutoCloseable {
     }
 
     ClientRuntime withCallbackExecutor(Executor executor) {
-        return new ClientRuntime(config, shared, Callbacks.supplied(executor, shared.dispatcher), Optional.of(this));
+        return new ClientRuntime(
+                config, shared, Callbacks.supplied(executor, executor(shared.dispatcher)), Optional.of(this));
     }
 
     ClientRuntime withReporting(Reporting other) {
@@ -202,7 +211,7 @@ final class ClientRuntime implements ClientContext, AutoCloseable {
 
     @Override
     public long threadCpuNanos() {
-        return CpuClock.nanos().orElseGet(nanos());
+        return shared.environment.threadCpuNanos().orElseGet(nanos());
     }
 
     Map<String, Executor> threads() {
@@ -375,7 +384,17 @@ final class ClientRuntime implements ClientContext, AutoCloseable {
 
     @Override
     public Executor inference() {
-        return shared.inference;
+        return executor(shared.inference);
+    }
+
+    /** Returns the given executor, unless the client is simulated. */
+    Executor executor(Executor real) {
+        return shared.environment.executor(real);
+    }
+
+    @Override
+    public ExecutorService workers(Job job, ExecutorService real) {
+        return shared.environment.workers(job, real);
     }
 
     <T> T awaitRead(CompletableFuture<T> result) {

@@ -95,7 +95,7 @@ public final class SemanticCopy implements AutoCloseable {
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(WAITING_MAX),
             Threads.daemon("tagbahn-client-copy"));
-    private final OwnerThread thread = new OwnerThread(executor);
+    private final OwnerThread thread;
 
     private final QueryReports reports;
     private final RecentValues recentValues;
@@ -115,6 +115,7 @@ public final class SemanticCopy implements AutoCloseable {
     private SemanticCopy(ClientRuntime runtime, OntologySource ontologies) {
         this.runtime = runtime;
         this.ontologies = ontologies;
+        this.thread = new OwnerThread(runtime.executor(executor));
         this.reports = new QueryReports(runtime, ontologies);
         this.recentValues = new RecentValues(runtime, reports, this::judge);
         this.tags = new NamespaceTags(reports.reader(), ontologies, thread);

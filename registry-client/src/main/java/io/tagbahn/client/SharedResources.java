@@ -17,6 +17,7 @@ import io.tagbahn.client.internal.transport.ThriftNode;
 import io.tagbahn.client.internal.transport.ThriftPolls;
 import io.tagbahn.client.internal.transport.ThriftWarmUp;
 import io.tagbahn.concurrent.ElasticExecutor;
+import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.ThreadScheduler;
 import io.tagbahn.concurrent.Threads;
 import io.tagbahn.model.HostPort;
@@ -57,7 +58,9 @@ final class SharedResources implements AutoCloseable {
     final RandomGenerator random;
     final InstantSource clock;
     final LongSupplier nanos;
-    final ThreadScheduler timer;
+    final Scheduler timer;
+
+    final ClientEnvironment environment;
     /** Runs callbacks, unless the application supplies an executor. */
     final ElasticExecutor callbacks = new ElasticExecutor(NAME + "-callbacks");
     /** Hands callbacks to supplied executors. It is separate, so that blocked listeners cannot use up its threads. */
@@ -71,6 +74,7 @@ final class SharedResources implements AutoCloseable {
 
     private final RegistryClientConfig config;
     private final Optional<NodeTls> tls;
+    private final ThreadScheduler timerThread = new ThreadScheduler(NAME + "-timer", ThreadScheduler.OnClose.REJECT);
     private final EventLoops loops;
     private final NodePicker nodes;
     private final RestartDetector restarts;
@@ -78,13 +82,19 @@ final class SharedResources implements AutoCloseable {
     private final Optional<DiscoveryCacheWriter> cacheWriter;
     private volatile boolean closed;
 
-    SharedResources(RegistryClientConfig config, InstantSource clock, LongSupplier nanos, RandomGenerator random) {
+    SharedResources(
+            RegistryClientConfig config,
+            InstantSource clock,
+            LongSupplier nanos,
+            RandomGenerator random,
+            ClientEnvironment environment) {
+        this.environment = environment;
         this.config = config;
         this.tls = config.tls().map(files -> new NodeTls(files, nanos));
         this.random = random;
         this.clock = clock;
         this.nanos = nanos;
-        this.timer = new ThreadScheduler(NAME + "-timer", ThreadScheduler.OnClose.REJECT);
+        this.timer = environment.timer(timerThread);
         this.inference = inferenceThread();
         this.loops = EventLoops.start(NAME + "-io", 1, nanos);
         ThriftWarmUp.run(config, rpc(config.connection()), loops);
@@ -144,7 +154,7 @@ final class SharedResources implements AutoCloseable {
                 timer,
                 nanos,
                 random);
-        return new ThriftNode(
+        return environment.node(new ThriftNode(
                 address,
                 new ThriftChannel(dialer, Traffic.CALLS, nanos),
                 new ThriftPolls(
@@ -153,7 +163,7 @@ final class SharedResources implements AutoCloseable {
                         pace,
                         timer,
                         nanos,
-                        random));
+                        random)));
     }
 
     /** Creates a connection that opens on the first call. */
@@ -213,7 +223,7 @@ final class SharedResources implements AutoCloseable {
         closed = true;
         calls.close();
         nodes.closeAll();
-        timer.close();
+        timerThread.close();
         cacheWriter.ifPresent(DiscoveryCacheWriter::close);
         inference.shutdown();
         contexts.close();

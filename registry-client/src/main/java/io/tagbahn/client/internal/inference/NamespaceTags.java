@@ -25,7 +25,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,23 +75,10 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
     private @Nullable Map<String, Boolean> changedDuringRun;
 
     public NamespaceTags(ClientContext client, OntologySource ontologies, OwnerThread thread) {
-        this(
-                client,
-                ontologies,
-                thread,
-                ReasonerRuns.newWorker(),
-                QueryQueue.newWorkers(),
-                new ReasonerPace(client.nanos().getAsLong()));
+        this(client, ontologies, thread, new ReasonerPace(client.nanos().getAsLong()));
     }
 
-    /** The worker runs the reasoner, and the query workers run selectors. {@link #close} shuts both down. */
-    NamespaceTags(
-            ClientContext client,
-            OntologySource ontologies,
-            OwnerThread thread,
-            ExecutorService worker,
-            ExecutorService queryWorkers,
-            ReasonerPace pace) {
+    private NamespaceTags(ClientContext client, OntologySource ontologies, OwnerThread thread, ReasonerPace pace) {
         this.client = client.withoutFallback();
         this.ontologies = ontologies;
         this.thread = thread;
@@ -100,11 +86,12 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
         // A recorded listing would make this client look as if it depended on every service.
         this.entries = new CatalogMirror(
                 this.client.unrecorded().polling(), client.config().inference(), this);
-        this.runs = new ReasonerRuns(client, thread, worker, pace, this);
+        this.runs = new ReasonerRuns(
+                client, thread, client.workers(ClientContext.Job.REASONER, ReasonerRuns.newWorker()), pace, this);
         this.selectors = new SelectorRuns(
                 client,
                 thread,
-                queryWorkers,
+                client.workers(ClientContext.Job.QUERIES, QueryQueue.newWorkers()),
                 runs,
                 selector -> listener.ifPresent(follower -> follower.providersChanged(selector)));
         this.records = new SharedReads<>(this.client.polling(), this::readRecords);
@@ -115,13 +102,7 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
 
     /** Returns the tags of another namespace, which has its own facts and conclusions. Thread-safe. */
     NamespaceTags inNamespace(Namespace namespace) {
-        return new NamespaceTags(
-                client.inNamespace(namespace),
-                ontologies,
-                thread,
-                ReasonerRuns.newWorker(),
-                QueryQueue.newWorkers(),
-                pace);
+        return new NamespaceTags(client.inNamespace(namespace), ontologies, thread, pace);
     }
 
     /** Returns the view of the client that reads only this namespace. Thread-safe. */

@@ -13,10 +13,17 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.function.LongSupplier;
 
 /** What watches and inference use of a client, or of one of its views. */
 public interface ClientContext {
+
+    /** The work of inference that has threads of its own. */
+    enum Job {
+        REASONER,
+        QUERIES
+    }
 
     RegistryClientConfig config();
 
@@ -34,6 +41,9 @@ public interface ClientContext {
 
     /** Returns the single inference thread, which rejects tasks when its queue is full. */
     Executor inference();
+
+    /** Returns the threads for a job, which are the given ones unless the client is simulated. */
+    ExecutorService workers(Job job, ExecutorService real);
 
     ClientContext inNamespace(Namespace namespace);
 

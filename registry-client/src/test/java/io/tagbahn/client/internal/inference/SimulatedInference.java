@@ -85,22 +85,23 @@ final class SimulatedInference implements ClientContext {
                 new ClientCounters());
         polling = new PollingContext(calls, timer, timer, random, () -> false);
         ontologies = new OntologySource.Fixed(List.of(), reasoning.withTags());
-        ExecutorService worker = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new SynchronousQueue<>()) {
+        tags = new NamespaceTags(this, ontologies, new OwnerThread(timer));
+    }
+
+    @Override
+    public ExecutorService workers(Job job, ExecutorService real) {
+        return new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new SynchronousQueue<>()) {
             @Override
-            public void execute(Runnable run) {
-                runsStarted++;
-                timer.after(runTime.plus(runStall), costing(runTime, run));
+            public void execute(Runnable task) {
+                if (job == Job.REASONER) {
+                    runsStarted++;
+                    timer.after(runTime.plus(runStall), costing(runTime, task));
+                } else {
+                    queriesStarted++;
+                    timer.after(queryTime, costing(queryTime, task));
+                }
             }
         };
-        ExecutorService queryWorkers = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new SynchronousQueue<>()) {
-            @Override
-            public void execute(Runnable query) {
-                queriesStarted++;
-                timer.after(queryTime, costing(queryTime, query));
-            }
-        };
-        tags = new NamespaceTags(
-                this, ontologies, new OwnerThread(timer), worker, queryWorkers, new ReasonerPace(timer.getAsLong()));
     }
 
     private Runnable costing(Duration cpuTime, Runnable task) {

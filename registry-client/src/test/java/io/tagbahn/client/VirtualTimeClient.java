@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client;
+
+import io.tagbahn.client.internal.transport.RegistryNode;
+import io.tagbahn.client.internal.watches.ClientContext;
+import io.tagbahn.concurrent.Scheduler;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** Runs a whole {@link RegistryClient}, with its copies, on the test's thread. */
+public final class VirtualTimeClient {
+
+    private VirtualTimeClient() {}
+
+    /** @param durations draws how long a run of the reasoner or a query takes */
+    public static RegistryClient connect(
+            SteppedTimer timer, RegistryNode node, Function<ClientContext.Job, Duration> durations) {
+        ClientEnvironment environment = new ClientEnvironment() {
+            @Override
+            public Scheduler timer(Scheduler real) {
+                return timer;
+            }
+
+            @Override
+            public Executor executor(Executor real) {
+                return timer;
+            }
+
+            @Override
+            public ExecutorService workers(ClientContext.Job job, ExecutorService real) {
+                return new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new SynchronousQueue<>()) {
+                    @Override
+                    public void execute(Runnable task) {
+                        timer.after(durations.apply(job), task);
+                    }
+                };
+            }
+
+            @Override
+            public OptionalLong threadCpuNanos() {
+                return OptionalLong.of(0);
+            }
+
+            @Override
+            public RegistryNode node(RegistryNode real) {
+                return node;
+            }
+        };
+        RegistryClientConfig config = RegistryClientConfig.defaults()
+                .withRegistries(node.address().toString())
+                .withNodes(NodesConfig.defaults().withoutFollowing())
+                .withFallback(false);
+        SharedResources shared = new SharedResources(config, timer, timer, new Random(1), environment);
+        return new RegistryClient(ClientRuntime.start(config, shared, Optional.empty()));
+    }
+}
