@@ -2,13 +2,13 @@
 package io.tagbahn.client;
 
 import io.tagbahn.client.internal.cache.DiscoveryCache;
-import io.tagbahn.client.internal.inference.LiveQueries;
 import io.tagbahn.client.internal.inference.LiveQuery;
 import io.tagbahn.client.internal.inference.NamespaceTags;
 import io.tagbahn.client.internal.inference.NewValues;
 import io.tagbahn.client.internal.inference.OntologyMirror;
 import io.tagbahn.client.internal.inference.OntologySource;
 import io.tagbahn.client.internal.inference.OwnerThread;
+import io.tagbahn.client.internal.inference.QueryCache;
 import io.tagbahn.client.internal.inference.QueryReports;
 import io.tagbahn.client.internal.inference.RecentValues;
 import io.tagbahn.client.internal.inference.RegistryCopy;
@@ -75,7 +75,7 @@ public final class SemanticCopy implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SemanticCopy.class);
 
     /** Queue capacity of the thread: a few tasks per query and per namespace. */
-    private static final int WAITING_MAX = 10 * LiveQueries.LIVE_QUERIES_MAX;
+    private static final int WAITING_MAX = 10 * QueryCache.LIVE_QUERIES_MAX;
 
     /** How often a followed query counts as asked, so that it stays in the record of callers. */
     private static final Duration FOLLOWER_USE_INTERVAL = Duration.ofSeconds(10);
@@ -106,7 +106,7 @@ public final class SemanticCopy implements AutoCloseable {
     /** Runs the queries that have no result in memory because the copy is failing. The registry may be back already. */
     private final RegistryIndex direct;
 
-    private final LiveQueries liveQueries = new LiveQueries(this::newLiveQuery, this::release);
+    private final QueryCache liveQueries = new QueryCache(this::newLiveQuery, this::release);
     private final CompletableFuture<Void> ready;
     private final Runnable closing = this::close;
     private volatile boolean closed;

@@ -19,7 +19,7 @@ import io.tagbahn.client.calls.CallerConfig;
 import io.tagbahn.client.calls.Idempotency;
 import io.tagbahn.client.calls.NoHosts;
 import io.tagbahn.client.calls.SpreadConfig;
-import io.tagbahn.client.internal.inference.LiveQueries;
+import io.tagbahn.client.internal.inference.QueryCache;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.ReasoningLimits;
@@ -63,7 +63,7 @@ class CopyCallerTest {
             client.register("cards", "10.0.0.1:1", NS + "payment");
             await().until(() -> payments.hosts().size() == 1);
 
-            CompletableFuture.allOf(IntStream.range(0, LiveQueries.LIVE_QUERIES_MAX)
+            CompletableFuture.allOf(IntStream.range(0, QueryCache.LIVE_QUERIES_MAX)
                             .mapToObj(i -> copy.discoverAsync(MatchQuery.parse(NS + "other" + i))
                                     .toCompletableFuture())
                             .toArray(CompletableFuture<?>[]::new))

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.tagbahn.client.internal.inference.LiveQueries;
+import io.tagbahn.client.internal.inference.QueryCache;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Iri;
@@ -223,7 +223,7 @@ class InferenceFaultsTest {
     void copyKeepsFollowingAQueryThatWasEvictedAndAskedAgain() {
         advertise(0);
         SemanticCopy copy = SemanticCopy.of(client, ownPayments(2));
-        IntStream.rangeClosed(10, 10 + LiveQueries.LIVE_QUERIES_MAX).forEach(i -> copy.discover(PAYMENT.limitedTo(i)));
+        IntStream.rangeClosed(10, 10 + QueryCache.LIVE_QUERIES_MAX).forEach(i -> copy.discover(PAYMENT.limitedTo(i)));
         assertThat(ports(copy.discover(PAYMENT.limitedTo(10)))).containsExactly(1000);
 
         advertise(1);

@@ -30,7 +30,7 @@ final class FollowedSelector {
 
     private final SparqlSelector selector;
     private final NamespaceTags tags;
-    private final ProviderStates states;
+    private final StatePublisher states;
     private final SelectorRuns.Result result;
     private final Runnable listener;
 
@@ -43,7 +43,7 @@ final class FollowedSelector {
     private volatile boolean isWakeUpScheduled;
 
     /** @param listener called on any thread if the answer may have changed */
-    FollowedSelector(SparqlSelector selector, NamespaceTags tags, ProviderStates states, Runnable listener) {
+    FollowedSelector(SparqlSelector selector, NamespaceTags tags, StatePublisher states, Runnable listener) {
         this.selector = selector;
         this.tags = tags;
         this.states = states;

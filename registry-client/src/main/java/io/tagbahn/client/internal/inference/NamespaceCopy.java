@@ -45,11 +45,11 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     private final HostWatches watches;
     private final CoalescingTask departureCheck;
     private final CoalescingTask graphRelease;
-    private final Map<HostQuery, Selection> selections = new HashMap<>();
+    private final Map<HostQuery, FollowedConcept> selections = new HashMap<>();
     private final Map<HostQuery, FollowedSelector> selectors = new HashMap<>();
 
     /** Present while the copy has selectors. */
-    private volatile Optional<ProviderStates> states = Optional.empty();
+    private volatile Optional<StatePublisher> states = Optional.empty();
 
     /** Whether records are being read, or the pause after that is running. */
     private volatile boolean isChecking;
@@ -109,8 +109,8 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     }
 
     private Optional<SemanticAnswer> match(MatchQuery query, Lag lag) {
-        Selection selection = selections.computeIfAbsent(
-                query, first -> new Selection(query, tags, watches, () -> listener.accept(query)));
+        FollowedConcept selection = selections.computeIfAbsent(
+                query, first -> new FollowedConcept(query, tags, watches, () -> listener.accept(query)));
         Optional<RegistryException> failure = tags.entries().failure();
         if (failure.isPresent()) {
             throw failure.get();
@@ -154,9 +154,9 @@ final class NamespaceCopy implements NamespaceTags.Listener {
         });
     }
 
-    private ProviderStates startStates() {
+    private StatePublisher startStates() {
         if (states.isEmpty()) {
-            states = Optional.of(new ProviderStates(tags, watches, this::stateChanged));
+            states = Optional.of(new StatePublisher(tags, watches, this::stateChanged));
         }
         return states.get();
     }
@@ -173,7 +173,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
 
     /** Returns the state that the selectors read, if there is one. Thread-safe. */
     Optional<ProviderState> state() {
-        return states.flatMap(ProviderStates::state);
+        return states.flatMap(StatePublisher::state);
     }
 
     /** Follows the hosts that any values of a selector could select, until {@link #releaseCandidates}. */
@@ -198,7 +198,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     /** Stops following a query. */
     void release(HostQuery query) {
         tags.thread().assertCurrent();
-        Optional.ofNullable(selections.remove(query)).ifPresent(Selection::close);
+        Optional.ofNullable(selections.remove(query)).ifPresent(FollowedConcept::close);
         FollowedSelector followed = selectors.remove(query);
         if (followed != null) {
             followed.close();
@@ -207,14 +207,14 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     }
 
     private void lingerIfUnused() {
-        if (states.filter(ProviderStates::isUnused).isPresent()) {
+        if (states.filter(StatePublisher::isUnused).isPresent()) {
             tags.client().polling().after(GRAPH_LINGER, graphRelease::request);
         }
     }
 
     /** In an outage, the hosts could not be fetched again. */
     private void releaseGraph() {
-        Optional<ProviderStates> unused = states.filter(ProviderStates::isUnused);
+        Optional<StatePublisher> unused = states.filter(StatePublisher::isUnused);
         if (unused.isPresent()
                 && tags.entries().failure().isEmpty()
                 && tags.selectors().release()) {
@@ -251,7 +251,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     @Override
     public void statusChanged() {
         tags.thread().assertCurrent();
-        states.ifPresent(ProviderStates::statusChanged);
+        states.ifPresent(StatePublisher::statusChanged);
         statusListener.run();
         selections.keySet().forEach(listener);
     }
@@ -286,7 +286,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
         tags.thread().assertCurrent();
         Set<InstanceId> undecided = records.undecided(tags);
         Closure closure = tags.index().orElseThrow().closure();
-        for (Selection selection : selections.values()) {
+        for (FollowedConcept selection : selections.values()) {
             if (!selection.departed().isEmpty()) {
                 selection.settle(askedNanos, records, undecided, closure);
             }
@@ -299,6 +299,6 @@ final class NamespaceCopy implements NamespaceTags.Listener {
         graphRelease.end();
         tags.close();
         watches.close();
-        states.ifPresent(ProviderStates::close);
+        states.ifPresent(StatePublisher::close);
     }
 }

@@ -14,10 +14,10 @@
  *   <li><b>Hosts, for an index.</b> For each lookup, {@link RegistryIndex} tries one namespace after another. In each,
  *       {@code NamespaceIndex} refreshes the mirror, finds the {@code Matches}, and lets {@code TagHosts} fetch their hosts.
  *   <li><b>Hosts, for a copy.</b> {@link RegistryCopy} has a {@code NamespaceCopy} for each namespace, with one
- *       {@code Selection} of tags for each query by concept. {@code HostWatches} follows the hosts of those tags, and
- *       {@code SelectedHosts} ranks them. {@link LiveQuery} publishes the result to lookups and callers.
+ *       {@code FollowedConcept} of tags for each query by concept. {@code HostWatches} follows the hosts of those tags, and
+ *       {@code ConceptHosts} ranks them. {@link LiveQuery} publishes the result to lookups and callers.
  *   <li><b>Hosts, for the selectors of a copy.</b> All selectors of a namespace read one immutable {@code ProviderState}, which
- *       {@code ProviderStates} publishes. {@code ProviderScan} joins a query's providers with its hosts, and yields a
+ *       {@code StatePublisher} publishes. {@code ProviderScan} joins a query's providers with its hosts, and yields a
  *       {@code ProviderRanking}. {@link NewValues} does that once, and a {@code FollowedSelector} does it for each new state.
  *   <li><b>Marks and reports.</b> {@link Lag} marks an answer that lacks a known change. {@link QueryReports} tells the
  *       registry what the client asks and selects.

@@ -100,7 +100,7 @@ class ChangingProvidersSimulationTest {
         }
 
         void run(int rounds) {
-            for (int i = 0; isAboveLimit && i < ProviderStates.CANDIDATES_MAX; i++) {
+            for (int i = 0; isAboveLimit && i < StatePublisher.CANDIDATES_MAX; i++) {
                 client.node.register(10_000 + i, TestShop.describe(":other" + i + " a :card ; :offers :nothing ."));
             }
             for (int provider = 1; provider <= providers; provider++) {

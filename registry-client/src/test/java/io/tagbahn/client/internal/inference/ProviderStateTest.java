@@ -165,7 +165,7 @@ class ProviderStateTest {
     @Tag("slow")
     @Test
     void beyondTheLimitOnlyTheMostRecentlyUsedHostsAreKnownInAnOutage() {
-        int providers = ProviderStates.CANDIDATES_MAX + 100;
+        int providers = StatePublisher.CANDIDATES_MAX + 100;
         start(providers);
         assertThat(client.node.askedTags).hasSizeLessThan(50);
         for (int port = providers; port > 0; port -= 16) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * providers that some value could select. A new graph enters the state only when the hosts of its candidates have arrived.
  * Confined to the copy's thread, except where noted.
  */
-final class ProviderStates {
+final class StatePublisher {
 
     /** If a query has more candidates or they have more tags, hosts are fetched on demand. */
     static final int CANDIDATES_MAX = 1_000;
@@ -106,7 +106,7 @@ final class ProviderStates {
     private volatile Optional<ProviderState> state = Optional.empty();
 
     /** @param listener called after the state or the status of the namespace has changed */
-    ProviderStates(NamespaceTags tags, HostWatches hostWatches, Runnable listener) {
+    StatePublisher(NamespaceTags tags, HostWatches hostWatches, Runnable listener) {
         this.tags = tags;
         this.listener = listener;
         this.updateTask = new CoalescingTask(tags.thread(), tags.client().timer(), this::update);

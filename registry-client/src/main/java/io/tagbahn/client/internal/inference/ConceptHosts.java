@@ -23,7 +23,7 @@ import java.util.function.UnaryOperator;
  * The hosts of one query of a copy, by matching tag and best first. A host that has left its last tag stays until its
  * {@linkplain HostRecords record} shows that it has not merely moved to another one. Not thread-safe.
  */
-final class SelectedHosts {
+final class ConceptHosts {
 
     /**
      * How long a departed host stays in the answer if its record cannot be read or its facts keep changing. While the
@@ -50,7 +50,7 @@ final class SelectedHosts {
     /** Oldest first. */
     private final Map<InstanceId, Departure> departures = new LinkedHashMap<>();
 
-    SelectedHosts(LongSupplier nanos, ReasonerRuns runs, CatalogMirror catalog) {
+    ConceptHosts(LongSupplier nanos, ReasonerRuns runs, CatalogMirror catalog) {
         this.nanos = nanos;
         this.runs = runs;
         this.catalog = catalog;

@@ -17,7 +17,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** The queries that a copy keeps up to date. Beyond its limits, it evicts the least recently used that nobody follows. Thread-safe. */
-public final class LiveQueries {
+public final class QueryCache {
 
     /** The most queries whose hosts are watched. Beyond it, the least recently used query is evicted. */
     public static final int LIVE_QUERIES_MAX = 1_000;
@@ -33,7 +33,7 @@ public final class LiveQueries {
     private final Map<HostQuery, LiveQuery> byQuery = new ConcurrentHashMap<>();
     private final Displacement displacement = new Displacement(LIVE_SELECTORS_MAX);
 
-    public LiveQueries(Function<HostQuery, LiveQuery> factory, Consumer<LiveQuery> onEviction) {
+    public QueryCache(Function<HostQuery, LiveQuery> factory, Consumer<LiveQuery> onEviction) {
         this.factory = factory;
         this.onEviction = onEviction;
     }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * The tags of one namespace that match one query by concept, and their hosts. Only new tags are matched and explained, unless the closure has
  * changed or more tags match than the query's limit.  Confined to the copy's thread.
  */
-final class Selection implements HostWatches.Subscriber {
+final class FollowedConcept implements HostWatches.Subscriber {
 
     /** @param isService whether the tag is a name that stands for a service, and not for a tag of the same spelling */
     private record Row(Match match, boolean isService) {
@@ -51,7 +51,7 @@ final class Selection implements HostWatches.Subscriber {
     private final LongSupplier nanos;
     private final HostWatches watches;
     private final Runnable listener;
-    private final SelectedHosts hosts;
+    private final ConceptHosts hosts;
     private final Optional<ForeignFacts> foreignFacts;
     private final Map<String, Row> rows = new HashMap<>();
 
@@ -73,14 +73,14 @@ final class Selection implements HostWatches.Subscriber {
     private boolean hasChanged;
 
     /** @param listener called if the answer may have changed */
-    Selection(MatchQuery query, NamespaceTags tags, HostWatches watches, Runnable listener) {
+    FollowedConcept(MatchQuery query, NamespaceTags tags, HostWatches watches, Runnable listener) {
         this.query = query;
         this.tags = tags;
         this.thread = tags.thread();
         this.nanos = tags.client().nanos();
         this.watches = watches;
         this.listener = listener;
-        this.hosts = new SelectedHosts(nanos, tags.runs(), tags.entries());
+        this.hosts = new ConceptHosts(nanos, tags.runs(), tags.entries());
         this.foreignFacts = tags.explainsFacts(query)
                 ? Optional.of(new ForeignFacts(tags.entries(), watches, this::answerChanged))
                 : Optional.empty();
@@ -255,7 +255,7 @@ final class Selection implements HostWatches.Subscriber {
         return hosts.departed();
     }
 
-    /** Judges the departed hosts by their records. See {@link SelectedHosts#settle}. */
+    /** Judges the departed hosts by their records. See {@link ConceptHosts#settle}. */
     void settle(long askedNanos, HostRecords records, Set<InstanceId> undecided, Closure closure) {
         thread.assertCurrent();
         Set<InstanceId> matching;
