@@ -3,7 +3,6 @@ package io.tagbahn.client.calls;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
-import io.tagbahn.concurrent.Scheduler;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodySubscriber;
 import java.net.http.HttpResponse.ResponseInfo;
@@ -14,11 +13,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of one response. It stays unread until {@link #read} passes it to a handler, so the JDK's exchange ends with the headers, and
+ * The body of one response. It stays unread until {@link #open} passes it to a handler, so the JDK's exchange ends with the headers, and
  * a response can be held back while other hosts are tried. It also tells the handler's own failures from those of the host. Thread-safe.
  */
 final class HandledBody<T> implements BodySubscriber<T> {
@@ -29,6 +27,7 @@ final class HandledBody<T> implements BodySubscriber<T> {
     private final CompletableFuture<Void> end = new CompletableFuture<>();
 
     private final CompletableFuture<T> result = new CompletableFuture<>();
+    private volatile Optional<BodySubscriber<T>> opened = Optional.empty();
     private volatile @Nullable Throwable handlerFailure;
 
     /** Null before its first signal and after its last. The lock keeps the signals serial. */
@@ -40,28 +39,27 @@ final class HandledBody<T> implements BodySubscriber<T> {
         this.onReadable = onReadable;
     }
 
-    /**
-     * Applies a handler, which may block. Call it at most once.
-     *
-     * @param startTimer runs once the handler has been offered what has already arrived
-     */
-    CompletionStage<T> read(BodyHandler<T> handler, ResponseInfo head, Supplier<Scheduler.Scheduled> startTimer) {
-        if (result.isDone()) {
-            return result;
-        }
-        guarded(() -> {
-            BodySubscriber<T> target = Objects.requireNonNull(handler.apply(head), "the body handler returned null");
-            var unused = subscription.thenAccept(given -> subscribe(target, given));
-            Scheduler.Scheduled deadline = startTimer.get();
-            target.getBody().whenComplete((value, error) -> {
-                deadline.cancel();
-                if (error == null) {
-                    result.complete(value);
-                } else {
-                    handlerFailed(Futures.cause(error));
-                }
+    /** Applies a handler, and offers it what has arrived. Call it at most once. */
+    void open(BodyHandler<T> handler, ResponseInfo head) {
+        if (!result.isDone()) {
+            guarded(() -> {
+                BodySubscriber<T> target =
+                        Objects.requireNonNull(handler.apply(head), "the body handler returned null");
+                opened = Optional.of(target);
+                var unused = subscription.thenAccept(given -> subscribe(target, given));
             });
-        });
+        }
+    }
+
+    /** Asks the handler for its result, which may block. Call it once, after {@link #open}. */
+    CompletionStage<T> result() {
+        opened.ifPresent(target -> guarded(() -> target.getBody().whenComplete((value, error) -> {
+            if (error == null) {
+                result.complete(value);
+            } else {
+                handlerFailed(Futures.cause(error));
+            }
+        })));
         return result;
     }
 

@@ -59,7 +59,6 @@ final class HttpAttempt<T> implements BodyHandler<T> {
     private final CompletableFuture<T> outcome = new CompletableFuture<>();
 
     private volatile boolean isAsync;
-    private volatile Scheduler.Scheduled deadline = () -> {};
     private volatile Runnable cancelExchange = () -> {};
     private volatile @Nullable ResponseInfo head;
     /** Whether the response stays unread, because another host might improve on it and a handler may work only once. */
@@ -107,7 +106,7 @@ final class HttpAttempt<T> implements BodyHandler<T> {
     }
 
     void startTimers(Duration timeout, Duration connectTimeout) {
-        deadline = context.callTimer().after(timeout, () -> fail(timedOut(timeout)));
+        Scheduler.Scheduled deadline = context.callTimer().after(timeout, () -> fail(timedOut(timeout)));
         Scheduler.Scheduled connecting = connectTimeout.compareTo(timeout) >= 0
                 ? () -> {}
                 : context.pauses().after(context.callTimer(), connectTimeout, () -> {
@@ -137,6 +136,9 @@ final class HttpAttempt<T> implements BodyHandler<T> {
         cancelExchange = blocking::cancel;
         try {
             exchange.complete(blocking.send(client, outgoing(), this));
+            if (!opensAtOnce()) {
+                open();
+            }
             read();
             outcome.get();
         } catch (IOException | ExecutionException | RuntimeException e) {
@@ -184,11 +186,30 @@ final class HttpAttempt<T> implements BodyHandler<T> {
     }
 
     @Override
-    public synchronized BodySubscriber<T> apply(ResponseInfo received) {
+    public BodySubscriber<T> apply(ResponseInfo received) {
         requestBody.close();
         isHeld = HttpRules.isOverloaded(received.statusCode()) && mayRetry(HttpRules.kindOf(received.statusCode()));
-        head = received;
+        synchronized (this) {
+            head = received;
+        }
+        if (opensAtOnce()) {
+            open();
+        }
         return responseBody;
+    }
+
+    private void open() {
+        if (!isHeld) {
+            responseBody.open(handler, head().orElseThrow());
+        }
+    }
+
+    /**
+     * A blocking call opens the body only once an interrupt can no longer cancel the exchange. Under HTTP/2, a cancellation harms no other
+     * request, and the JDK discards an unread body if the host closes the connection.
+     */
+    private boolean opensAtOnce() {
+        return isAsync || head().orElseThrow().version() != HttpClient.Version.HTTP_1_1;
     }
 
     private void readIfAsync() {
@@ -198,10 +219,12 @@ final class HttpAttempt<T> implements BodyHandler<T> {
     }
 
     private void read() {
-        if (isHeld) {
+        if (isHeld && followsRedirects) {
+            var unused = exchange.thenRun(() -> outcome.complete(null));
+        } else if (isHeld) {
             outcome.complete(null);
         } else {
-            responseBody.read(handler, head().orElseThrow(), () -> deadline).whenComplete((value, error) -> {
+            responseBody.result().whenComplete((value, error) -> {
                 if (error == null) {
                     outcome.complete(value);
                 } else {
@@ -217,6 +240,7 @@ final class HttpAttempt<T> implements BodyHandler<T> {
             isUnsent = requestBody.withdraw() || isUnsentByAnotherClient(cause);
             if (outcome.completeExceptionally(
                     requestBody.failure().<Throwable>map(own -> own).orElse(cause))) {
+                requestBody.abort(cause);
                 cancelUnansweredExchange();
                 responseBody.abort(cause);
             }
@@ -267,7 +291,10 @@ final class HttpAttempt<T> implements BodyHandler<T> {
             return new ConnectException("connection refused, or no route to the host").initCause(error);
         }
         // The client reports some malformed responses as illegal arguments.
-        return error instanceof RuntimeException && !(error instanceof CallFailed) ? new IOException(error) : error;
+        return error instanceof RuntimeException
+                        && !(error instanceof CallFailed || error instanceof CancellationException)
+                ? new IOException(error)
+                : error;
     }
 
     Optional<ResponseInfo> head() {
@@ -297,7 +324,14 @@ final class HttpAttempt<T> implements BodyHandler<T> {
     }
 
     boolean mayRetry(FailureKind kind) {
-        return (head == null || isHeld) && requestBody.isRepeatable() && isSafeToRepeat.test(kind);
+        return (head == null || isHeld) && !wasRedirected() && requestBody.isRepeatable() && isSafeToRepeat.test(kind);
+    }
+
+    /** A host that redirects may have executed the request, whatever the next response is. */
+    private boolean wasRedirected() {
+        return followsRedirects
+                && hasResponse()
+                && exchange.join().previousResponse().isPresent();
     }
 
     boolean isAwaitingHost() {
@@ -335,15 +369,14 @@ final class HttpAttempt<T> implements BodyHandler<T> {
 
     /** Ends the exchange at any point, even after its response has been delivered. */
     void abandon() {
-        IOException cause = new IOException("the call was abandoned");
+        CancellationException cause = new CancellationException("the call was abandoned");
         fail(cause);
         responseBody.abort(cause);
     }
 
     private CompletionStage<T> readHeld(BodyHandler<T> reader, Duration limit) {
-        return responseBody.read(
-                reader,
-                head().orElseThrow(),
-                () -> context.callTimer().after(limit, () -> responseBody.abort(timedOut(limit))));
+        responseBody.open(reader, head().orElseThrow());
+        Scheduler.Scheduled deadline = context.callTimer().after(limit, () -> responseBody.abort(timedOut(limit)));
+        return responseBody.result().whenComplete((value, error) -> deadline.cancel());
     }
 }

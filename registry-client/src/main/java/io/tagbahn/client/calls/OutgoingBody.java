@@ -4,11 +4,14 @@ package io.tagbahn.client.calls;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.text.Causes;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +62,11 @@ final class OutgoingBody implements BodyPublisher {
         isClosed = true;
     }
 
+    /** Ends a transfer, so that the host cannot get the rest of a request whose call has failed. */
+    void abort(Throwable cause) {
+        Optional.ofNullable(transfer).ifPresent(running -> running.end(cause));
+    }
+
     boolean isUnread() {
         return transfer == null;
     }
@@ -71,7 +79,9 @@ final class OutgoingBody implements BodyPublisher {
     /** Returns whether the client has asked for more than the application has supplied. */
     boolean isAwaitingSource() {
         Transfer running = transfer;
-        return running != null && !running.isEnded && (running.upstream == null || running.demand.get() > 0);
+        return running != null
+                && !running.isEnded
+                && (running.upstream == null || running.demand.get() > 0 || running.reads.get() > 0);
     }
 
     Optional<CallFailed> failure() {
@@ -81,7 +91,7 @@ final class OutgoingBody implements BodyPublisher {
     @Override
     public long contentLength() {
         if (delivery.compareAndExchange(Delivery.UNSENT, Delivery.SENT) == Delivery.WITHDRAWN) {
-            throw new CancellationException("the request was withdrawn");
+            throw new UncheckedIOException(new HttpConnectTimeoutException("no connection in time"));
         }
         return length;
     }
@@ -107,6 +117,10 @@ final class OutgoingBody implements BodyPublisher {
     private final class Transfer implements Flow.Subscriber<ByteBuffer>, Flow.Subscription {
         private final Flow.Subscriber<? super ByteBuffer> client;
         private final AtomicLong demand = new AtomicLong();
+        /** The calls into the source that have not returned. It may read ahead of the demand. */
+        private final AtomicInteger reads = new AtomicInteger();
+
+        private final AtomicBoolean hasSubscribedClient = new AtomicBoolean();
         private volatile Flow.@Nullable Subscription upstream;
         private volatile boolean isEnded;
         private @Nullable ByteBuffer last;
@@ -127,7 +141,11 @@ final class OutgoingBody implements BodyPublisher {
         @Override
         public void onSubscribe(Flow.Subscription subscription) {
             upstream = subscription;
-            client.onSubscribe(this);
+            if (hasSubscribedClient.getAndSet(true)) {
+                subscription.cancel();
+            } else {
+                client.onSubscribe(this);
+            }
         }
 
         @Override
@@ -139,7 +157,9 @@ final class OutgoingBody implements BodyPublisher {
         private void read(long buffers) {
             Flow.Subscription subscription = upstream;
             if (subscription != null && !isEnded) {
+                reads.incrementAndGet();
                 guarded(() -> subscription.request(buffers));
+                reads.decrementAndGet();
             }
         }
 
@@ -169,12 +189,18 @@ final class OutgoingBody implements BodyPublisher {
         public void onError(Throwable cause) {
             if (!isEnded) {
                 failure = unreadable(cause);
+                end(cause);
+            }
+        }
+
+        void end(Throwable cause) {
+            if (!isEnded) {
                 cancel();
-                if (upstream == null) {
+                if (!hasSubscribedClient.getAndSet(true)) {
                     client.onSubscribe(this);
                 }
-                client.onError(
-                        new IOException(cause)); // the JDK would take a bare ConnectException for its own, and retry
+                // The JDK would take a bare ConnectException for its own, and retry.
+                client.onError(new IOException(cause));
             }
         }
 

@@ -80,9 +80,10 @@ final class CallerUserCodeTest extends CallerFixture {
     @Test
     void errorsDescribeTheCauseWithoutItsClassName() {
         assertThat(messageAfter(new CancellationException())).endsWith(" was abandoned: cancelled");
-        assertThat(messageAfter(new ClosedChannelException())).endsWith(" after 1 attempt: connection closed");
+        assertThat(messageAfter(new ClosedChannelException()))
+                .endsWith("last failure: books at 10.0.0.0:8000: connection closed");
         assertThat(messageAfter(new IOException(new SocketException("Connection reset"))))
-                .endsWith(" after 1 attempt: Connection reset");
+                .endsWith(":8000: Connection reset");
     }
 
     private String messageAfter(Exception error) {

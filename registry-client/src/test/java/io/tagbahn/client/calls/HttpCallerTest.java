@@ -15,6 +15,8 @@ import io.tagbahn.testsupport.FreePorts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PipedInputStream;
+import java.io.PipedOutputStream;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -283,6 +285,43 @@ final class HttpCallerTest {
         }
 
         assertThat(received).isEmpty();
+        assertThat(caller.caller().counters().breakersOpened()).isZero();
+    }
+
+    @Test
+    void rejectionAfterARedirectIsNotRepeated() throws IOException {
+        HttpHandler redirecting = exchange -> {
+            exchange.getResponseHeaders().set("Location", "/receipt");
+            responding(exchange.getRequestMethod().equals("PUT") ? 303 : 429, "")
+                    .handle(exchange);
+        };
+        HttpCaller caller = HttpCaller.of(
+                callerOf(redirecting, responding(200, "")).caller(),
+                HttpClient.newBuilder()
+                        .followRedirects(HttpClient.Redirect.NORMAL)
+                        .build());
+
+        assertThat(send(caller, request("PUT"), BodyHandlers.discarding()).statusCode())
+                .isEqualTo(429);
+    }
+
+    @Test
+    @Tag("slow")
+    void stalledRequestBodyDoesNotCountAgainstTheHost() throws IOException {
+        HttpCaller caller = callerOf(responding(200, ""));
+        for (int i = 0; i < 6; i++) {
+            try (PipedOutputStream source = new PipedOutputStream()) {
+                InputStream stalling = new PipedInputStream(source);
+                source.write(new byte[5]);
+                HttpRequest.Builder post = request("POST")
+                        .timeout(Duration.ofMillis(500))
+                        .POST(BodyPublishers.ofInputStream(() -> stalling));
+
+                assertThatThrownBy(() -> send(caller, post, BodyHandlers.discarding()))
+                        .isInstanceOf(CallFailure.class);
+            }
+        }
+
         assertThat(caller.caller().counters().breakersOpened()).isZero();
     }
 
