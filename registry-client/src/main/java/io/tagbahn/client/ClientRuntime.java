@@ -2,7 +2,7 @@
 package io.tagbahn.client;
 
 import io.tagbahn.client.internal.cache.DiscoveryCache;
-import io.tagbahn.client.internal.cache.Retainer;
+import io.tagbahn.client.internal.cache.MissingHosts;
 import io.tagbahn.client.internal.leases.LeaseKeeper;
 import io.tagbahn.client.internal.transport.Callbacks;
 import io.tagbahn.client.internal.transport.CoalescingTask;
@@ -11,20 +11,16 @@ import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.PollingContext;
 import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.client.internal.transport.ScopedQuery;
-import io.tagbahn.client.internal.transport.SharedReads;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.client.internal.watches.WatchLoop;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CallerKind;
-import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Unreachable;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -74,9 +70,6 @@ final class ClientRuntime implements ClientContext, AutoCloseable {
 
     /** What closing waits for, including the work of views. */
     private final Set<CompletionStage<Void>> unfinished = ConcurrentHashMap.newKeySet();
-
-    /** Used only in the {@link #root}. It has an entry for each namespace in which a caller has missed an instance. */
-    private final Map<Namespace, SharedReads<Set<InstanceId>>> withdrawals = new ConcurrentHashMap<>();
 
     /** Used only in the {@link #root}, and guarded by itself. */
     private final Map<SharedCopy.Scope, SharedCopy> sharedCopies = new HashMap<>();
@@ -257,31 +250,8 @@ final class ClientRuntime implements ClientContext, AutoCloseable {
     }
 
     @Override
-    public <A> Retainer<A> retainer(LookupQuery<A> query) {
-        return shared.cache.retainer(query);
-    }
-
-    /** Returns those of the instances that were deregistered or drained. All callers and watches of the client share the calls. */
-    CompletableFuture<List<InstanceId>> withdrawn(Namespace namespace, List<InstanceId> ids) {
-        ClientRuntime root = root();
-        return root.withdrawals
-                .computeIfAbsent(
-                        namespace,
-                        first -> new SharedReads<>(root.polling(), root.inNamespace(namespace)::readWithdrawn))
-                .read(ids)
-                .thenApply(all -> ids.stream().filter(all::contains).toList());
-    }
-
-    private CompletableFuture<Set<InstanceId>> readWithdrawn(List<InstanceId> ids) {
-        Set<InstanceId> withdrawn = new HashSet<>();
-        CompletableFuture<Void> read = CompletableFuture.completedFuture(null);
-        for (int from = 0; from < ids.size(); from += RegistryInventory.WITHDRAWN_IDS_MAX) {
-            List<InstanceId> part = ids.subList(from, Math.min(ids.size(), from + RegistryInventory.WITHDRAWN_IDS_MAX));
-            read = read.thenCompose(before ->
-                            calls.read((node, context) -> node.inventory().withdrawn(part, context)))
-                    .thenAccept(withdrawn::addAll);
-        }
-        return read.thenApply(done -> withdrawn);
+    public MissingHosts missingHosts() {
+        return shared.missingHosts;
     }
 
     /** Starts work whose result fails as soon as this client is closed, even if a cache could still supply one. */

@@ -2,6 +2,7 @@
 package io.tagbahn.client;
 
 import io.tagbahn.client.internal.cache.DiscoveryCache;
+import io.tagbahn.client.internal.inference.Lag;
 import io.tagbahn.client.internal.inference.LiveQuery;
 import io.tagbahn.client.internal.inference.NamespaceTags;
 import io.tagbahn.client.internal.inference.NewValues;
@@ -236,7 +237,7 @@ public final class SemanticCopy implements AutoCloseable {
         requireRunnable(selector);
         return isFirstUse(selector)
                 ? newValues
-                        .select(selector)
+                        .select(selector, new Lag())
                         .thenCompose(once -> once.map(found -> CompletableFuture.completedFuture(found.answer()))
                                 .orElseGet(() -> resolve(selector)))
                 : resolve(selector);
@@ -248,6 +249,15 @@ public final class SemanticCopy implements AutoCloseable {
         }
         liveQueries.noteOtherValues(runtime.nanos().getAsLong());
         return newValues.isFirstUse(selector);
+    }
+
+    RegistryCopy data() {
+        return data;
+    }
+
+    boolean isCatchingUp(HostQuery query) {
+        return !closed
+                && liveQueries.find(query).filter(LiveQuery::isCatchingUp).isPresent();
     }
 
     NewValues newValues() {

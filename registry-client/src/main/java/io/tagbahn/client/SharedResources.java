@@ -2,6 +2,7 @@
 package io.tagbahn.client;
 
 import io.tagbahn.client.internal.cache.DiscoveryCache;
+import io.tagbahn.client.internal.cache.MissingHosts;
 import io.tagbahn.client.internal.transport.ClientCounters;
 import io.tagbahn.client.internal.transport.NodeListRefresher;
 import io.tagbahn.client.internal.transport.NodePicker;
@@ -70,6 +71,7 @@ final class SharedResources implements AutoCloseable {
     final CallContexts contexts;
     final RegistryCalls calls;
     final DiscoveryCache cache;
+    final MissingHosts missingHosts;
     final ClientCounters counters = new ClientCounters();
 
     private final RegistryClientConfig config;
@@ -115,6 +117,7 @@ final class SharedResources implements AutoCloseable {
                 random,
                 counters);
         this.polling = new PollingContext(calls, timer, nanos, random, () -> closed);
+        this.missingHosts = new MissingHosts(polling);
         this.cache = newCache();
         this.cacheWriter = config.kept()
                 .file()
@@ -141,7 +144,7 @@ final class SharedResources implements AutoCloseable {
     }
 
     DiscoveryCache newCache() {
-        return new DiscoveryCache(polling, config.kept(), counters);
+        return new DiscoveryCache(polling, config.kept(), counters, missingHosts);
     }
 
     private RegistryNode node(HostPort address) {

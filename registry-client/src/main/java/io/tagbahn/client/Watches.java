@@ -2,6 +2,8 @@
 package io.tagbahn.client;
 
 import io.tagbahn.annotation.Internal;
+import io.tagbahn.client.internal.cache.MissingHosts;
+import io.tagbahn.client.internal.inference.Lag;
 import io.tagbahn.client.internal.inference.LiveQuery;
 import io.tagbahn.client.internal.inference.RegistryCopy;
 import io.tagbahn.client.internal.transport.LookupQuery;
@@ -11,11 +13,11 @@ import io.tagbahn.client.internal.watches.RetainingObserver;
 import io.tagbahn.client.internal.watches.SavingObserver;
 import io.tagbahn.client.internal.watches.WatchDelivery;
 import io.tagbahn.client.internal.watches.WatchLoop;
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.Locality;
-import io.tagbahn.model.Namespace;
 import io.tagbahn.model.QueryResult;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Tag;
@@ -24,12 +26,12 @@ import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -89,9 +91,23 @@ public final class Watches {
         return start(new WatchedTarget.Query(query), new LookupQuery.Ranked(query), WatchUpdate::query, listener);
     }
 
-    /** Like {@link RegistryInventory#withdrawnAsync}, for those who poll. They share their calls. */
-    public CompletionStage<List<InstanceId>> withdrawn(Namespace namespace, List<InstanceId> ids) {
-        return runtime.callbacks().on(runtime.withdrawn(namespace, ids));
+    /** Returns a function that asks which of some missing hosts were deregistered or drained. See {@link MissingHosts.Subscription#ask}. */
+    public Consumer<Collection<Instance>> withdrawals(Consumer<Set<InstanceId>> listener) {
+        return runtime.missingHosts()
+                        .subscribe(
+                                /* readsRecords= */ false,
+                                runtime.callbacks(),
+                                report -> listener.accept(report.withdrawn()))::ask;
+    }
+
+    /** Returns whether a newer result is on its way to the watches of a query. */
+    public static boolean isCatchingUp(SemanticCopy copy, HostQuery query) {
+        return copy.isCatchingUp(query);
+    }
+
+    /** Returns whether some value of a selector could still select a host. */
+    public static boolean lists(SemanticCopy copy, Instance host) {
+        return copy.data().lists(host);
     }
 
     /** Returns the client of a copy. Do not close it. */
@@ -104,8 +120,14 @@ public final class Watches {
         copy.requireRunnable(query);
     }
 
-    /** The hosts that a set of values selects. */
-    public record Selection(SemanticAnswer answer, Ranking ranking) {}
+    /**
+     * The hosts that a set of values selects.
+     *
+     * @param wasCatchingUp whether the copy had changes that it had not read
+     * @param isOutdated whether the copy has changed since
+     */
+    public record Selection(
+            SemanticAnswer answer, Ranking ranking, boolean wasCatchingUp, BooleanSupplier isOutdated) {}
 
     /**
      * Follows the hosts that any values of a selector could select.
@@ -128,9 +150,13 @@ public final class Watches {
 
     /** Answers a selector from memory, on a thread that must not block. The result is empty if only a watch can answer it. */
     public static CompletableFuture<Optional<Selection>> selectOnce(SemanticCopy copy, SparqlSelector selector) {
-        return copy.newValues()
-                .select(selector)
-                .thenApply(once -> once.map(found -> new Selection(found.answer(), found.ranking())));
+        Lag lag = new Lag();
+        BooleanSupplier isOutdated = copy.data().watchForChange();
+        CompletableFuture<Optional<LiveQuery.Update>> query = copy.newValues().select(selector, lag);
+        return Futures.cancelling(
+                query,
+                query.thenApply(once -> once.map(
+                        found -> new Selection(found.answer(), found.ranking(), lag.isCatchingUp(), isOutdated))));
     }
 
     /**

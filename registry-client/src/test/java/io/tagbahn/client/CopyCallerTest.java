@@ -121,7 +121,7 @@ class CopyCallerTest {
             if (restarts) {
                 acme.deregister();
                 await().until(() -> copy.discover(FAST_PAYMENT).matches().isEmpty());
-                assertThat(fast.hosts()).hasSize(1);
+                await().until(() -> fast.hosts().isEmpty());
                 acme = client.register("acme", "10.0.0.1:1", provider("acme", 5));
             } else {
                 acme.updateTags(provider("acme", 5));

@@ -2,6 +2,7 @@
 package io.tagbahn.client;
 
 import io.tagbahn.client.internal.cache.DiscoveryCache;
+import io.tagbahn.client.internal.cache.MissingHosts;
 import io.tagbahn.client.internal.leases.LeaseKeeper;
 import io.tagbahn.client.internal.transport.Callbacks;
 import io.tagbahn.client.internal.transport.ClientCounters;
@@ -70,7 +71,7 @@ public final class SimulatedClient {
         guard = new RegistryCalls(
                 picker, config.call(), contextsOf(config), restarts, timer, timer, random.split(), tally);
         loops = new PollingContext(guard, timer, timer, random.split(), () -> closed);
-        kept = new DiscoveryCache(loops, config.kept(), tally);
+        kept = new DiscoveryCache(loops, config.kept(), tally, new MissingHosts(loops));
         keeper = new LeaseKeeper(
                 guard,
                 config,

@@ -16,12 +16,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Runs a whole {@link RegistryClient}, with its copies, on the test's thread. */
-public final class VirtualTimeClient {
+public final class VirtualTimeClient implements AutoCloseable {
 
-    private VirtualTimeClient() {}
+    private final SharedResources shared;
+    private final RegistryClient client;
+
+    private VirtualTimeClient(RegistryClientConfig config, SharedResources shared) {
+        this.shared = shared;
+        this.client = new RegistryClient(ClientRuntime.start(config, shared, Optional.empty()));
+    }
+
+    public RegistryClient client() {
+        return client;
+    }
+
+    /** Closing the client itself would block the only thread that can deregister. */
+    @Override
+    public void close() {
+        shared.close();
+    }
 
     /** @param durations draws how long a run of the reasoner or a query takes */
-    public static RegistryClient connect(
+    public static VirtualTimeClient connect(
             SteppedTimer timer, RegistryNode node, Function<ClientContext.Job, Duration> durations) {
         ClientEnvironment environment = new ClientEnvironment() {
             @Override
@@ -59,6 +75,6 @@ public final class VirtualTimeClient {
                 .withNodes(NodesConfig.defaults().withoutFollowing())
                 .withFallback(false);
         SharedResources shared = new SharedResources(config, timer, timer, new Random(1), environment);
-        return new RegistryClient(ClientRuntime.start(config, shared, Optional.empty()));
+        return new VirtualTimeClient(config, shared);
     }
 }

@@ -35,7 +35,7 @@ public final class Futures {
     }
 
     /** Returns a stage that was derived from another, and makes its cancellation cancel that one too. */
-    public static <T> CompletionStage<T> cancelling(CompletionStage<?> source, CompletionStage<T> derived) {
+    public static <S extends CompletionStage<?>> S cancelling(CompletionStage<?> source, S derived) {
         derived.whenComplete((value, error) -> {
             if (error instanceof CancellationException) {
                 source.toCompletableFuture().cancel(false);

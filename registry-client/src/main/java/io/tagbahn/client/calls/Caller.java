@@ -153,7 +153,7 @@ public final class Caller implements AutoCloseable {
      * Creates a caller with {@link CallerConfig#defaults} for the hosts that inference in the client selects. Calls wait, within their deadline,
      * for the first host list, so call {@link #awaitReady} first. Close the caller before the copy.
      *
-     * <p>{@link SpreadConfig#keepWhenEmpty} applies only to hosts that vanish, not to one that is registered and no longer matches.
+     * <p>{@link SpreadConfig#keepWhenEmpty} applies only to hosts that vanish, not to one that deregisters, is drained or no longer matches.
      */
     public static Caller of(SemanticCopy copy, MatchQuery query) {
         return of(copy, query, CallerConfig.defaults());
@@ -289,13 +289,14 @@ public final class Caller implements AutoCloseable {
                         CallerContext.of(target, config, kinds, listener, timer, callbacks, nanos, random, isClosed),
                 feed,
                 end);
-        feed.start(new RosterSink(caller.context.roster()));
+        caller.context.roster().catchUpWhile(feed::isCatchingUp);
+        feed.start(caller.context.roster());
         caller.sweepLater();
         return caller;
     }
 
     private Stream<HostRoster> rosters() {
-        return Stream.concat(Stream.of(context.roster()), values.rosters());
+        return Stream.concat(Stream.of(context.roster()), values.followedRosters());
     }
 
     private void sweepLater() {
@@ -306,11 +307,9 @@ public final class Caller implements AutoCloseable {
                 List<HostRoster> rosters = rosters().toList();
                 rosters.forEach(HostRoster::sweep);
                 context.pool().forgetGone(context.nanos().getAsLong());
-                if (context.pool()
-                        .ejectOutliers(rosters.stream()
-                                .flatMap(roster -> roster.peerGroups().stream())
-                                .distinct()
-                                .toList())) {
+                Stream<List<TrackedHost>> peerGroups = Stream.concat(
+                        rosters.stream().flatMap(roster -> roster.peerGroups().stream()), values.sweep().stream());
+                if (context.pool().ejectOutliers(peerGroups.distinct().toList())) {
                     rosters.forEach(HostRoster::ejectionsChanged);
                 }
                 sweepLater();
@@ -479,8 +478,7 @@ public final class Caller implements AutoCloseable {
     /** Returns a snapshot of the known hosts and their state. It has those that recent values select, but no backups. */
     public List<HostView> hosts() {
         long now = context.nanos().getAsLong();
-        return Stream.concat(Stream.of(context.roster()), values.recentRosters())
-                .flatMap(roster -> roster.members().stream())
+        return Stream.concat(rosters().flatMap(roster -> roster.members().stream()), values.recentHosts().stream())
                 .distinct()
                 .map(host -> host.view(now))
                 .toList();

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -19,6 +20,7 @@ import java.util.random.RandomGenerator;
  * The state that all calls of one {@link Caller} share.
  *
  * @param waitMax how long a call may wait for a bulkhead slot
+ * @param catchUpSlots limits the calls that wait for a copy
  * @param kinds classifies the exception of a failed attempt
  * @param timer runs the caller's own work, and never application code
  * @param callTimer runs the steps of calls, which include application code; its tasks may run concurrently
@@ -32,6 +34,7 @@ record CallerContext(
         HostPicker picker,
         Optional<Bulkhead> bulkhead,
         Duration waitMax,
+        Semaphore catchUpSlots,
         Optional<Throttles> throttles,
         RetryBudget budget,
         Backoff backoff,
@@ -78,6 +81,7 @@ record CallerContext(
                 new HostPicker(config, bulkhead, pool.probes(), nanos, random),
                 bulkhead,
                 config.bulkhead().map(BulkheadConfig::waitMax).orElse(Duration.ZERO),
+                new Semaphore(GuardedCall.CATCH_UP_WAITERS_MAX),
                 config.throttle()
                         ? Optional.of(new Throttles(() -> AdaptiveThrottle.standard(nanos, random)))
                         : Optional.empty(),

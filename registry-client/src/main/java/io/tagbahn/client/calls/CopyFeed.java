@@ -4,6 +4,8 @@ package io.tagbahn.client.calls;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.Watch;
 import io.tagbahn.client.Watches;
+import io.tagbahn.concurrent.Futures;
+import io.tagbahn.model.Instance;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
@@ -51,11 +53,22 @@ final class CopyFeed implements HostFeed {
         if (!isRetry && !Watches.isFirstUse(copy, selector)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return Watches.selectOnce(copy, selector).thenApply(once -> {
+        CompletableFuture<Optional<Watches.Selection>> query = Watches.selectOnce(copy, selector);
+        return Futures.cancelling(query, query.thenApply(once -> {
             once.ifPresent(found -> warningLog.report(
                     new CallTarget.Selected(selector), found.answer().diagnostics()));
             return once;
-        });
+        }));
+    }
+
+    @Override
+    public boolean lists(Instance host) {
+        return Watches.lists(copy, host);
+    }
+
+    @Override
+    public boolean isCatchingUp() {
+        return own.filter(HostFeed::isCatchingUp).isPresent();
     }
 
     @Override

@@ -19,6 +19,9 @@ interface Destination {
     /** Returns the last error of the registry, which explains why the hosts are not known yet. */
     Optional<RegistryException> lastFailure();
 
+    /** Skips a query that has not started. */
+    default void callEnded() {}
+
     /** Returns the hosts for a further attempt, in a new future that never fails. */
     default CompletableFuture<HostRoster> rosterForRetry(HostRoster used) {
         return CompletableFuture.completedFuture(used);

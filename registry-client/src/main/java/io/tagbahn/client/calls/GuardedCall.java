@@ -8,10 +8,12 @@ import io.tagbahn.concurrent.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,11 @@ final class GuardedCall<T> {
 
     /** Declined attempts that a call repeats, in addition to its other attempts. */
     private static final int DECLINED_MAX = 5;
+
+    /** The most calls of one caller that wait for a copy. Further calls fail at once. */
+    static final int CATCH_UP_WAITERS_MAX = 1_000;
+
+    private static final Duration CATCH_UP_CHECK = Duration.ofMillis(20);
 
     private final CallerContext context;
     private final Destination destination;
@@ -42,13 +49,19 @@ final class GuardedCall<T> {
 
     private final List<TrackedHost> tried = new ArrayList<>(2);
 
-    private volatile @Nullable CompletableFuture<Void> bulkheadSlot;
+    /** Frees the call's place in the bulkhead, or among the calls that wait for a copy. */
+    private final AtomicReference<Runnable> slot = new AtomicReference<>(() -> {});
+
     private volatile @Nullable CallAttempt<T> attempt;
     private volatile Optional<AdaptiveThrottle> throttle = Optional.empty();
     private volatile @Nullable FailedAttempts failures;
     /** The destination's roster, once the call has passed the bulkhead. */
     private HostRoster roster;
 
+    /** The hosts from which the last attempt was chosen. */
+    private HostSet offered = HostSet.UNKNOWN;
+
+    private boolean hasCaughtUp;
     private int made;
     private int declined;
     private int prioritiesCounted;
@@ -98,7 +111,7 @@ final class GuardedCall<T> {
         } else if (timeout.isNegative() || timeout.isZero()) {
             result.completeExceptionally(new DeadlineExceeded("deadline exceeded before the call started"));
         } else {
-            enter();
+            enter(this::awaitHosts);
         }
         if (!handed.isDone()) {
             CompletionStage<T> abandoned = handed;
@@ -109,29 +122,41 @@ final class GuardedCall<T> {
 
     // ------------------------------------------------------------ bulkhead
 
-    private void enter() {
+    /** Exchanges the call's place for another. */
+    private void hold(Runnable release) {
+        Objects.requireNonNull(slot.getAndSet(release)).run();
+        if (result.isDone()) {
+            Objects.requireNonNull(slot.getAndSet(() -> {})).run();
+        }
+    }
+
+    private void enter(Runnable step) {
         if (context.bulkhead().isEmpty()) {
-            awaitHosts();
+            step.run();
             return;
         }
         Bulkhead bulkhead = context.bulkhead().get();
-        Optional<CompletableFuture<Void>> slot = bulkhead.enter();
-        if (slot.isEmpty()) {
-            reject(
+        Optional<CompletableFuture<Void>> place = bulkhead.enter();
+        if (place.isEmpty()) {
+            refuse(
                     CallRejected.Reason.BULKHEAD,
                     "too many calls to " + destination.target() + " are waiting; the bulkhead queue is full");
             return;
         }
-        CompletableFuture<Void> given = slot.get();
-        bulkheadSlot = given;
+        CompletableFuture<Void> given = place.get();
+        hold(() -> {
+            if (!bulkhead.abandon(given)) {
+                bulkhead.leave();
+            }
+        });
         if (given.isDone()) {
-            awaitHosts();
+            step.run();
             return;
         }
         Duration wait = shorter(context.waitMax(), left());
         Scheduler.Scheduled over = timer.after(wait, () -> {
             if (!given.isDone()) {
-                reject(
+                refuse(
                         CallRejected.Reason.BULKHEAD,
                         "too many calls to " + destination.target() + " are in flight; no bulkhead slot within "
                                 + wait.toMillis() + " ms");
@@ -141,7 +166,7 @@ final class GuardedCall<T> {
         entered.thenRunAsync(
                 () -> {
                     over.cancel();
-                    awaitHosts();
+                    step.run();
                 },
                 executor);
     }
@@ -149,24 +174,32 @@ final class GuardedCall<T> {
     // ------------------------------------------------------------ host selection
 
     private void awaitHosts() {
+        if (result.isDone()) {
+            return;
+        }
         CompletableFuture<HostRoster> known = destination.rosterUntil(deadlineNanos);
         if (context.isClosed().getAsBoolean()) {
             next();
         } else {
-            continueWith(known, () -> result.completeExceptionally(noFirstList()));
+            continueWith(known, this::next, () -> result.completeExceptionally(noFirstList()));
         }
     }
 
     private void retry() {
-        HostRoster used = roster;
-        CompletableFuture<HostRoster> current = destination.rosterForRetry(used);
-        continueWith(current, () -> current.complete(used));
+        hasCaughtUp = false;
+        refresh(this::next);
     }
 
-    private void continueWith(CompletableFuture<HostRoster> known, Runnable atDeadline) {
+    private void refresh(Runnable step) {
+        HostRoster used = roster;
+        CompletableFuture<HostRoster> current = destination.rosterForRetry(used);
+        continueWith(current, step, () -> current.complete(used));
+    }
+
+    private void continueWith(CompletableFuture<HostRoster> known, Runnable step, Runnable atDeadline) {
         if (known.isDone() && !known.isCompletedExceptionally()) {
             roster = known.join();
-            next();
+            step.run();
             return;
         }
         Scheduler.Scheduled over = timer.after(left(), atDeadline);
@@ -176,13 +209,52 @@ final class GuardedCall<T> {
                     over.cancel();
                     if (error == null) {
                         roster = found;
-                        next();
+                        step.run();
                     } else {
                         result.completeExceptionally(new NoHosts("cannot select the hosts of " + destination.target()
                                 + ": " + Futures.cause(error).getMessage()));
                     }
                 },
                 executor);
+    }
+
+    /**
+     * Returns whether a call that has reached no host waits for newer hosts, instead of failing.
+     *
+     * @param refusals how many attempts then do not count toward the limit
+     */
+    @SuppressWarnings("ReferenceEquality") // each change makes a new set
+    private boolean awaitsNewerHosts(int refusals) {
+        if (hasCaughtUp
+                || !(roster.isCatchingUp() || roster.hosts() != offered)
+                || !context.catchUpSlots().tryAcquire()) {
+            return false;
+        }
+        failovers += refusals;
+        hold(context.catchUpSlots()::release);
+        executor.execute(this::checkForNewerHosts);
+        return true;
+    }
+
+    private void checkForNewerHosts() {
+        if (result.isDone()) {
+            return;
+        } else if (left().isZero()) {
+            fail(new NoHosts(
+                    "no host of " + destination.target() + " is available, and the client is still reading changes"));
+            return;
+        }
+        refresh(() -> {
+            boolean isBehind = roster.isCatchingUp() && !context.isClosed().getAsBoolean();
+            boolean hasHost = roster.hosts().anyMatch(host -> host.isReachable() && !tried.contains(host));
+            if (isBehind && !hasHost) {
+                timer.after(shorter(CATCH_UP_CHECK, left()), () -> executor.execute(this::checkForNewerHosts));
+            } else {
+                hasCaughtUp = !hasHost || tried.size() >= Failover.REFUSALS_MAX;
+                hold(() -> {});
+                enter(this::next);
+            }
+        });
     }
 
     private NoHosts noFirstList() {
@@ -207,7 +279,11 @@ final class GuardedCall<T> {
             return;
         }
         HostSet hosts = roster.hosts();
+        offered = hosts;
         if (hosts.size() == 0) {
+            if (awaitsNewerHosts(0)) {
+                return;
+            }
             fail(new NoHosts("no host of " + destination.target() + " is available"));
             return;
         }
@@ -226,6 +302,9 @@ final class GuardedCall<T> {
             chosen = context.picker().chooseAny(hosts, tried, failover);
         }
         if (chosen.isEmpty()) {
+            if (!hosts.anyMatch(TrackedHost::isReachable) && awaitsNewerHosts(0)) {
+                return;
+            }
             refuse(
                     CallRejected.Reason.BREAKER,
                     "all hosts of " + destination.target() + " are failing or at their concurrency limit");
@@ -324,7 +403,9 @@ final class GuardedCall<T> {
         } else {
             int refusers = failover.refusers().size();
             failover = failover.after(kind, chosen, hosts);
-            retryOrFail(host, failed, failover.refusers().size() > refusers);
+            boolean wasOnlyRetained =
+                    kind == FailureKind.NOT_SENT && made <= Failover.REFUSALS_MAX && roster.mayHaveDeadHosts();
+            retryOrFail(host, failed, wasOnlyRetained || failover.refusers().size() > refusers);
         }
     }
 
@@ -342,7 +423,7 @@ final class GuardedCall<T> {
         executor.execute(this::next);
     }
 
-    /** @param isNewRefusal whether the host has backups, and has refused this call for the first time */
+    /** @param isNewRefusal whether the host has backups or was only retained, and has refused this call for the first time */
     private void retryOrFail(TrackedHost host, FailedAttempts failed, boolean isNewRefusal) {
         FailureKind kind = failed.kind();
         boolean elsewhere = hasUntriedHost();
@@ -350,7 +431,18 @@ final class GuardedCall<T> {
         boolean failsOver =
                 isNewRefusal && elsewhere && context.config().retry().attemptsMax() > 1;
         failovers += failsOver ? 1 : 0;
-        if (!mayRetry(kind, elsewhere) || isLastAttempt() || context.isClosed().getAsBoolean()) {
+        if (!mayRetry(kind, elsewhere) || context.isClosed().getAsBoolean()) {
+            result.completeExceptionally(failed.toError(destination.target()));
+            return;
+        }
+        // The host may have stopped after it had deregistered. Moving on to its successor is no retry.
+        if (kind == FailureKind.NOT_SENT
+                && !failsOver
+                && context.config().retry().attemptsMax() > 1
+                && awaitsNewerHosts(1)) {
+            return;
+        }
+        if (isLastAttempt()) {
             result.completeExceptionally(failed.toError(destination.target()));
             return;
         }
@@ -445,10 +537,8 @@ final class GuardedCall<T> {
     }
 
     private void ended(@Nullable Throwable error) {
-        CompletableFuture<Void> slot = bulkheadSlot;
-        if (slot != null && !context.bulkhead().orElseThrow().abandon(slot)) {
-            context.bulkhead().orElseThrow().leave();
-        }
+        hold(() -> {});
+        destination.callEnded();
         CallAttempt<T> under = attempt;
         if (under != null) {
             under.callEnded();

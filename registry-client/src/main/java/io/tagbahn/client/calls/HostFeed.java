@@ -37,6 +37,11 @@ interface HostFeed extends AutoCloseable {
         /** Called with hosts that are missing from the list because they were deregistered, drained or rejected by inference, not lost. */
         default void withdrawn(Set<InstanceId> ids) {}
 
+        /** Returns the hosts that are kept although the last list lacks them. */
+        default List<Instance> retained() {
+            return List.of();
+        }
+
         /** Called before each list of a query, with the registry's warnings about its terms. */
         default void warned(List<String> warnings) {}
 
@@ -67,6 +72,16 @@ interface HostFeed extends AutoCloseable {
      */
     default CompletableFuture<Optional<Watches.Selection>> selectOnce(SparqlSelector selector, boolean isRetry) {
         return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    /** Returns whether {@link #selectOnce} could still select a host. */
+    default boolean lists(Instance host) {
+        return false;
+    }
+
+    /** Returns whether a copy has heard of changes that have not reached the sink yet. */
+    default boolean isCatchingUp() {
+        return false;
     }
 
     /** Returns whether what {@link #awaitReady} waits for has arrived. */

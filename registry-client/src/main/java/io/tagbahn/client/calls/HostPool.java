@@ -91,6 +91,10 @@ final class HostPool {
         Listed known = listed.get(key);
         if (known == null) {
             Gone before = gone.remove(key);
+            if (before != null && !before.host().isReachable()) {
+                probes.forget(before.host()); // its process had stopped, so this is another
+                before = null;
+            }
             known = new Listed(before == null ? track(instance, isLate, now) : before.host(), 0);
         }
         listed.put(key, new Listed(known.host(), known.uses() + 1));

@@ -8,9 +8,12 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.NotFound;
+import io.tagbahn.model.NotReady;
+import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unauthorized;
+import io.tagbahn.model.Unreachable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * Owns the list of known hosts and decides which of them take calls. A host keeps its statistics for as long as it is
  * listed, so a list change does not reset the others.
  */
-final class HostRoster {
+class HostRoster implements HostFeed.Sink {
 
     /** Hosts beyond this number are ignored. */
     static final int HOSTS_MAX = 100_000;
@@ -48,6 +52,8 @@ final class HostRoster {
     private final CallerCounters counters;
     private final HostPool pool;
     private final CompletableFuture<HostRoster> first = new CompletableFuture<>();
+    private volatile BooleanSupplier isCatchingUp = () -> false;
+    private volatile boolean isComplete = true;
     private volatile HostSet hosts = HostSet.UNKNOWN;
     private volatile Optional<RegistryException> lastFailure = Optional.empty();
 
@@ -59,6 +65,9 @@ final class HostRoster {
     /** The list whose instances are exactly the tracked ones, or an empty list. */
     @GuardedBy("this")
     private List<Instance> applied = List.of();
+
+    @GuardedBy("this")
+    private Collection<Instance> newest = List.of();
 
     @GuardedBy("this")
     private boolean isClosed;
@@ -98,6 +107,20 @@ final class HostRoster {
         this.pool = pool;
     }
 
+    void catchUpWhile(BooleanSupplier hasUnreadChanges) {
+        isCatchingUp = hasUnreadChanges;
+    }
+
+    /** Returns whether newer hosts may be on their way. Read it before {@link #hosts}. */
+    boolean isCatchingUp() {
+        return isCatchingUp.getAsBoolean();
+    }
+
+    /** Returns whether some hosts may be listed only because the registry may have lost them. */
+    boolean mayHaveDeadHosts() {
+        return !isComplete || !retained().isEmpty();
+    }
+
     HostSet hosts() {
         return hosts;
     }
@@ -121,8 +144,12 @@ final class HostRoster {
         }
     }
 
-    void recordFailure(RegistryException why) {
+    @Override
+    public void unavailable(RegistryException why) {
         lastFailure = Optional.of(why);
+        if (why instanceof Unreachable || why instanceof OutcomeUnknown || why instanceof NotReady) {
+            outage();
+        }
     }
 
     /** Returns the feed's last error, which explains why the first list is missing. */
@@ -131,7 +158,8 @@ final class HostRoster {
     }
 
     /** Sets the ranking that takes effect with the next list. */
-    synchronized void ranking(Ranking next) {
+    @Override
+    public synchronized void ranking(Ranking next) {
         nextRanking = next;
     }
 
@@ -139,8 +167,11 @@ final class HostRoster {
      * Applies a list from the registry. An incomplete list only adds hosts. An empty list takes effect only after
      * {@code keepWhenEmpty}, because a restarted registry is more likely than all instances ending at once.
      */
-    synchronized void listed(Collection<Instance> instances, boolean complete) {
+    @Override
+    public synchronized void listed(Collection<Instance> instances, boolean complete) {
         long now = nanos.getAsLong();
+        newest = instances;
+        isComplete = complete;
         recovery.recordResponse(now);
         boolean hasNewRanking = applyRanking(now);
         boolean keeps = !tracked.isEmpty() && !config.spread().keepWhenEmpty().isZero();
@@ -179,7 +210,8 @@ final class HostRoster {
     }
 
     /** Like {@link #listed}. Hosts that meet more prefer terms, or have a higher score, come before nearer ones. */
-    synchronized void ranked(List<RankedInstance> instances, boolean complete) {
+    @Override
+    public synchronized void ranked(List<RankedInstance> instances, boolean complete) {
         if (!instances.isEmpty()) {
             preferred = preferredById(instances);
             applied = List.of(); // any host may be in another tier now
@@ -217,12 +249,25 @@ final class HostRoster {
     }
 
     /** Like {@link #outage}, for a registry that is known to have restarted. */
-    synchronized void restarted() {
+    @Override
+    public synchronized void restarted() {
         recovery.recordRestart(nanos.getAsLong());
     }
 
-    /** Removes hosts that were kept although the registry no longer lists them. */
-    synchronized void withdraw(Set<InstanceId> ids) {
+    @Override
+    public synchronized List<Instance> retained() {
+        if (tracked.size() <= newest.size()) {
+            return List.of();
+        }
+        Set<InstanceId> listed = newest.stream().map(Instance::id).collect(Collectors.toSet());
+        return tracked.values().stream()
+                .map(TrackedHost::instance)
+                .filter(instance -> !listed.contains(instance.id()))
+                .toList();
+    }
+
+    @Override
+    public synchronized void withdrawn(Set<InstanceId> ids) {
         List<Instance> kept = tracked.values().stream()
                 .map(TrackedHost::instance)
                 .filter(instance -> !ids.contains(instance.id()))

@@ -96,6 +96,10 @@ final class InstanceListGuard {
         return effective(nowNanos).orElse(List.of()).size() > newest.size();
     }
 
+    List<Instance> retained(long nowNanos) {
+        return isRetaining(nowNanos) ? missing(current.orElseThrow()) : List.of();
+    }
+
     /** Returns the time until retained instances are removed, or empty if none are retained. */
     Optional<Duration> graceLeft(long nowNanos) {
         settle(nowNanos);

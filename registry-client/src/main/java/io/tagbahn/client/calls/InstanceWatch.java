@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
@@ -82,6 +83,7 @@ public final class InstanceWatch implements AutoCloseable {
     private final LongSupplier nanos;
     private final CompletableFuture<List<Instance>> first = new CompletableFuture<>();
     private final AtomicBoolean listed = new AtomicBoolean();
+    private final AtomicInteger unfinishedDeliveries = new AtomicInteger();
     private final Executor callbacks;
     /** Runs {@link #deliver}. */
     private final Executor deliveries;
@@ -160,6 +162,13 @@ public final class InstanceWatch implements AutoCloseable {
             }
 
             @Override
+            public List<Instance> retained() {
+                synchronized (guard) {
+                    return guard.retained(nanos.getAsLong());
+                }
+            }
+
+            @Override
             public void warned(List<String> warnings) {
                 termWarnings = warnings;
             }
@@ -213,6 +222,7 @@ public final class InstanceWatch implements AutoCloseable {
             callbacks.execute(() -> first.complete(now.get()));
         }
         if (!queued) {
+            unfinishedDeliveries.incrementAndGet();
             deliveries.execute(this::deliver);
         }
     }
@@ -238,6 +248,7 @@ public final class InstanceWatch implements AutoCloseable {
                 listener.changed(instances);
             });
         } finally {
+            unfinishedDeliveries.decrementAndGet();
             failure.filter(each -> !closed).ifPresent(listener::failed);
         }
     }
@@ -337,6 +348,11 @@ public final class InstanceWatch implements AutoCloseable {
         synchronized (guard) {
             return !listIsComplete || isStale();
         }
+    }
+
+    /** Returns whether a newer list is on its way to the listener. */
+    boolean isCatchingUp() {
+        return feed.isCatchingUp() || unfinishedDeliveries.get() > 0;
     }
 
     /** Returns the registry's current warnings about the terms of the target. */

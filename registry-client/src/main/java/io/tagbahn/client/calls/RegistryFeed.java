@@ -15,7 +15,6 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
-import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.model.Unauthorized;
@@ -32,7 +31,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +62,7 @@ final class RegistryFeed implements HostFeed {
 
     private volatile boolean received;
     private @Nullable Watch watch;
-    private @Nullable MissingInstances missing;
+    private volatile Runnable askAboutRetained = () -> {};
     private @Nullable ServiceFilter filter;
 
     RegistryFeed(RegistryClient registry, CallTarget target) {
@@ -116,13 +117,16 @@ final class RegistryFeed implements HostFeed {
     }
 
     @Override
-    public synchronized void start(Sink receiver) {
-        missing = new MissingInstances(registry, receiver::withdrawn);
-        Sink sink = new Tracking(receiver, missing);
+    public synchronized void start(Sink sink) {
+        Consumer<Collection<Instance>> withdrawals = Watches.raw(registry).withdrawals(ids -> dropWithdrawn(sink, ids));
+        askAboutRetained = () -> withdrawals.accept(sink.retained());
         if (source.isPresent()) {
             watch = inferred(source.get(), sink);
         } else if (target instanceof CallTarget.Named named) {
-            filter = new ServiceFilter(registry, named.name(), sink);
+            filter = new ServiceFilter(registry, named.name(), (instances, complete) -> {
+                sink.listed(instances, complete);
+                askAboutRetained.run();
+            });
             watch = tags(List.of(named.name().toString()), sink, filter::listed);
         } else if (target instanceof CallTarget.Tagged tagged) {
             watch = tags(tagged.tags(), sink, (peers, complete) -> sink.listed(instancesOf(peers), complete));
@@ -133,56 +137,21 @@ final class RegistryFeed implements HostFeed {
         }
     }
 
-    /** Passes each event on, and then notes which instances are missing. */
-    private record Tracking(Sink receiver, MissingInstances missing) implements Sink {
-        @Override
-        public void listed(Collection<Instance> instances, boolean complete) {
-            receiver.listed(instances, complete);
-            missing.listed(instances, complete);
+    /** A sink retains hosts in case the registry has merely lost them, which does not apply to those that were deregistered or drained. */
+    private void dropWithdrawn(Sink sink, Set<InstanceId> withdrawn) {
+        sink.withdrawn(sink.retained().stream()
+                .map(Instance::id)
+                .filter(withdrawn::contains)
+                .collect(Collectors.toSet()));
+        if (!Watches.raw(registry).isClosed()) {
+            askAboutRetained.run();
         }
+    }
 
-        @Override
-        public void ranked(List<RankedInstance> instances, boolean complete) {
-            receiver.ranked(instances, complete);
-            missing.listed(instances.stream().map(RankedInstance::instance).toList(), complete);
-        }
-
-        @Override
-        public void ranking(Ranking ranking) {
-            receiver.ranking(ranking);
-        }
-
-        @Override
-        public void withdrawn(Set<InstanceId> ids) {
-            receiver.withdrawn(ids);
-        }
-
-        @Override
-        public void warned(List<String> warnings) {
-            receiver.warned(warnings);
-        }
-
-        @Override
-        public void unavailable(RegistryException why) {
-            missing.unavailable();
-            receiver.unavailable(why);
-        }
-
-        @Override
-        public void ended(RegistryException why) {
-            receiver.ended(why);
-        }
-
-        @Override
-        public void recovered() {
-            receiver.recovered();
-        }
-
-        @Override
-        public void restarted() {
-            missing.unavailable();
-            receiver.restarted();
-        }
+    @Override
+    public boolean isCatchingUp() {
+        return source.filter(from -> Watches.isCatchingUp(from.copy(), from.query()))
+                .isPresent();
     }
 
     /** Returns each instance once. One tag lists no instance twice, which saves a pass over a long list. */
@@ -254,6 +223,7 @@ final class RegistryFeed implements HostFeed {
                 received = true;
                 failureLog.answered();
                 deliver.accept(answer, !answer.mayBeIncomplete());
+                askAboutRetained.run();
             }
 
             @Override
@@ -311,8 +281,6 @@ final class RegistryFeed implements HostFeed {
         if (filter != null) {
             filter.close();
         }
-        if (missing != null) {
-            missing.close();
-        }
+        askAboutRetained = () -> {};
     }
 }

@@ -188,6 +188,11 @@ public final class Relay implements AutoCloseable {
         }
 
         @Override
+        public boolean isCatchingUp() {
+            return watch.filter(InstanceWatch::isCatchingUp).isPresent();
+        }
+
+        @Override
         public void close() {
             watch.ifPresent(InstanceWatch::close);
         }

@@ -14,7 +14,7 @@ import java.time.Duration;
  *     all calls; default true
  * @param slowStart time for a new or returning host to ramp up to its full share; 0 to 1 h, default 10 s
  * @param keepWhenEmpty how long known hosts are retained if the registry returns an empty list, or may have forgotten
- *     some during an outage; 0 to 1 h, default 30 s (one default lease)
+ *     some during an outage. It does not apply to a host that has deregistered or is drained; 0 to 1 h, default 30 s (one default lease)
  */
 public record SpreadConfig(
         Choice choice, Locality here, boolean spillOver, Duration slowStart, Duration keepWhenEmpty) {

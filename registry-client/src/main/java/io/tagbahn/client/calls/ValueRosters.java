@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.client.Watches;
 import io.tagbahn.client.resilience.Displacement;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
@@ -15,6 +16,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -31,12 +34,9 @@ final class ValueRosters {
     /** How long after a call its values count as asked in the record of callers. The copy checks more often than this. */
     private static final Duration IN_USE_FOR = Duration.ofSeconds(15);
 
-    /** A retry selects again if its hosts are not followed and are older than this. */
-    private static final Duration FIXED_AGE_MAX = Duration.ofMillis(100);
-
     private final CallerContext context;
     private final HostFeed source;
-    private final FixedRosters fixed;
+    private final HealthMemory health;
     private final Displacement displacement = new Displacement(VALUES_MAX);
 
     /** Changed only under this object's lock. */
@@ -45,7 +45,7 @@ final class ValueRosters {
     ValueRosters(CallerContext context, HostFeed source) {
         this.context = context;
         this.source = source;
-        this.fixed = new FixedRosters(context);
+        this.health = new HealthMemory(context, source);
     }
 
     /** @throws InvalidArgument if the selector cannot run */
@@ -65,20 +65,21 @@ final class ValueRosters {
                 .forEach(Followed::drop);
     }
 
-    Stream<HostRoster> rosters() {
-        return Stream.concat(followedRosters(), fixed.all().stream());
+    /** See {@link HealthMemory#sweep}. */
+    List<List<TrackedHost>> sweep() {
+        return health.sweep();
     }
 
-    /** Leaves out the old answers to values that are not followed, because their hosts may have gone. */
-    Stream<HostRoster> recentRosters() {
-        return Stream.concat(followedRosters(), fixed.usedWithin(IN_USE_FOR).stream());
+    /** Returns the hosts that values without a roster have selected recently. */
+    List<TrackedHost> recentHosts() {
+        return health.selectedSince(context.nanos().getAsLong() - IN_USE_FOR.toNanos());
     }
 
-    private Stream<HostRoster> followedRosters() {
+    Stream<HostRoster> followedRosters() {
         return bySelector.values().stream().map(values -> values.roster);
     }
 
-    static boolean isFull(List<HostRoster> rosters) {
+    private static boolean isFull(List<HostRoster> rosters) {
         return rosters.size() >= VALUES_MAX
                 || rosters.stream().mapToInt(roster -> roster.hosts().size()).sum() > HOSTS_MAX;
     }
@@ -119,14 +120,14 @@ final class ValueRosters {
 
     synchronized void close() {
         bySelector.values().forEach(Followed::drop);
-        fixed.close();
     }
 
     /** The values of one call, which were not followed when it began. */
     private final class Unfollowed implements Destination {
 
         private final SparqlSelector selector;
-        private volatile long selectedNanos;
+        private volatile BooleanSupplier isOutdated = () -> true;
+        private volatile Future<?> query = CompletableFuture.completedFuture(null);
 
         Unfollowed(SparqlSelector selector) {
             this.selector = selector;
@@ -144,10 +145,17 @@ final class ValueRosters {
         }
 
         private CompletableFuture<Optional<HostRoster>> select(boolean isRetry) {
-            return source.selectOnce(selector, isRetry).thenApply(once -> {
-                selectedNanos = context.nanos().getAsLong();
-                return once.map(fixed::of);
+            CompletableFuture<Optional<Watches.Selection>> selected = source.selectOnce(selector, isRetry);
+            query = selected;
+            return selected.thenApply(once -> {
+                once.ifPresent(found -> isOutdated = found.isOutdated());
+                return once.map(health::rosterOf);
             });
+        }
+
+        @Override
+        public void callEnded() {
+            query.cancel(false);
         }
 
         @Override
@@ -156,7 +164,7 @@ final class ValueRosters {
             if (followed != null && followed.roster.hosts().known()) {
                 return CompletableFuture.completedFuture(followed.roster);
             }
-            return context.nanos().getAsLong() - selectedNanos < FIXED_AGE_MAX.toNanos()
+            return !isOutdated.getAsBoolean()
                     ? CompletableFuture.completedFuture(used)
                     : select(/* isRetry= */ true).handle((once, error) -> error == null ? once.orElse(used) : used);
         }
@@ -171,7 +179,7 @@ final class ValueRosters {
     private final class Followed implements Destination {
 
         final SparqlSelector selector;
-        final HostRoster roster = new HostRoster(context.config(), context.nanos(), context.counters(), context.pool());
+        final HostRoster roster = new Roster();
 
         /** Completes with the first list, or fails if calls should not wait for it. */
         final CompletableFuture<HostRoster> outcome = roster.first().copy();
@@ -201,27 +209,39 @@ final class ValueRosters {
             return roster.lastFailure();
         }
 
-        /** Calls that wait for hosts fill the bulkhead, so they wait for the registry only while no other call can succeed. */
+        @Override
+        public CompletableFuture<HostRoster> rosterForRetry(HostRoster used) {
+            return isDropped ? new Unfollowed(selector).rosterForRetry(used) : CompletableFuture.completedFuture(used);
+        }
+
         void start() {
             feed = Optional.of(
                     source.forSelector(selector, () -> context.nanos().getAsLong() - usedNanos < IN_USE_FOR.toNanos()));
-            feed.get().start(new RosterSink(roster) {
-                @Override
-                public void listed(Collection<Instance> instances, boolean complete) {
-                    super.listed(instances, complete || !roster.hosts().known());
-                }
+            roster.catchUpWhile(feed.get()::isCatchingUp);
+            feed.get().start(roster);
+        }
 
-                @Override
-                public void unavailable(RegistryException why) {
-                    super.unavailable(why);
-                    if (why instanceof InvalidArgument
-                            || source.isReady()
-                            || context.roster().hosts().known()
-                            || followedRosters().anyMatch(other -> other.hosts().known())) {
-                        outcome.completeExceptionally(why);
-                    }
+        private final class Roster extends HostRoster {
+            Roster() {
+                super(context.config(), context.nanos(), context.counters(), context.pool());
+            }
+
+            @Override
+            public synchronized void listed(Collection<Instance> instances, boolean complete) {
+                super.listed(instances, complete || !hosts().known());
+            }
+
+            /** Calls that wait for hosts fill the bulkhead, so they wait for the registry only while no other call can succeed. */
+            @Override
+            public void unavailable(RegistryException why) {
+                super.unavailable(why);
+                if (why instanceof InvalidArgument
+                        || source.isReady()
+                        || context.roster().hosts().known()
+                        || followedRosters().anyMatch(other -> other.hosts().known())) {
+                    outcome.completeExceptionally(why);
                 }
-            });
+            }
         }
 
         void drop() {

@@ -109,7 +109,7 @@ public final class DiscoveryCache {
     private final KeptConfig config;
     private final ClientCounters counters;
     private final OutageProbe probe;
-    private final Withdrawals withdrawals;
+    private final MissingHosts missingHosts;
     /** In least-recently-used order. */
     @GuardedBy("this")
     private final Map<LookupQuery<?>, Entry<?>> entries = new LinkedHashMap<>(16, 0.75f, true);
@@ -132,16 +132,13 @@ public final class DiscoveryCache {
     @GuardedBy("this")
     private long version;
 
-    public DiscoveryCache(PollingContext polling, KeptConfig config, ClientCounters counters) {
+    public DiscoveryCache(
+            PollingContext polling, KeptConfig config, ClientCounters counters, MissingHosts missingHosts) {
         this.polling = polling;
         this.config = config;
         this.counters = counters;
         this.probe = new OutageProbe(polling);
-        this.withdrawals = new Withdrawals(polling);
-    }
-
-    public <A> Retainer<A> retainer(LookupQuery<A> query) {
-        return new Retainer<>(query, withdrawals);
+        this.missingHosts = missingHosts;
     }
 
     /** Returns the cached result of a query, without making a call. */
@@ -460,7 +457,7 @@ public final class DiscoveryCache {
         if (known != null) {
             return known;
         }
-        Entry<A> fresh = new Entry<>(query, retainer(query));
+        Entry<A> fresh = new Entry<>(query, new Retainer<>(query, missingHosts));
         fresh.usedAtNanos = polling.nanos().getAsLong();
         entries.put(query, fresh);
         evictOverflow();

@@ -7,6 +7,7 @@ import io.tagbahn.model.InstanceId;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
 /**
@@ -16,12 +17,20 @@ import java.util.stream.Collectors;
 public final class Retainer<A> {
 
     private final LookupQuery<A> query;
-    private final Withdrawals withdrawals;
-    private Optional<Withdrawals.Request> request = Optional.empty();
+    private final MissingHosts missingHosts;
 
-    Retainer(LookupQuery<A> query, Withdrawals withdrawals) {
+    /** Present while instances are retained. A later absence gets its own, so an old report never applies to it. */
+    private Optional<Absence> absence = Optional.empty();
+
+    private final class Absence {
+        final AtomicReference<Set<InstanceId>> withdrawn = new AtomicReference<>(Set.of());
+        final MissingHosts.Subscription subscription = missingHosts.subscribe(
+                /* readsRecords= */ false, Runnable::run, report -> withdrawn.set(report.withdrawn()));
+    }
+
+    public Retainer(LookupQuery<A> query, MissingHosts missingHosts) {
         this.query = query;
-        this.withdrawals = withdrawals;
+        this.missingHosts = missingHosts;
     }
 
     /**
@@ -45,17 +54,13 @@ public final class Retainer<A> {
 
     private A withoutWithdrawn(A known) {
         Set<InstanceId> withdrawn =
-                request.map(Withdrawals.Request::takeWithdrawn).orElse(Set.of());
+                absence.map(each -> each.withdrawn.getAndSet(Set.of())).orElse(Set.of());
         return withdrawn.isEmpty() ? known : query.without(known, withdrawn);
     }
 
     private void follow(Optional<List<Instance>> missing) {
-        if (missing.isEmpty()) {
-            request = Optional.empty();
-            return;
-        }
-        request = Optional.of(request.orElseGet(Withdrawals.Request::new));
-        withdrawals.ask(request.get(), missing.get());
+        absence = missing.map(instances -> absence.orElseGet(Absence::new));
+        absence.ifPresent(each -> each.subscription.ask(missing.orElseThrow()));
     }
 
     private Set<InstanceId> ids(A result) {

@@ -13,6 +13,7 @@ import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
 import io.tagbahn.model.CatalogRequest;
 import io.tagbahn.model.CatalogResponse;
+import io.tagbahn.model.Criticality;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
@@ -191,6 +192,32 @@ public final class CatalogMirror {
         }
         read(turn);
         return result;
+    }
+
+    /** Finds out whether the listener has been handed every change that was acknowledged before a time. An open long poll cannot tell. */
+    CompletableFuture<Boolean> hasChangesUpTo(long nanos) {
+        Optional<String> token = position.map(Position::token);
+        boolean hasReadSince;
+        synchronized (this) {
+            hasReadSince = currentAtNanos.isPresent() && currentAtNanos.getAsLong() - nanos >= 0;
+        }
+        if (hasReadSince || token.isEmpty() || behindSinceNanos.isPresent()) {
+            return CompletableFuture.completedFuture(hasReadSince);
+        }
+        CatalogRequest request = new CatalogRequest(token, true, Optional.empty());
+        return polling.calls()
+                .call(
+                        config.callTimeout(),
+                        Criticality.NORMAL,
+                        (node, context) -> node.semantics().catalog(request, Duration.ZERO, context))
+                .thenApply(response -> !response.expired()
+                        && !response.page().more()
+                        && response.page().added().stream().allMatch(this::contains)
+                        && response.page().removed().stream().noneMatch(this::contains));
+    }
+
+    boolean isClosed() {
+        return state() == State.CLOSED;
     }
 
     private boolean isWithin(OptionalLong sinceNanos, Duration time) {

@@ -2,6 +2,8 @@
 package io.tagbahn.client.internal.inference;
 
 import io.tagbahn.client.SemanticMatch;
+import io.tagbahn.client.internal.cache.MissingHosts;
+import io.tagbahn.client.internal.cache.MissingHosts.Finding;
 import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -13,15 +15,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
 
 /**
  * The hosts of one query of a copy, by matching tag and best first. A host that has left its last tag stays until its
- * {@linkplain HostRecords record} shows that it has not merely moved to another one. Not thread-safe.
+ * record shows that it has not merely moved to another one. Not thread-safe.
  */
 final class ConceptHosts {
 
@@ -39,21 +41,22 @@ final class ConceptHosts {
     private static final int UNDECIDED_RUNS_MAX = 3;
 
     /** @param runs the number of reasoner runs that had ended when the host left */
-    private record Departure(Match match, Instance instance, long sinceNanos, long runs) {}
+    private record Absence(Match match, Instance instance, long sinceNanos, long runs) {}
 
-    private final LongSupplier nanos;
-    private final ReasonerRuns runs;
-    private final CatalogMirror catalog;
+    private final NamespaceTags tags;
+    private final DeployOrder order;
     private final NavigableMap<Match, SemanticMatch> byMatch = new TreeMap<>(Match.BEST_FIRST);
     private final Map<InstanceId, Integer> tagCounts = new HashMap<>();
 
     /** Oldest first. */
-    private final Map<InstanceId, Departure> departures = new LinkedHashMap<>();
+    private final Map<InstanceId, Absence> absences = new LinkedHashMap<>();
 
-    ConceptHosts(LongSupplier nanos, ReasonerRuns runs, CatalogMirror catalog) {
-        this.nanos = nanos;
-        this.runs = runs;
-        this.catalog = catalog;
+    /** Those of the absences whose hosts the registry no longer offers. */
+    private final Map<Absence, DeployOrder.Departure> departures = new HashMap<>();
+
+    ConceptHosts(NamespaceTags tags, DeployOrder order) {
+        this.tags = tags;
+        this.order = order;
     }
 
     /** Replaces the hosts of a tag. */
@@ -61,11 +64,17 @@ final class ConceptHosts {
         SemanticMatch before = instances.isEmpty() ? byMatch.remove(match) : byMatch.put(match, join(match, instances));
         for (Instance instance : instances) {
             tagCounts.merge(instance.id(), 1, Integer::sum);
-            departures.remove(instance.id());
+            absences.remove(instance.id());
         }
         for (Instance instance : before == null ? List.<Instance>of() : before.instances()) {
             if (tagCounts.computeIfPresent(instance.id(), (id, count) -> count == 1 ? null : count - 1) == null) {
-                departures.put(instance.id(), new Departure(match, instance, nanos.getAsLong(), runs.ended()));
+                absences.put(
+                        instance.id(),
+                        new Absence(
+                                match,
+                                instance,
+                                tags.client().nanos().getAsLong(),
+                                tags.runs().ended()));
             }
         }
     }
@@ -88,46 +97,63 @@ final class ConceptHosts {
     }
 
     boolean isEmpty() {
-        return byMatch.isEmpty() && departures.isEmpty();
+        return byMatch.isEmpty() && absences.isEmpty();
     }
 
     /** Returns the hosts whose records are needed. */
-    Set<InstanceId> departed() {
-        return departures.keySet();
+    List<Instance> undecided() {
+        return absences.values().stream()
+                .filter(absence -> !departures.containsKey(absence))
+                .map(Absence::instance)
+                .toList();
     }
 
     /** Returns when the earliest of the departed hosts lost its last matching tag. */
-    Optional<Long> firstDepartureNanos() {
-        return departures.values().stream().findFirst().map(Departure::sinceNanos);
+    Optional<Long> firstAbsenceNanos() {
+        return absences.values().stream().findFirst().map(Absence::sinceNanos);
     }
 
-    /**
-     * Drops the departed hosts that no longer match, and returns whether there were any.
-     *
-     * @param askedNanos when the records were requested; later departures wait for the next read
-     */
-    boolean settle(long askedNanos, Set<InstanceId> matching, Set<InstanceId> undecided) {
-        return departures.values().removeIf(departure -> {
-            long waitedNanos = askedNanos - departure.sinceNanos();
-            boolean mayWait = waitedNanos < UNDECIDED_MAX.toNanos()
-                    || catalog.failure().isPresent()
-                    || (runs.backlog().isPresent() && runs.ended() - departure.runs() < UNDECIDED_RUNS_MAX);
-            InstanceId id = departure.instance().id();
-            return waitedNanos > 0 && !matching.contains(id) && !(mayWait && undecided.contains(id));
+    /** Notes which hosts have gone, drops those that are registered and no longer match, and returns whether it has dropped any. */
+    boolean settle(MissingHosts.Report report, Set<InstanceId> matching) {
+        return absences.values().removeIf(absence -> {
+            InstanceId id = absence.instance().id();
+            Finding finding = report.about(id, absence.sinceNanos());
+            if (finding == Finding.VANISHED || finding == Finding.WITHDRAWN) {
+                departures.computeIfAbsent(absence, first -> order.add(absence.sinceNanos()));
+            }
+            boolean isUndecided = finding != Finding.AVAILABLE
+                    || tags.hasUnreadFacts(
+                            Objects.requireNonNull(report.records().available().get(id)));
+            boolean mayWait = report.askedNanos() - absence.sinceNanos() < UNDECIDED_MAX.toNanos()
+                    || tags.entries().failure().isPresent()
+                    || (tags.runs().backlog().isPresent() && tags.runs().ended() - absence.runs() < UNDECIDED_RUNS_MAX);
+            return !matching.contains(id) && !(mayWait && isUndecided);
         });
+    }
+
+    /** Drops the hosts that have gone and are no longer held, and returns whether there were any. */
+    boolean dropDeparted() {
+        List<Absence> over = departures.entrySet().stream()
+                .filter(entry -> !entry.getValue().isHeld())
+                .map(Map.Entry::getKey)
+                .toList();
+        for (Absence absence : over) {
+            departures.remove(absence);
+            absences.remove(absence.instance().id(), absence);
+        }
+        return !over.isEmpty();
     }
 
     /** @param current returns the present rank of a tag under which a departed host was found */
     List<SemanticMatch> best(int limit, UnaryOperator<Match> current) {
         if (byMatch.size() >= limit && hasConfirmedHost()) {
-            departures.clear(); // a full answer may lack any host
+            absences.clear(); // a full answer may lack any host
         }
-        NavigableMap<Match, SemanticMatch> all = departures.isEmpty() ? byMatch : new TreeMap<>(byMatch);
+        NavigableMap<Match, SemanticMatch> all = absences.isEmpty() ? byMatch : new TreeMap<>(byMatch);
         Map<Match, List<Instance>> held = new TreeMap<>(Match.BEST_FIRST);
-        departures
-                .values()
-                .forEach(departure -> held.computeIfAbsent(current.apply(departure.match()), first -> new ArrayList<>())
-                        .add(departure.instance()));
+        absences.values()
+                .forEach(absence -> held.computeIfAbsent(current.apply(absence.match()), first -> new ArrayList<>())
+                        .add(absence.instance()));
         held.forEach((match, instances) -> {
             Optional.ofNullable(all.get(match)).ifPresent(present -> instances.addAll(0, present.instances()));
             all.put(match, join(match, instances));

@@ -3,6 +3,8 @@ package io.tagbahn.client.internal.inference;
 
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticMatch;
+import io.tagbahn.client.internal.cache.MissingHosts;
+import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -51,6 +53,8 @@ final class FollowedConcept implements HostWatches.Subscriber {
     private final LongSupplier nanos;
     private final HostWatches watches;
     private final Runnable listener;
+    private final DeployOrder order;
+    private final MissingHosts.Subscription missing;
     private final ConceptHosts hosts;
     private final Optional<ForeignFacts> foreignFacts;
     private final Map<String, Row> rows = new HashMap<>();
@@ -73,14 +77,16 @@ final class FollowedConcept implements HostWatches.Subscriber {
     private boolean hasChanged;
 
     /** @param listener called if the answer may have changed */
-    FollowedConcept(MatchQuery query, NamespaceTags tags, HostWatches watches, Runnable listener) {
+    FollowedConcept(MatchQuery query, NamespaceTags tags, HostWatches watches, ReadBarrier barrier, Runnable listener) {
         this.query = query;
         this.tags = tags;
         this.thread = tags.thread();
         this.nanos = tags.client().nanos();
         this.watches = watches;
         this.listener = listener;
-        this.hosts = new ConceptHosts(nanos, tags.runs(), tags.entries());
+        this.order = new DeployOrder(tags.client().polling(), barrier, listener);
+        this.missing = tags.client().missingHosts().subscribe(/* readsRecords= */ true, thread, this::settle);
+        this.hosts = new ConceptHosts(tags, order);
         this.foreignFacts = tags.explainsFacts(query)
                 ? Optional.of(new ForeignFacts(tags.entries(), watches, this::answerChanged))
                 : Optional.empty();
@@ -101,7 +107,14 @@ final class FollowedConcept implements HostWatches.Subscriber {
         lag.consulted(new Consulted(tags, matches));
         DegradedReason reason = catalogReason.worst(reasonOfWatches());
         pendingSinceNanos.values().stream().findFirst().ifPresent(lag::lacksChange);
-        if (!awaited.isEmpty() && (lastAnswer == null || (hosts.departed().isEmpty() && !hosts.canTakeCalls()))) {
+        if (pendingSinceNanos.isEmpty()) {
+            order.advance(ofTags);
+        }
+        order.noteLag(lag);
+        hasChanged |= hosts.dropDeparted();
+        missing.ask(hosts.undecided());
+        boolean mayWait = hosts.firstAbsenceNanos().isEmpty() && order.isSettled() && !hosts.canTakeCalls();
+        if (!awaited.isEmpty() && (lastAnswer == null || mayWait)) {
             return Optional.empty();
         }
         if (lastAnswer == null || hasChanged || lastAnswer.degradedReason() != reason) {
@@ -115,7 +128,7 @@ final class FollowedConcept implements HostWatches.Subscriber {
             lastAnswer = matches.answer(best, reason);
             hasChanged = false;
         }
-        hosts.firstDepartureNanos().ifPresent(lag::lacksChange);
+        hosts.firstAbsenceNanos().ifPresent(lag::lacksChange);
         return Optional.of(lastAnswer);
     }
 
@@ -239,7 +252,9 @@ final class FollowedConcept implements HostWatches.Subscriber {
     private void setHosts(Row row, HostWatches.Hosts found) {
         String tag = row.match().tag();
         hosts.put(row.match(), found.instances().stream().filter(row::admits).toList());
-        pendingSinceNanos.remove(tag);
+        if (pendingSinceNanos.remove(tag) != null && found.instances().isEmpty()) {
+            order.renewBarriers();
+        }
         awaited.remove(tag);
         if (found.reason().isDegraded()) {
             degraded.put(tag, found);
@@ -249,24 +264,17 @@ final class FollowedConcept implements HostWatches.Subscriber {
         hasChanged = true;
     }
 
-    /** Returns the hosts that have left their last matching tag, and stay until {@link #settle} drops them. */
-    Set<InstanceId> departed() {
-        thread.assertCurrent();
-        return hosts.departed();
-    }
-
-    /** Judges the departed hosts by their records. See {@link ConceptHosts#settle}. */
-    void settle(long askedNanos, HostRecords records, Set<InstanceId> undecided, Closure closure) {
-        thread.assertCurrent();
+    private void settle(MissingHosts.Report report) {
+        Closure closure = tags.index().orElseThrow().closure();
         Set<InstanceId> matching;
         try {
-            matching = HostRecords.idsOf(records.answer(query, Providers.NONE, closure));
+            matching = SemanticAnswers.ids(
+                    Matches.amongRecords(report.records().available().values(), query, Providers.NONE, closure));
         } catch (InvalidArgument e) {
             matching = Set.of(); // the query's name no longer resolves
         }
-        if (hosts.settle(askedNanos, matching, undecided)) {
-            answerChanged();
-        }
+        hasChanged |= hosts.settle(report, matching);
+        listener.run();
     }
 
     private void answerChanged() {

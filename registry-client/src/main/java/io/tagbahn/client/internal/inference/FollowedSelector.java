@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 final class FollowedSelector {
 
     /** A state without its graph, which a failing query would otherwise keep in memory. */
-    private record Listing(ProviderTags tags, PersistentMap<String, Hosts> hosts) {}
+    private record Listing(ProviderTags tags, PersistentMap<String, Hosts> hosts, Lag lag) {}
 
     private final SparqlSelector selector;
     private final NamespaceTags tags;
@@ -64,15 +64,18 @@ final class FollowedSelector {
             return Optional.empty();
         }
         lag.add(state.lag());
-        listings.put(state.graph().run(), new Listing(state.tags(), state.hosts()));
+        listings.put(state.graph().run(), new Listing(state.tags(), state.hosts(), state.lag()));
         listings.keySet().removeIf(run -> !result.uses(run));
         if (providers.isEmpty()) {
             return Optional.empty();
         }
         Listing listing = Objects.requireNonNull(listings.get(result.providersRun()));
+        if (isBehind(state.graph())) {
+            listing.lag().sinceNanos().ifPresent(lag::lacksChange);
+        }
         Function<String, Hosts> hostsOf = result.providersRun() == state.graph().run()
                 ? state::hostsOf
-                : tag -> carryOver(listing.hosts().getOrDefault(tag, Hosts.UNKNOWN), state.hostsOf(tag));
+                : tag -> carryOver(listing.hosts().getOrDefault(tag, Hosts.UNKNOWN), state.hostsOf(tag), lag);
         ProviderScan scan = new ProviderScan(selector, providers.get(), tags, listing.tags(), hostsOf, lag);
         states.repin(pinned, scan.examinedTags());
         pinned = scan.examinedTags();
@@ -90,7 +93,11 @@ final class FollowedSelector {
         return Optional.of(scan.result(state.catalogReason()));
     }
 
-    private Hosts carryOver(Hosts former, Hosts present) {
+    boolean isBehind(ReasonerRuns.Graph graph) {
+        return hasAnswered && result.providersRun() != graph.run();
+    }
+
+    private Hosts carryOver(Hosts former, Hosts present, Lag lag) {
         if (former.equals(present) || former.status() == Status.UNKNOWN) {
             return present;
         }
@@ -100,6 +107,9 @@ final class FollowedSelector {
                                 .flatMap(host -> states.changes().watches().find(host.id()).stream()),
                         present.found().instances().stream())
                 .forEach(host -> hosts.put(host.id(), host));
+        if (!former.found().instances().stream().map(Instance::id).allMatch(hosts::containsKey)) {
+            lag.isStaleSince(tags.client().nanos().getAsLong()); // only the next graph may have its successor
+        }
         Hosts marks = present.status() == Status.UNKNOWN || present.status() == Status.VACANT ? former : present;
         return marks.with(List.copyOf(hosts.values()), marks.status(), marks.sinceNanos());
     }

@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import io.tagbahn.client.internal.cache.MissingHosts;
+import io.tagbahn.client.internal.cache.MissingHosts.Finding;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.ListedInstance;
+import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.Statement;
+import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.TagIndex;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,35 +17,44 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * A host whose tags are changing. The catalog, the watches and the reasoner each learn of that at their own time, so the host
- * claims the tags of all versions of its {@linkplain HostRecords record} since the one that the state has. Not thread-safe.
+ * claims the tags of all versions of its record since the one that the state has. Not thread-safe.
  */
 final class HostMove {
 
     /** How long a move may go without progress, as it does if the record cannot be read or its tags never arrive. */
     static final Duration STALLED_MAX = Duration.ofSeconds(5);
 
-    private static final Duration READ_PAUSE_MAX = Duration.ofMillis(500);
-
     /** Reached only if the reasoner is far behind. The oldest versions stay, because it reads those next. */
     private static final int VERSIONS_MAX = 64;
 
-    /** What the last read of the record has found. */
-    enum Finding {
-        /** There was no read since the last change, or it has failed. */
-        UNKNOWN,
-        AVAILABLE,
-        /** The registry does not offer the host, but may merely have lost it. */
-        MISSING,
-        /** The host was deregistered or drained. */
-        WITHDRAWN
-    }
-
     /** @param indexed those of the tags that an index must hold to have this version */
     record Version(Set<String> tags, List<String> indexed, Set<String> subjects) {
+
+        /** Leaves out the statements that can change no selection, because a host may replace those all the time. */
+        static Version of(ListedInstance host, ReasonerRuns runs) {
+            Set<String> entries =
+                    new HashSet<>(Set.of(host.instance().serviceName().value()));
+            List<String> indexed = new ArrayList<>();
+            for (Tag tag : Matches.parse(host.tags())) {
+                if (tag instanceof ServiceName) {
+                    entries.add(tag.spelling());
+                } else if (!(tag instanceof Statement statement)
+                        || statement.predicate().equals(Statement.RDF_TYPE)
+                        || runs.matters(tag.spelling())) {
+                    indexed.add(tag.spelling());
+                }
+            }
+            entries.addAll(indexed);
+            return new Version(
+                    entries,
+                    indexed,
+                    indexed.stream().map(HeldRemovals::subjectOf).collect(Collectors.toSet()));
+        }
 
         boolean isIn(TagIndex index) {
             return indexed.stream().allMatch(index::holds);
@@ -57,11 +72,10 @@ final class HostMove {
 
     private Instance instance;
     private Finding finding = Finding.UNKNOWN;
-    private long changes;
+    private Optional<DeployOrder.Departure> departure = Optional.empty();
     private long sinceNanos;
     private long changedNanos;
     private long progressNanos;
-    private long nextReadNanos;
 
     HostMove(Instance instance, long nowNanos) {
         this.instance = instance;
@@ -73,32 +87,34 @@ final class HostMove {
     void leaves(String tag, long nowNanos) {
         formerTags.add(tag);
         formerSubjects.add(HeldRemovals.subjectOf(tag));
-        changed(nowNanos);
-    }
-
-    /** Notes that the record may have changed. */
-    void changed(long nowNanos) {
         finding = Finding.UNKNOWN;
-        changes++;
+        departure = Optional.empty();
         changedNanos = nowNanos;
-        nextReadNanos = nowNanos;
     }
 
-    boolean isReadDue(long nowNanos) {
-        return nowNanos - nextReadNanos >= 0;
+    /** A departure is final. If a host registers at the same address, it must not inherit the former tags. */
+    void apply(MissingHosts.Report report, ReasonerRuns runs) {
+        if (departure.isEmpty() && report.asked().contains(instance.id())) {
+            finding = report.about(instance.id(), changedNanos);
+            Optional.ofNullable(report.records().available().get(instance.id()))
+                    .ifPresent(host -> addVersion(host.instance(), Version.of(host, runs)));
+        }
     }
 
-    /** Returns the argument for {@link #endRead}. Reads get rarer while nothing changes. */
-    long beginRead(long nowNanos) {
-        nextReadNanos = nowNanos + Math.min(READ_PAUSE_MAX.toNanos(), (nowNanos - changedNanos) / 4);
-        return changes;
+    void depart(DeployOrder order) {
+        departure = departure.or(() -> Optional.of(order.add(changedNanos)));
     }
 
-    void endRead(long changesBefore, Finding found) {
-        finding = changesBefore == changes ? found : Finding.UNKNOWN;
+    Optional<DeployOrder.Departure> departure() {
+        return departure;
     }
 
-    void addVersion(Instance recorded, Version version) {
+    /** Returns whether the host stays only because the registry may have lost it. */
+    boolean isRetained() {
+        return finding == Finding.VANISHED && departure.isEmpty();
+    }
+
+    private void addVersion(Instance recorded, Version version) {
         instance = recorded;
         versions.remove(version);
         if (versions.size() == VERSIONS_MAX) {
@@ -127,6 +143,9 @@ final class HostMove {
 
     /** Returns whether the host could be left without a whole description if the reasoner lost these facts now. */
     boolean needs(Set<String> facts) {
+        if (departure.isPresent()) {
+            return !departure.get().hasReceivedAll();
+        }
         return arrived.isEmpty() || !Collections.disjoint(arrived.get().tags(), facts);
     }
 

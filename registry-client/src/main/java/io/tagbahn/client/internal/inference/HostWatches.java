@@ -8,6 +8,7 @@ import io.tagbahn.client.internal.transport.WatchUpdate;
 import io.tagbahn.client.internal.transport.WatchedTarget;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.client.internal.watches.LatestResponse;
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.RegistryException;
@@ -19,8 +20,11 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +65,13 @@ final class HostWatches {
 
         WatchedTag(String spelling) {
             this.spelling = spelling;
+        }
+
+        void update(Hosts latest) {
+            if (!latest.equals(hosts)) {
+                hosts = latest;
+                subscribers.forEach(subscriber -> subscriber.hostsChanged(spelling, latest));
+            }
         }
     }
 
@@ -191,12 +202,34 @@ final class HostWatches {
             List<Instance> known = tag.hosts == null ? List.of() : tag.hosts.instances();
             List<Instance> instances =
                     peers.isPresent() ? peers.get().instances().getOrDefault(tag.spelling, List.of()) : known;
-            Hosts hosts = new Hosts(instances, reason, Optional.ofNullable(failure));
-            if (!hosts.equals(tag.hosts)) {
-                tag.hosts = hosts;
-                tag.subscribers.forEach(subscriber -> subscriber.hostsChanged(tag.spelling, hosts));
-            }
+            tag.update(new Hosts(instances, reason, Optional.ofNullable(failure)));
         }
+    }
+
+    /** Looks up the tags that exist but have no host, whose watches may be behind the others. If that fails, so do those watches. */
+    CompletionStage<Void> refreshEmptyTags(Predicate<String> exists) {
+        List<String> empty =
+                tags.keySet().stream().filter(this::isEmpty).filter(exists).toList();
+        return Futures.all(TagHosts.parts(runtime, empty, TAGS_PER_WATCH_MAX).stream()
+                .map(part -> runtime.calls()
+                        .read((node, context) -> node.tagDiscover(part, context))
+                        .thenAcceptAsync(this::fill, thread))
+                .toList());
+    }
+
+    private boolean isEmpty(String spelling) {
+        WatchedTag tag = tags.get(spelling);
+        return tag != null && tag.hosts != null && tag.hosts.instances().isEmpty();
+    }
+
+    private void fill(TagPeers peers) {
+        peers.instances().forEach((spelling, instances) -> {
+            if (!instances.isEmpty() && isEmpty(spelling)) {
+                WatchedTag tag = Objects.requireNonNull(tags.get(spelling));
+                Optional.ofNullable(tag.batch).ifPresent(this::reopen); // its next response may be older
+                tag.update(new Hosts(instances, peers.degradedReason(), Optional.empty()));
+            }
+        });
     }
 
     void close() {

@@ -23,12 +23,18 @@ public final class Lag {
 
     private OptionalLong sinceNanos = OptionalLong.empty();
     private boolean isStale;
+    private boolean hasUnreadChange;
     private Optional<InvalidArgument> failure = Optional.empty();
     private Optional<RegistryException> registryFailure = Optional.empty();
     private volatile List<Consulted> consulted = List.of();
 
     /** Notes that the answer lacks a change of which the client learned at this time. */
     void lacksChange(long learnedNanos) {
+        hasUnreadChange = true;
+        ageFrom(learnedNanos);
+    }
+
+    private void ageFrom(long learnedNanos) {
         if (sinceNanos.isEmpty() || learnedNanos - sinceNanos.getAsLong() < 0) {
             sinceNanos = OptionalLong.of(learnedNanos);
         }
@@ -36,7 +42,7 @@ public final class Lag {
 
     /** Notes that the registry has not confirmed the answer since this time, which makes it stale at once. */
     void isStaleSince(long confirmedNanos) {
-        lacksChange(confirmedNanos);
+        ageFrom(confirmedNanos);
         isStale = true;
     }
 
@@ -53,7 +59,8 @@ public final class Lag {
 
     /** Adds the marks of another lag. */
     void add(Lag other) {
-        other.sinceNanos.ifPresent(this::lacksChange);
+        other.sinceNanos.ifPresent(this::ageFrom);
+        hasUnreadChange |= other.hasUnreadChange;
         isStale |= other.isStale;
         failure = failure.or(() -> other.failure);
         other.registryFailure.ifPresent(this::registryFailed);
@@ -62,6 +69,7 @@ public final class Lag {
     boolean marksLike(Lag other) {
         return sinceNanos.equals(other.sinceNanos)
                 && isStale == other.isStale
+                && hasUnreadChange == other.hasUnreadChange
                 && failure.equals(other.failure)
                 && registryFailure.equals(other.registryFailure);
     }
@@ -76,6 +84,15 @@ public final class Lag {
 
     boolean lacksAnyChange() {
         return sinceNanos.isPresent();
+    }
+
+    boolean lacksChangeFrom(long nanos) {
+        return sinceNanos.isPresent() && sinceNanos.getAsLong() - nanos <= 0;
+    }
+
+    /** Returns whether a newer answer is on its way, so that a call without a host should wait. */
+    public boolean isCatchingUp() {
+        return hasUnreadChange && registryFailure.isEmpty() && failure.isEmpty();
     }
 
     /** Notes the last search in a namespace. */

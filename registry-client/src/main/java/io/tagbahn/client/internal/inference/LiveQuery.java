@@ -9,6 +9,7 @@ import io.tagbahn.client.internal.inference.QueryReports.Selected;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.LookupQuery;
+import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.client.internal.watches.FollowedResult;
 import io.tagbahn.client.internal.watches.WatchDelivery;
@@ -41,7 +42,7 @@ public final class LiveQuery {
 
     private static final Logger log = LoggerFactory.getLogger(LiveQuery.class);
 
-    /** @param rejected former hosts that are still registered but no longer match, and so get no grace period */
+    /** @param rejected former hosts that were withdrawn or no longer match, and so get no grace period */
     public record Update(SemanticAnswer answer, Ranking ranking, Set<InstanceId> rejected) {}
 
     /** @param gracePeriod how long the follower retains hosts after an empty result or an outage */
@@ -77,8 +78,10 @@ public final class LiveQuery {
     private volatile OptionalLong leftNanos = OptionalLong.empty();
 
     private volatile Lag lag = new Lag();
+    private volatile boolean isCatchingUp;
     private volatile Optional<Selected> selected = Optional.empty();
 
+    private Optional<List<String>> providers = Optional.empty();
     private Ranking ranking = Ranking.NONE;
     private Set<InstanceId> rejected = Set.of();
 
@@ -178,6 +181,14 @@ public final class LiveQuery {
         return !followers.isEmpty();
     }
 
+    /** Returns whether a newer result is on its way to the followers. */
+    public boolean isCatchingUp() {
+        return refreshTask.isPending()
+                || isCatchingUp
+                || followers.keySet().stream()
+                        .anyMatch(follower -> follower.delivery().isPending());
+    }
+
     /** Schedules a refresh. */
     public void refreshSoon() {
         refreshTask.request();
@@ -202,8 +213,10 @@ public final class LiveQuery {
                     : OptionalLong.of(waitingSinceNanos.orElseGet(runtime.nanos()));
             waitingSinceNanos.ifPresent(next::lacksChange);
             lag = next;
+            isCatchingUp = next.isCatchingUp();
         } catch (RuntimeException e) {
             log.debug("cannot update the result of a semantic query", e);
+            isCatchingUp = false;
             Selected.after(e).ifPresent(this::report);
             fail(Failures.of(e), /* hasNewResult= */ false);
         }
@@ -272,8 +285,14 @@ public final class LiveQuery {
     private boolean applySelection(SparqlSelector selector, Inferred found, SemanticAnswer fresh) {
         Optional<SemanticAnswer> before = followed.result();
         followed.answered(
-                fresh, hasSavedHosts ? rejected : before.map(HostRecords::idsOf).orElse(Set.of()));
+                fresh,
+                hasSavedHosts ? rejected : before.map(SemanticAnswers::ids).orElse(Set.of()));
         hasSavedHosts &= followed.isStale();
+        List<String> chosen = found.ranking().orElseThrow().selectedProviders();
+        if (providers.isPresent() && !providers.get().equals(chosen)) {
+            data.selectionLog().changed(selector, chosen);
+        }
+        providers = Optional.of(chosen);
         Ranking rankingBefore = ranking;
         if (!hasSavedHosts || !fresh.matches().isEmpty()) {
             ranking = found.ranking().orElseThrow().forCalls(selector);

@@ -8,6 +8,7 @@ import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagPeers;
@@ -20,9 +21,11 @@ import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.TagIndex;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -138,5 +141,23 @@ record Matches(HostQuery query, Providers providers, MatchResult result, String 
         return result.matches().size() == tagsMax
                 && (answer.matches().size() < tagLimit(query)
                         || answer.matches().stream().noneMatch(SemanticAnswers::isConfirmed));
+    }
+
+    /** Answers a query from the records of some hosts alone. */
+    static SemanticAnswer amongRecords(
+            Collection<ListedInstance> hosts, HostQuery query, Providers providers, Closure closure) {
+        Map<String, List<Instance>> byEntry = new HashMap<>();
+        for (ListedInstance host : hosts) {
+            entriesOf(host)
+                    .forEach(entry -> byEntry.computeIfAbsent(entry, first -> new ArrayList<>())
+                            .add(host.instance()));
+        }
+        return among(byEntry, query, providers, closure, DegradedReason.NONE);
+    }
+
+    /** Returns a host's service name and its tags. */
+    static Stream<String> entriesOf(ListedInstance host) {
+        return Stream.concat(Stream.of(host.instance().serviceName().value()), host.tags().stream())
+                .distinct();
     }
 }

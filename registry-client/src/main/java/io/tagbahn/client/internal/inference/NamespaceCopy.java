@@ -5,7 +5,7 @@ import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.transport.Failures;
-import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.HostQuery;
@@ -15,12 +15,9 @@ import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.TagIndex;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -30,11 +27,6 @@ import java.util.function.Consumer;
  */
 final class NamespaceCopy implements NamespaceTags.Listener {
 
-    /** The pause between two reads of the records of departed hosts that are still in an answer. */
-    private static final Duration RECHECK = Duration.ofMillis(100);
-
-    static final Duration RETRY_DELAY = Duration.ofSeconds(1);
-
     /** How long the graph outlives the last selector, so that replacing a selector needs no run of the reasoner. */
     static final Duration GRAPH_LINGER = Duration.ofMinutes(1);
 
@@ -43,16 +35,13 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     private final Runnable statusListener;
     private final AtomicLong graphChanges;
     private final HostWatches watches;
-    private final CoalescingTask departureCheck;
+    private final ReadBarrier barrier;
     private final CoalescingTask graphRelease;
     private final Map<HostQuery, FollowedConcept> selections = new HashMap<>();
     private final Map<HostQuery, FollowedSelector> selectors = new HashMap<>();
 
     /** Present while the copy has selectors. */
     private volatile Optional<StatePublisher> states = Optional.empty();
-
-    /** Whether records are being read, or the pause after that is running. */
-    private volatile boolean isChecking;
 
     private Optional<Long> graphRun = Optional.empty();
 
@@ -67,7 +56,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
         this.listener = listener;
         this.statusListener = statusListener;
         this.watches = new HostWatches(tags.client(), tags.thread());
-        this.departureCheck = new CoalescingTask(tags.thread(), tags.client().timer(), this::checkDepartures);
+        this.barrier = new ReadBarrier(tags, watches);
         this.graphRelease = new CoalescingTask(tags.thread(), tags.client().timer(), this::releaseGraph);
     }
 
@@ -110,19 +99,15 @@ final class NamespaceCopy implements NamespaceTags.Listener {
 
     private Optional<SemanticAnswer> match(MatchQuery query, Lag lag) {
         FollowedConcept selection = selections.computeIfAbsent(
-                query, first -> new FollowedConcept(query, tags, watches, () -> listener.accept(query)));
+                query, first -> new FollowedConcept(query, tags, watches, barrier, () -> listener.accept(query)));
         Optional<RegistryException> failure = tags.entries().failure();
         if (failure.isPresent()) {
             throw failure.get();
         }
         tags.applyOntologies();
         tags.noteLag(lag);
-        Optional<SemanticAnswer> answer = tags.index()
+        return tags.index()
                 .flatMap(index -> selection.answer(index, tags.entries().degradedReason(), lag));
-        if (!selection.departed().isEmpty()) {
-            departureCheck.request();
-        }
-        return answer;
     }
 
     /** Once the tags are loaded, a failure of the registry is only noted in the lag. */
@@ -156,7 +141,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
 
     private StatePublisher startStates() {
         if (states.isEmpty()) {
-            states = Optional.of(new StatePublisher(tags, watches, this::stateChanged));
+            states = Optional.of(new StatePublisher(tags, watches, barrier, selectors.values(), this::stateChanged));
         }
         return states.get();
     }
@@ -256,46 +241,15 @@ final class NamespaceCopy implements NamespaceTags.Listener {
         selections.keySet().forEach(listener);
     }
 
-    /** Reads the records of the departed hosts of all queries together. */
-    private void checkDepartures() {
-        tags.thread().assertCurrent();
-        if (isChecking) {
-            return;
-        }
-        Set<InstanceId> ids = new HashSet<>();
-        selections.values().forEach(selection -> ids.addAll(selection.departed()));
-        if (ids.isEmpty()) {
-            return;
-        }
-        isChecking = true;
-        long askedNanos = tags.client().nanos().getAsLong();
-        CompletionStage<HostRecords> read = HostRecords.read(tags.client(), ids);
-        read.whenCompleteAsync(
-                        (records, error) ->
-                                settle(askedNanos, error == null ? records : new HostRecords(List.of(), ids)),
-                        tags.thread())
-                .whenComplete((records, error) -> tags.client()
-                        .polling()
-                        .afterAbout(error == null ? RECHECK : RETRY_DELAY, () -> {
-                            isChecking = false;
-                            departureCheck.request();
-                        }));
-    }
-
-    private void settle(long askedNanos, HostRecords records) {
-        tags.thread().assertCurrent();
-        Set<InstanceId> undecided = records.undecided(tags);
-        Closure closure = tags.index().orElseThrow().closure();
-        for (FollowedConcept selection : selections.values()) {
-            if (!selection.departed().isEmpty()) {
-                selection.settle(askedNanos, records, undecided, closure);
-            }
-        }
+    /** Returns whether the state of the selectors has a host. Thread-safe. */
+    boolean lists(Instance host) {
+        return states.flatMap(known -> known.changes().watches().find(host.id()))
+                .filter(found -> found.address().equals(host.address()))
+                .isPresent();
     }
 
     void close() {
         tags.thread().assertCurrent();
-        departureCheck.end();
         graphRelease.end();
         tags.close();
         watches.close();

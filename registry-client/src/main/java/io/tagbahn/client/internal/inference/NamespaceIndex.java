@@ -5,11 +5,14 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticIndex;
 import io.tagbahn.client.SemanticMatch;
+import io.tagbahn.client.internal.cache.HostRecords;
 import io.tagbahn.client.internal.transport.QueryDeadline;
 import io.tagbahn.client.internal.transport.SemanticAnswers;
+import io.tagbahn.model.CallContext;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.semantics.HostQuery;
@@ -187,7 +190,7 @@ final class NamespaceIndex {
          * and adds back those that still match.
          */
         CompletableFuture<SemanticAnswer> checkDepartures(SemanticAnswer answer) {
-            Set<InstanceId> found = HostRecords.idsOf(answer);
+            Set<InstanceId> found = SemanticAnswers.ids(answer);
             List<InstanceId> departed =
                     expected.stream().filter(id -> !found.contains(id)).toList();
             if (departed.isEmpty() || answer.matches().size() >= Matches.tagLimit(query)) {
@@ -197,7 +200,7 @@ final class NamespaceIndex {
             if (answer.mayBeIncomplete()) {
                 return CompletableFuture.completedFuture(answer); // the next complete answer checks them
             }
-            return HostRecords.read(tags.client(), departed)
+            return HostRecords.read(tags.client().calls(), CallContext::inBackground, departed)
                     .thenApplyAsync(records -> correct(answer, records), tags.thread())
                     .exceptionally(error -> markIncomplete(answer));
         }
@@ -209,13 +212,18 @@ final class NamespaceIndex {
         }
 
         private SemanticAnswer correct(SemanticAnswer answer, HostRecords records) {
-            SemanticAnswer corrected = merge(answer, records.answer(query, examined, index().closure()));
-            Set<InstanceId> ids = HostRecords.idsOf(corrected);
+            SemanticAnswer corrected = merge(
+                    answer, Matches.amongRecords(records.available().values(), query, examined, index().closure()));
+            Set<InstanceId> ids = SemanticAnswers.ids(corrected);
             boolean isCurrent = tags.selectors()
                     .of(query)
                     .map(result -> result.current().equals(Optional.of(providers)))
                     .orElse(true);
-            boolean isUndecided = ids.addAll(isCurrent ? records.undecided(tags) : records.ids());
+            boolean isUndecided = ids.addAll(records.unknown());
+            for (ListedInstance host : records.available().values()) {
+                isUndecided |= (!isCurrent || tags.hasUnreadFacts(host))
+                        && ids.add(host.instance().id());
+            }
             remember(query, ids);
             return isUndecided ? markIncomplete(corrected) : corrected;
         }

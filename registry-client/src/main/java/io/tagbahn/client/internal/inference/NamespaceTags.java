@@ -3,9 +3,7 @@ package io.tagbahn.client.internal.inference;
 
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.internal.transport.CoalescingTask;
-import io.tagbahn.client.internal.transport.SharedReads;
 import io.tagbahn.client.internal.watches.ClientContext;
-import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.Namespace;
@@ -60,7 +58,6 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
     private final ReasonerRuns runs;
     private final SelectorRuns selectors;
     private final CoalescingTask notifyTask;
-    private final SharedReads<HostRecords> records;
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
 
     private volatile Optional<Listener> listener = Optional.empty();
@@ -94,7 +91,6 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
                 client.workers(ClientContext.Job.QUERIES, QueryQueue.newWorkers()),
                 runs,
                 selector -> listener.ifPresent(follower -> follower.providersChanged(selector)));
-        this.records = new SharedReads<>(this.client.polling(), this::readRecords);
         this.notifyTask = new CoalescingTask(thread, client.timer(), () -> listener.ifPresent(Listener::statusChanged));
         this.index = TagIndex.empty(Closure.empty()).withNames(entries::contains);
         this.indexOfGraph = index;
@@ -211,20 +207,9 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
         }
     }
 
-    /** Returns the reader of the records of retained hosts, which all queries share. Thread-safe. */
-    SharedReads<HostRecords> records() {
-        return records;
-    }
-
-    /** Also checks the ontologies, because a host's new tags may use a concept that was uploaded just before them. */
-    private CompletableFuture<HostRecords> readRecords(List<InstanceId> ids) {
-        return HostRecords.read(client, ids)
-                .thenCompose(found -> found.available().isEmpty()
-                        ? CompletableFuture.completedFuture(found)
-                        : ontologies
-                                .current()
-                                .thenRunAsync(this::applyOntologies, thread)
-                                .thenApply(done -> found));
+    /** Fetches and applies the ontologies, because a host's new tags may use a concept that was uploaded just before them. */
+    CompletableFuture<Void> refreshOntologies() {
+        return ontologies.current().thenRunAsync(this::applyOntologies, thread);
     }
 
     /** Returns whether the index reflects the latest ontologies, after they have been {@linkplain #applyOntologies applied}. */

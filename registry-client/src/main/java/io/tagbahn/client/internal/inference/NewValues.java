@@ -7,6 +7,7 @@ import io.tagbahn.client.internal.inference.QueryQueue.Urgency;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.watches.ClientContext;
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
@@ -55,11 +56,10 @@ public final class NewValues {
         return isFirst;
     }
 
-    /** Returns the marked answer and its ranking. Fails only with {@link InvalidArgument}, if the query does. */
-    public CompletableFuture<Optional<LiveQuery.Update>> select(SparqlSelector selector) {
-        Lag lag = new Lag();
-        return data.selectOnce(selector, Urgency.AWAITED, lag)
-                .exceptionally(error -> {
+    /** Returns the marked answer and its ranking. Fails only with {@link InvalidArgument}, if the query does. Cancelling it skips the query. */
+    public CompletableFuture<Optional<LiveQuery.Update>> select(SparqlSelector selector, Lag lag) {
+        CompletableFuture<Optional<Inferred>> query = data.selectOnce(selector, Urgency.AWAITED, lag);
+        CompletableFuture<Optional<LiveQuery.Update>> update = query.exceptionally(error -> {
                     if (Failures.isInvalidRequest(Failures.of(error))) {
                         throw Failures.of(error);
                     }
@@ -68,10 +68,12 @@ public final class NewValues {
                 .thenApply(answer -> answer.filter(found ->
                                 lag.registryFailure().map(Failures::isOutage).orElse(true))
                         .map(found -> use(selector, found, lag)));
+        return Futures.cancelling(query, update);
     }
 
     private LiveQuery.Update use(SparqlSelector selector, Inferred found, Lag lag) {
         SemanticAnswer answer = found.answer();
+        data.selectionLog().selected(selector, found.ranking().orElseThrow().selectedProviders());
         recent.remember(selector, runtime.nanos().getAsLong());
         if (lag.registryFailure().isEmpty()) {
             reports.usedOnce(

@@ -2,20 +2,27 @@
 package io.tagbahn.client.internal.inference;
 
 import io.tagbahn.client.internal.cache.DiscoveryCache;
-import io.tagbahn.client.internal.inference.HostMove.Finding;
+import io.tagbahn.client.internal.cache.MissingHosts;
+import io.tagbahn.client.internal.cache.MissingHosts.Finding;
 import io.tagbahn.model.DegradedReason;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.TagIndex;
 import io.tagbahn.semantics.description.OwnedIri;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Makes each host of one namespace move from its former provider to its new one in one step. It decides how long the graph
@@ -28,7 +35,9 @@ final class ProviderChanges {
     private final LongSupplier nanos;
     private final Runnable listener;
     private final DiscoveryCache outages;
-    private final MovingHosts moves;
+    private final MissingHosts.Subscription missing;
+    private final DeployOrder order;
+    private final Map<InstanceId, HostMove> moves = new ConcurrentHashMap<>();
     private final ProviderWatches watches;
     private final HeldRemovals removals;
 
@@ -41,17 +50,49 @@ final class ProviderChanges {
     private OptionalLong retainsFactsSinceNanos = OptionalLong.empty();
 
     /** @param listener called on any thread if there is something to settle */
-    ProviderChanges(NamespaceTags tags, HostWatches hostWatches, Runnable listener) {
+    ProviderChanges(NamespaceTags tags, HostWatches hostWatches, ReadBarrier barrier, Runnable listener) {
         this.tags = tags;
         this.nanos = tags.client().nanos();
         this.listener = listener;
         this.outages = tags.client().newCache();
-        this.moves = new MovingHosts(tags, listener);
+        this.missing = tags.client().missingHosts().subscribe(/* readsRecords= */ true, tags.thread(), this::apply);
+        this.order = new DeployOrder(tags.client().polling(), barrier, listener);
         this.removals = new HeldRemovals(nanos);
-        this.watches = new ProviderWatches(hostWatches, moves, nanos, found -> {
-            found.failure().ifPresent(outages::recordFailure);
-            listener.run();
-        });
+        this.watches = new ProviderWatches(hostWatches, this, nanos);
+    }
+
+    void hostsChanged(HostWatches.Hosts found, boolean isFirst) {
+        found.failure().ifPresent(outages::recordFailure);
+        if (isFirst && found.instances().isEmpty()) {
+            order.renewBarriers();
+        }
+        listener.run();
+    }
+
+    void leaves(Instance host, String tag) {
+        long nowNanos = nanos.getAsLong();
+        moves.computeIfAbsent(host.id(), id -> new HostMove(host, nowNanos)).leaves(tag, nowNanos);
+        missing.reset();
+    }
+
+    /** Thread-safe. */
+    Optional<HostMove> moveOf(InstanceId id) {
+        return Optional.ofNullable(moves.get(id));
+    }
+
+    Map<String, List<HostMove>> movesBy(Function<HostMove, Stream<String>> keys) {
+        Map<String, List<HostMove>> groups = new HashMap<>();
+        for (HostMove move : moves.values()) {
+            keys.apply(move)
+                    .forEach(key -> groups.computeIfAbsent(key, first -> new ArrayList<>())
+                            .add(move));
+        }
+        return groups;
+    }
+
+    private void apply(MissingHosts.Report report) {
+        moves.values().forEach(move -> move.apply(report, tags.runs()));
+        listener.run();
     }
 
     ProviderWatches watches() {
@@ -62,6 +103,9 @@ final class ProviderChanges {
     List<String> withhold(List<String> added, List<String> removed) {
         removals.forgetOldArrivals();
         added.forEach(removals::added);
+        if (added.stream().anyMatch(watches::isWatched) || removed.stream().anyMatch(watches::isLoading)) {
+            order.renewBarriers();
+        }
         List<String> passed = new ArrayList<>();
         for (String entry : removed) {
             if (tags.runs().reads(entry) || watches.isWatched(entry)) {
@@ -74,25 +118,25 @@ final class ProviderChanges {
         return passed;
     }
 
-    /** Passes on the removals that no host needs any longer, and drops the hosts that have gone. */
+    /** Passes on the removals that no host needs any longer, and notes the hosts that have gone. */
     void releaseRemovals(TagIndex latest) {
         long nowNanos = nanos.getAsLong();
         Optional<RegistryException> failure = tags.entries().failure();
         isInGracePeriod = failure.map(outages::recordFailure).orElseGet(outages::isInGracePeriod);
         removals.all().forEach(this::askHosts);
-        for (HostMove move : moves.all()) {
+        for (HostMove move : moves.values()) {
             move.findArrival(latest, nowNanos).ifPresent(version -> watchDescriptions(version, latest));
             if (failure.isPresent()
                     || tags.entries().behindSinceNanos().isPresent()
                     || (move.hasArrived() && !awaited.contains(move))) {
                 move.noteProgress(nowNanos); // the copy is behind, and not the host
             }
+            if (move.finding() == Finding.WITHDRAWN
+                    || ((move.finding() == Finding.VANISHED || move.isStalled(nowNanos)) && !mayBeLost(move))) {
+                move.depart(order);
+            }
         }
-        moves.all()
-                .removeIf(move -> move.finding() == Finding.WITHDRAWN
-                        || ((move.finding() == Finding.MISSING || move.isStalled(nowNanos)) && !mayBeLost(move)));
-
-        Map<String, List<HostMove>> bySubject = moves.groupedBy(HostMove::subjects);
+        Map<String, List<HostMove>> bySubject = movesBy(HostMove::subjects);
         awaited.clear();
         retainsFactsSinceNanos = OptionalLong.empty();
         tags.remove(removals.release(removal -> mustWait(removal, bySubject.getOrDefault(removal.subject, List.of()))));
@@ -160,13 +204,34 @@ final class ProviderChanges {
 
     /** Moves the hosts whose new tags the state has, and reads the records of the others. */
     void moveHosts(TagIndex ofState, TagIndex latest) {
-        moves.all()
+        moves.values()
                 .removeIf(move -> move.advance(ofState, tag -> mayLeave(move, tag, ofState, latest))
                         && !awaited.contains(move)
                         && move.claimedTags()
                                 .noneMatch(tag ->
                                         watches.omits(tag, move.instance().id())));
-        moves.readRecords(moves.all().stream().anyMatch(this::mayBeLost));
+        missing.ask(moves.values().stream()
+                .filter(move -> move.departure().isEmpty())
+                .map(HostMove::instance)
+                .toList());
+    }
+
+    /**
+     * Drops the hosts that have gone, once their successors are in the answers.
+     *
+     * @param lag has the changes that the state lacks, and receives the reasons that this class knows
+     * @param areQueriesBehind whether a followed selector has yet to read the state's graph
+     */
+    void dropDeparted(Lag lag, boolean areQueriesBehind) {
+        order.advance(lag);
+        if (moves.values()
+                .removeIf(move -> move.departure()
+                        .filter(left -> areQueriesBehind ? left.isOverdue() : !left.isHeld())
+                        .isPresent())) {
+            listener.run(); // removals may have waited for them
+        }
+        order.noteLag(lag);
+        retainsFactsSinceNanos.ifPresent(lag::isStaleSince);
     }
 
     /** The last host stays until its description has left the graph. A query for the lowest fee would otherwise find it empty. */
@@ -183,11 +248,7 @@ final class ProviderChanges {
     }
 
     boolean isSettled() {
-        return moves.all().isEmpty() && removals.isEmpty();
-    }
-
-    OptionalLong retainsFactsSinceNanos() {
-        return retainsFactsSinceNanos;
+        return moves.values().isEmpty() && removals.isEmpty();
     }
 
     void close() {

@@ -43,20 +43,28 @@ record ProviderRanking(List<Place> selected, List<Place> backups, boolean isFill
      *
      * @param rank equal for values that tie
      * @param provider the original IRI, which all versions of a provider share
+     * @param isLost whether its hosts are kept only because the registry may have lost them
      */
-    record Version(int rank, String provider, List<SemanticMatch> matches) {}
+    record Version(int rank, String provider, List<SemanticMatch> matches, boolean isLost) {}
 
     /** A provider, with those of its versions that tie. Places with the same rank tie with each other. */
-    record Place(int rank, String provider, int versions, List<SemanticMatch> matches, Availability availability) {
+    record Place(
+            int rank,
+            String provider,
+            int versions,
+            List<SemanticMatch> matches,
+            Availability availability,
+            boolean isLost) {
 
-        Place(int rank, String provider, List<SemanticMatch> matches) {
-            this(rank, provider, 1, matches, availabilityOf(matches));
+        Place(int rank, String provider, List<SemanticMatch> matches, boolean isLost) {
+            this(rank, provider, 1, matches, availabilityOf(matches), isLost);
         }
 
         Place merge(Place other) {
             List<SemanticMatch> both =
                     Stream.concat(matches.stream(), other.matches.stream()).toList();
-            return new Place(rank, provider, versions + other.versions, both, availabilityOf(both));
+            return new Place(
+                    rank, provider, versions + other.versions, both, availabilityOf(both), isLost && other.isLost);
         }
     }
 
@@ -81,25 +89,31 @@ record ProviderRanking(List<Place> selected, List<Place> backups, boolean isFill
                 .forEach((position, tags) -> versions.add(new Version(
                         providers.ranks().get(position),
                         originalOf(providers.iris().get(position)),
-                        tags)));
+                        tags,
+                        /* isLost= */ false)));
         return of(selector, versions);
     }
 
     static ProviderRanking of(SparqlSelector selector, List<Version> versions) {
         if (!hasLimit(selector)) {
             List<Place> all = versions.stream()
-                    .map(each -> new Place(each.rank(), each.provider(), each.matches()))
+                    .map(each -> new Place(each.rank(), each.provider(), each.matches(), each.isLost()))
                     .toList();
             return new ProviderRanking(all, List.of(), /* isFilled= */ false);
         }
         List<Place> places = placesOf(versions);
-        List<Place> selected = choose(selector, places);
         Set<Place> taken = Collections.newSetFromMap(new IdentityHashMap<>());
-        taken.addAll(selected);
+        taken.addAll(choose(selector, places));
+        if (taken.stream().anyMatch(Place::isLost)) {
+            // Such a provider may be dead, so it keeps no other out of the answer.
+            taken.addAll(choose(
+                    selector, places.stream().filter(place -> !place.isLost()).toList()));
+        }
+        List<Place> selected = places.stream().filter(taken::contains).toList();
         places.removeIf(taken::contains);
         // One beyond the last backup shows that all versions of that backup are known.
         boolean isFilled = places.stream()
-                        .filter(place -> place.availability() == Availability.CONFIRMED)
+                        .filter(place -> place.availability() == Availability.CONFIRMED && !place.isLost())
                         .count()
                 > BACKUPS_MAX;
         int backups = selected.isEmpty() ? 0 : Math.min(places.size(), BACKUPS_MAX);
@@ -133,7 +147,7 @@ record ProviderRanking(List<Place> selected, List<Place> backups, boolean isFill
                 if (addsHost) {
                     places.merge(
                             Map.entry(version.rank(), provider),
-                            new Place(version.rank(), provider, matches),
+                            new Place(version.rank(), provider, matches, version.isLost()),
                             Place::merge);
                 }
             });
@@ -158,6 +172,10 @@ record ProviderRanking(List<Place> selected, List<Place> backups, boolean isFill
 
     private static Availability availabilityOf(List<SemanticMatch> matches) {
         return Availability.ofBest(matches.stream().flatMap(match -> match.instances().stream()));
+    }
+
+    List<String> selectedProviders() {
+        return selected.stream().map(Place::provider).distinct().toList();
     }
 
     /** Returns the matches that the application gets, in which the providers are numbered from 0. */

@@ -90,7 +90,9 @@ final class ProviderScan {
             }
         }
         if (!found.isEmpty()) {
-            versions.add(new ProviderRanking.Version(rank, selected.provider(), found));
+            boolean isLost =
+                    found.stream().allMatch(match -> hostsOf.apply(match.tag()).status() == ProviderState.Status.LOST);
+            versions.add(new ProviderRanking.Version(rank, selected.provider(), found, isLost));
             matches.addAll(found);
         }
     }
@@ -121,7 +123,7 @@ final class ProviderScan {
                 }
             }
             case MOVING -> lag.lacksChange(hosts.sinceNanos());
-            case RETAINED -> {
+            case RETAINED, LOST -> {
                 lag.isStaleSince(hosts.sinceNanos());
                 reason = reason.worst(DegradedReason.INCOMPLETE);
             }

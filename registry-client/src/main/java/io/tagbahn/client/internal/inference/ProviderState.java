@@ -34,6 +34,8 @@ record ProviderState(
         MOVING,
         /** Some instances stay because the registry may merely have lost them. */
         RETAINED,
+        /** All instances stay only for that reason. */
+        LOST,
         /** The tag was fetched on demand and has never had a host. Its hosts may have moved to a description that the state lacks. */
         VACANT
     }

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -48,23 +48,21 @@ final class ProviderWatches implements HostWatches.Subscriber {
     private record Listing(Instance instance, int tags) {}
 
     private final HostWatches watches;
-    private final MovingHosts moves;
+    private final ProviderChanges changes;
     private final LongSupplier nanos;
-    private final Consumer<HostWatches.Hosts> listener;
     private final Map<String, Watched> byTag = new HashMap<>();
     private final Map<String, List<Watched>> bySubject = new HashMap<>();
-    private final Map<InstanceId, Listing> listings = new HashMap<>();
+    private final Map<InstanceId, Listing> listings = new ConcurrentHashMap<>();
 
     /** The tags whose entries in {@link #snapshot} may be outdated. */
     private Set<String> changed = new HashSet<>();
 
     private PersistentMap<String, Hosts> snapshot = PersistentMap.empty();
 
-    ProviderWatches(HostWatches watches, MovingHosts moves, LongSupplier nanos, Consumer<HostWatches.Hosts> listener) {
+    ProviderWatches(HostWatches watches, ProviderChanges changes, LongSupplier nanos) {
         this.watches = watches;
-        this.moves = moves;
+        this.changes = changes;
         this.nanos = nanos;
-        this.listener = listener;
     }
 
     /**
@@ -100,18 +98,18 @@ final class ProviderWatches implements HostWatches.Subscriber {
         Watched watched = Objects.requireNonNull(byTag.get(tag));
         Hosts before = watched.hosts;
         watched.ids = found.instances().stream().map(Instance::id).collect(Collectors.toUnmodifiableSet());
-        unlist(before);
         found.instances()
                 .forEach(host -> listings.merge(
                         host.id(), new Listing(host, 1), (known, one) -> new Listing(host, known.tags() + 1)));
+        unlist(before);
         before.found().instances().stream()
                 .filter(host -> !watched.ids.contains(host.id()))
-                .forEach(host -> moves.leaves(host, tag));
+                .forEach(host -> changes.leaves(host, tag));
         boolean isVacant = watched.isOnDemand && watched.ids.isEmpty() && before.status() != Status.CURRENT;
         long sinceNanos = before.status() == Status.UNKNOWN ? nanos.getAsLong() : before.sinceNanos();
         watched.hosts = new Hosts(found, isVacant ? Status.VACANT : Status.CURRENT, sinceNanos, before.usedNanos());
         changed.add(tag);
-        listener.accept(found);
+        changes.hostsChanged(found, before.status() == Status.UNKNOWN);
     }
 
     private void unlist(Hosts hosts) {
@@ -125,7 +123,7 @@ final class ProviderWatches implements HostWatches.Subscriber {
     /** Starts a move for each host of a subject, because one of its tags has left the catalog. */
     void expectDepartures(String subject) {
         for (Watched watched : bySubject.getOrDefault(subject, List.of())) {
-            watched.hosts.found().instances().forEach(host -> moves.leaves(host, watched.tag));
+            watched.hosts.found().instances().forEach(host -> changes.leaves(host, watched.tag));
         }
     }
 
@@ -142,6 +140,10 @@ final class ProviderWatches implements HostWatches.Subscriber {
         return watched == null ? Hosts.UNKNOWN : watched.hosts;
     }
 
+    boolean isLoading(String tag) {
+        return isWatched(tag) && listed(tag).status() == Status.UNKNOWN;
+    }
+
     boolean isWatched(String tag) {
         return byTag.containsKey(tag);
     }
@@ -152,16 +154,16 @@ final class ProviderWatches implements HostWatches.Subscriber {
         return watched != null && !watched.ids.contains(id);
     }
 
-    /** Returns a host if it is under any tag. */
+    /** Returns a host if it is under any tag. Thread-safe. */
     Optional<Instance> find(InstanceId id) {
         return Optional.ofNullable(listings.get(id))
                 .map(Listing::instance)
-                .or(() -> moves.of(id).map(HostMove::instance));
+                .or(() -> changes.moveOf(id).map(HostMove::instance));
     }
 
     /** Returns the hosts of each tag, including those that are moving. It is the same object until they change. */
     PersistentMap<String, Hosts> snapshot() {
-        Map<String, List<HostMove>> claims = moves.groupedBy(move ->
+        Map<String, List<HostMove>> claims = changes.movesBy(move ->
                 move.claimedTags().filter(tag -> omits(tag, move.instance().id())));
         changed.addAll(claims.keySet());
         PersistentMap.Editor<String, Hosts> editor = snapshot.edit();
@@ -184,19 +186,20 @@ final class ProviderWatches implements HostWatches.Subscriber {
         if (claims.isEmpty()) {
             return listed;
         }
-        boolean isRetaining = claims.stream().anyMatch(move -> move.finding() == HostMove.Finding.MISSING);
+        Status status = claims.stream().anyMatch(HostMove::isRetained) ? Status.RETAINED : Status.MOVING;
+        boolean isLost = listed.found().instances().isEmpty() && claims.stream().allMatch(HostMove::isRetained);
         return listed.with(
                 Stream.concat(
                                 listed.found().instances().stream(),
                                 claims.stream().map(HostMove::instance))
                         .toList(),
-                isRetaining ? Status.RETAINED : Status.MOVING,
-                claims.get(0).sinceNanos());
+                isLost ? Status.LOST : status,
+                claims.stream().mapToLong(HostMove::sinceNanos).min().orElseThrow());
     }
 
     /** Stops watching the unpinned tags that no longer exist, and the least recently used beyond the limit. */
     void evict(Predicate<String> exists) {
-        Set<String> claimed = moves.groupedBy(HostMove::claimedTags).keySet();
+        Set<String> claimed = changes.movesBy(HostMove::claimedTags).keySet();
         long nowNanos = nanos.getAsLong();
         Map<Watched, Long> idleNanos = new HashMap<>();
         for (Watched watched : List.copyOf(byTag.values())) {

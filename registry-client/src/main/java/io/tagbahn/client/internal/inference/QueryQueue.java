@@ -24,7 +24,8 @@ import java.util.function.Supplier;
 
 /**
  * Runs the queries of one namespace beside each other, so that a slow one delays no other. A query that a call or a lookup waits
- * for runs before those that only refresh a result. Thread-safe.
+ * for runs before those that only refresh a result. The newest of those runs first, because under overload the oldest calls are about to
+ * run out of time. Thread-safe.
  */
 final class QueryQueue {
 
@@ -88,9 +89,18 @@ final class QueryQueue {
             }
         };
         synchronized (this) {
-            waiting.computeIfAbsent(urgency, first -> new LinkedHashMap<>())
-                    .computeIfAbsent(text, first -> new ArrayDeque<>())
-                    .add(start);
+            Deque<Runnable> queue = waiting.computeIfAbsent(urgency, first -> new LinkedHashMap<>())
+                    .computeIfAbsent(text, first -> new ArrayDeque<>());
+            if (urgency == Urgency.AWAITED) {
+                queue.addFirst(start);
+            } else {
+                queue.addLast(start);
+            }
+            var unused = result.whenComplete((value, error) -> {
+                synchronized (this) {
+                    queue.removeLastOccurrence(start);
+                }
+            });
         }
         takeStartable().forEach(Runnable::run);
         return result;

@@ -10,6 +10,7 @@ import io.tagbahn.client.internal.transport.WatchedTarget;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.client.internal.watches.LatestResponse;
 import io.tagbahn.client.internal.watches.Poll;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegistryException;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -61,7 +63,9 @@ public final class RegistryCopy {
     private final Map<HostQuery, Delegation> delegations = new HashMap<>();
     private final List<Preparation> preparations = new CopyOnWriteArrayList<>();
     private final CopyFailures failures;
+    private final SelectionLog selectionLog;
     private final AtomicLong graphChanges = new AtomicLong();
+    private final AtomicLong stateChanges = new AtomicLong();
 
     /** Since when the tags or the ontologies have been unreadable. */
     private volatile OptionalLong failingSinceNanos = OptionalLong.empty();
@@ -79,6 +83,7 @@ public final class RegistryCopy {
             Runnable allChanged,
             Consumer<RegistryException> failureLog) {
         this.failures = new CopyFailures(failureLog);
+        this.selectionLog = new SelectionLog(runtime.nanos());
         this.runtime = runtime;
         this.source = source;
         this.tags = tags;
@@ -88,6 +93,7 @@ public final class RegistryCopy {
                 tags,
                 listener,
                 () -> {
+                    stateChanges.incrementAndGet();
                     logInputFailures();
                     completePreparations();
                 },
@@ -123,6 +129,22 @@ public final class RegistryCopy {
     /** Returns how often a graph that selectors read has changed. Thread-safe. */
     public long graphChanges() {
         return graphChanges.get();
+    }
+
+    /** Returns a test of whether any state that selectors read has changed since this call. Thread-safe. */
+    public BooleanSupplier watchForChange() {
+        long before = stateChanges.get();
+        return () -> stateChanges.get() != before;
+    }
+
+    /** Returns whether any state that selectors read has a host. Thread-safe. */
+    public boolean lists(Instance host) {
+        return copies().anyMatch(copy -> copy.lists(host));
+    }
+
+    /** Thread-safe. */
+    SelectionLog selectionLog() {
+        return selectionLog;
     }
 
     /** Covers what a copy reads even without a query. Any other failure is logged when it affects a query. */
@@ -281,6 +303,7 @@ public final class RegistryCopy {
 
     private NamespaceCopy startFallback(Namespace name) {
         Runnable statusListener = () -> {
+            stateChanges.incrementAndGet();
             logFallbackFailure(name);
             completePreparations();
         };

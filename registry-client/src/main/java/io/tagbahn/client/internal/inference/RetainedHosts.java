@@ -3,12 +3,12 @@ package io.tagbahn.client.internal.inference;
 
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticMatch;
-import io.tagbahn.client.internal.transport.CoalescingTask;
+import io.tagbahn.client.internal.cache.MissingHosts;
+import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.ListedInstance;
-import io.tagbahn.model.Namespace;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.Providers;
 import java.time.Duration;
@@ -18,18 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
 
 /**
  * Follows the hosts that a query of a copy has lost, but that its result or its callers still retain. Hosts are retained in case
- * the registry has merely lost them, so this class reads their records and rejects those that are registered and do not match.
+ * the registry has merely lost them, so this class reads their records and rejects those that were withdrawn or no longer match.
  * That includes a host that stops and returns with other facts. Confined to the copy's thread.
  */
 final class RetainedHosts {
-
-    private static final Duration RECHECK = Duration.ofMillis(250);
 
     /** @param tag the best tag under which the host was selected */
     private record Loss(Instance instance, String tag, long untilNanos) {}
@@ -39,13 +34,11 @@ final class RetainedHosts {
     private final RegistryCopy data;
     private final OwnerThread thread;
     private final Runnable listener;
-    private final CoalescingTask checkTask;
+    private final MissingHosts.Subscription missing;
     private final Map<InstanceId, Loss> losses = new HashMap<>();
     private final Set<InstanceId> rejected = new HashSet<>();
 
-    /** Whether records are being read, or the pause after that is running. */
-    private volatile boolean isChecking;
-
+    private volatile boolean isClosed;
     private boolean mayLackFacts;
 
     /** @param listener called after a host has been rejected */
@@ -55,7 +48,7 @@ final class RetainedHosts {
         this.data = data;
         this.thread = thread;
         this.listener = listener;
-        this.checkTask = new CoalescingTask(thread, client.timer(), this::check);
+        this.missing = client.missingHosts().subscribe(/* readsRecords= */ true, thread, this::judge);
     }
 
     /** Follows the hosts of an earlier result for this long, except those that the next {@link #update} finds selected. */
@@ -77,11 +70,11 @@ final class RetainedHosts {
         thread.assertCurrent();
         mayLackFacts = isRecovering;
         if (!losses.isEmpty()) {
-            losses.keySet().removeAll(HostRecords.idsOf(fresh));
-            rejected.addAll(HostRecords.idsOf(candidates));
-            checkTask.request();
+            losses.keySet().removeAll(SemanticAnswers.ids(fresh));
+            rejected.addAll(SemanticAnswers.ids(candidates));
         }
         rejected.retainAll(losses.keySet());
+        ask();
         return Set.copyOf(rejected);
     }
 
@@ -91,40 +84,35 @@ final class RetainedHosts {
         losses.clear();
     }
 
-    private void check() {
+    private void ask() {
         long nowNanos = client.nanos().getAsLong();
-        losses.values().removeIf(loss -> nowNanos - loss.untilNanos() >= 0);
-        if (isChecking || rejected.containsAll(losses.keySet())) {
-            return;
-        }
-        isChecking = true;
-        Map<Namespace, List<InstanceId>> undecided = losses.values().stream()
+        losses.values().removeIf(loss -> isClosed || nowNanos - loss.untilNanos() >= 0);
+        missing.ask(losses.values().stream()
                 .map(Loss::instance)
                 .filter(host -> !rejected.contains(host.id()))
-                .collect(Collectors.groupingBy(
-                        Instance::namespace, Collectors.mapping(Instance::id, Collectors.toList())));
-        CompletionStage<Void> reads = CompletableFuture.allOf(undecided.entrySet().stream()
-                .map(hosts -> read(data.tagsOf(hosts.getKey()), hosts.getValue()))
-                .toArray(CompletableFuture<?>[]::new));
-        reads.whenComplete((done, error) -> client.polling()
-                .afterAbout(error == null ? RECHECK : NamespaceCopy.RETRY_DELAY, () -> {
-                    isChecking = false;
-                    checkTask.request();
-                }));
+                .toList());
     }
 
-    private CompletableFuture<Void> read(NamespaceTags tags, List<InstanceId> ids) {
-        Set<InstanceId> asked = Set.copyOf(ids);
-        return tags.records().read(asked).thenAcceptAsync(records -> judge(records, asked, tags), thread);
+    private void judge(MissingHosts.Report report) {
+        report.withdrawn().forEach(this::reject);
+        NamespaceTags tags = data.tagsOf(report.namespace());
+        List<ListedInstance> unmatched = report.records().available().values().stream()
+                .filter(host -> isRejected(host, tags))
+                .toList();
+        if (!unmatched.isEmpty()) {
+            var unused = tags.refreshOntologies()
+                    .thenRunAsync(
+                            () -> unmatched.stream()
+                                    .filter(host -> isRejected(host, tags))
+                                    .forEach(host -> reject(host.instance().id())),
+                            thread);
+        }
+        ask();
     }
 
-    private void judge(HostRecords records, Set<InstanceId> asked, NamespaceTags tags) {
-        for (ListedInstance host : records.available()) {
-            if (asked.contains(host.instance().id())
-                    && isRejected(host, tags)
-                    && rejected.add(host.instance().id())) {
-                listener.run();
-            }
+    private void reject(InstanceId id) {
+        if (losses.containsKey(id) && rejected.add(id)) {
+            listener.run();
         }
     }
 
@@ -136,15 +124,14 @@ final class RetainedHosts {
         if (!tags.usesLatestOntologies() || tags.hasUnreadFacts(host)) {
             return false;
         }
-        if (mayLackFacts && HostRecords.entriesOf(host).anyMatch(loss.tag()::equals)) {
+        if (mayLackFacts && Matches.entriesOf(host).anyMatch(loss.tag()::equals)) {
             return false; // the tag may match again once other hosts have registered their facts about it
         }
-        HostRecords record = new HostRecords(List.of(host), Set.of());
         Optional<Providers> providers =
                 tags.selectors().of(query).map(SelectorRuns.Result::current).orElse(Optional.of(Providers.NONE));
         return providers.isPresent()
                 && tags.index()
-                        .filter(index -> record.answer(query, providers.get(), index.closure())
+                        .filter(index -> Matches.amongRecords(List.of(host), query, providers.get(), index.closure())
                                 .matches()
                                 .isEmpty())
                         .isPresent();
@@ -152,6 +139,6 @@ final class RetainedHosts {
 
     /** Thread-safe. */
     void close() {
-        checkTask.end();
+        isClosed = true;
     }
 }

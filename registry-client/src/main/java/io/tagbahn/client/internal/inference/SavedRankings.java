@@ -52,7 +52,7 @@ final class SavedRankings {
     /** @param selected the saved answer, which an index may have replaced since the ranking was saved */
     static Ranking load(
             ClientContext client, LookupQuery.Semantic key, SparqlSelector selector, SemanticAnswer selected) {
-        Set<InstanceId> placed = HostRecords.idsOf(selected);
+        Set<InstanceId> placed = SemanticAnswers.ids(selected);
         Map<InstanceId, String> providers = new HashMap<>();
         Map<Integer, List<Instance>> backups = new TreeMap<>();
         for (SemanticMatch match : client.cached(keyBeside(key))

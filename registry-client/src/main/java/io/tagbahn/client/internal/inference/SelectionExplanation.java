@@ -2,6 +2,7 @@
 package io.tagbahn.client.internal.inference;
 
 import io.tagbahn.client.internal.inference.ProviderRanking.Place;
+import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
@@ -54,8 +55,7 @@ final class SelectionExplanation {
                 .of(query)
                 .flatMap(result -> result.latest(new Lag()))
                 .orElse(Providers.NONE);
-        Set<InstanceId> matching =
-                HostRecords.idsOf(new HostRecords(hosts, Set.of()).answer(query, providers, closure));
+        Set<InstanceId> matching = SemanticAnswers.ids(Matches.amongRecords(hosts, query, providers, closure));
         PredicateSet queried =
                 tags.runs().graph().map(ReasonerRuns.Graph::queried).orElse(PredicateSet.ALL);
         List<String> lines = new ArrayList<>();

@@ -9,6 +9,7 @@ import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.semantics.TagIndex;
 import io.tagbahn.semantics.local.PersistentMap;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -89,6 +90,7 @@ final class StatePublisher {
     private record Query(SparqlSelector selector, int users) {}
 
     private final NamespaceTags tags;
+    private final Collection<FollowedSelector> followed;
     private final Runnable listener;
     private final CoalescingTask updateTask;
     private final CoalescingTask tickTask;
@@ -106,12 +108,18 @@ final class StatePublisher {
     private volatile Optional<ProviderState> state = Optional.empty();
 
     /** @param listener called after the state or the status of the namespace has changed */
-    StatePublisher(NamespaceTags tags, HostWatches hostWatches, Runnable listener) {
+    StatePublisher(
+            NamespaceTags tags,
+            HostWatches hostWatches,
+            ReadBarrier barrier,
+            Collection<FollowedSelector> followed,
+            Runnable listener) {
+        this.followed = followed;
         this.tags = tags;
         this.listener = listener;
         this.updateTask = new CoalescingTask(tags.thread(), tags.client().timer(), this::update);
         this.tickTask = new CoalescingTask(tags.thread(), tags.client().timer(), this::tick);
-        this.changes = new ProviderChanges(tags, hostWatches, updateTask::request);
+        this.changes = new ProviderChanges(tags, hostWatches, barrier, updateTask::request);
         this.watches = changes.watches();
     }
 
@@ -219,7 +227,10 @@ final class StatePublisher {
         if (graph == null) {
             return null;
         } else if (current == null || current.graph.run() != graph.run()) {
-            return new Stage(graph, tags.indexOfGraph(), graph.changedNanos());
+            // The changes of a graph that was skipped are older than those of the latest.
+            ReasonerRuns.Graph oldest =
+                    current != null && graph.run() > current.graph.run() + 1 ? current.graph : graph;
+            return new Stage(graph, tags.indexOfGraph(), oldest.changedNanos());
         }
         return current.index.equals(tags.indexOfGraph())
                 ? null
@@ -231,10 +242,10 @@ final class StatePublisher {
         Lag lag = new Lag();
         tags.noteLag(lag);
         tags.entries().failure().ifPresent(lag::registryFailed);
-        changes.retainsFactsSinceNanos().ifPresent(lag::lacksChange);
         if (next != null) {
             lag.lacksChange(next.sinceNanos);
         }
+        changes.dropDeparted(lag, followed.stream().anyMatch(selector -> selector.isBehind(stage.graph)));
         Optional<ProviderState> before = state;
         ProviderState after = new ProviderState(
                 stage.graph,

@@ -23,11 +23,27 @@
  *       registry what the client asks and selects.
  * </ol>
  *
- * <p>The tags of one registration have different owners, so they arrive separately and in any order. A host that has left its
- * last matching tag may therefore be moving to another one. It stays selected until its entry in {@code HostRecords}, which
- * has all of its tags, shows that it no longer matches. If callers would keep it even then, as they do their last
- * host, {@code RetainedHosts} tells them to drop it. For selectors, {@code ProviderChanges} also keeps the former description in
- * the graph until the new one has arrived.
+ * <h2>How a change reaches a call</h2>
+ *
+ * <p>Long polls, at least 50 ms apart, bring changes of the catalog and of hosts. The ontologies are polled every two seconds. A new description
+ * waits up to 100 ms for the removal of its predecessor, passes the reasoner, and enters the state when its hosts have arrived. An answer that
+ * lacks a change for 500 ms is stale.
+ *
+ * <p>A host that leaves a tag stays at first, and {@code MissingHosts} asks the registry why, every 20 to 500 ms:
+ *
+ * <ul>
+ *   <li>If it has other tags, it moves once the state has them, or leaves after five seconds without progress.
+ *   <li>If it has gone, {@code DeployOrder} holds it until the copy has read the earlier registrations, but for at most 750 ms. The {@code
+ *       ReadBarrier} checks for those every 50 to 800 ms.
+ *   <li>If an outage may have lost it, it stays for {@code kept.refillTime}.
+ * </ul>
+ *
+ * <p>If a description's hosts are not watched, its removal waits 500 ms for a replacement, and a query waits two seconds for the next graph.
+ *
+ * <p>A caller keeps its last hosts for {@code keepWhenEmpty}, unless they were withdrawn or no longer match. It forgets a host's health three
+ * seconds after that host has left. A call without a reachable host checks every 20 ms whether the copy has caught up, until its own timeout.
+ *
+ * <h2>Threads</h2>
  *
  * <p>These threads do the work:
  *

@@ -70,6 +70,11 @@ public final class CoalescingTask {
         }
     }
 
+    /** Returns whether the task is queued or running. */
+    public boolean isPending() {
+        return requests.get() > 0 && !ended;
+    }
+
     /** Prevents further runs. */
     public void end() {
         ended = true;

@@ -8,8 +8,11 @@ import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Diagnostics;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Marks and limits a {@link SemanticAnswer}. */
 public final class SemanticAnswers {
@@ -47,5 +50,11 @@ public final class SemanticAnswers {
 
     public static boolean canTakeCalls(SemanticMatch match) {
         return match.instances().stream().anyMatch(Instance::canTakeCalls);
+    }
+
+    public static Set<InstanceId> ids(SemanticAnswer answer) {
+        Set<InstanceId> ids = new HashSet<>();
+        answer.matches().forEach(match -> match.instances().forEach(instance -> ids.add(instance.id())));
+        return ids;
     }
 }

@@ -3,7 +3,7 @@ package io.tagbahn.client.internal.watches;
 
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.internal.cache.DiscoveryCache;
-import io.tagbahn.client.internal.cache.Retainer;
+import io.tagbahn.client.internal.cache.MissingHosts;
 import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.PollingContext;
 import io.tagbahn.client.internal.transport.RegistryCalls;
@@ -58,7 +58,7 @@ public interface ClientContext {
     /** Caches a result that no lookup has fetched, if the client has a cache file. */
     <A> void save(LookupQuery<A> query, A result, Duration age);
 
-    <A> Retainer<A> retainer(LookupQuery<A> query);
+    MissingHosts missingHosts();
 
     /** Returns an empty cache, for results that the registry's own inference would not give. */
     DiscoveryCache newCache();

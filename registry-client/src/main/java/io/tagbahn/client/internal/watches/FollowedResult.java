@@ -45,7 +45,7 @@ public final class FollowedResult<A> {
         this.runtime = runtime;
         this.query = query;
         this.outages = outages;
-        this.retainer = runtime.retainer(query);
+        this.retainer = new Retainer<>(query, runtime.missingHosts());
         this.recheck = recheck;
     }
 

@@ -94,6 +94,10 @@ public final class WatchDelivery<A> implements WatchLoop.Observer {
         runtime.addCloseAction(finish);
     }
 
+    public boolean isPending() {
+        return delivery.isPending();
+    }
+
     private void deliverNewest() {
         Optional<A> answer;
         Optional<RegistryException> error;

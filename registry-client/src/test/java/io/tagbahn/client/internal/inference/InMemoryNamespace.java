@@ -22,6 +22,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceSelector;
+import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InstancesPage;
 import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.ListedOverride;
@@ -45,6 +46,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -75,6 +77,14 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
     /** Draws how long a change of one tag takes to reach the catalog, and again how long it takes to reach the tag's hosts. */
     Supplier<Duration> tagDelays = () -> Duration.ZERO;
 
+    /** Draw how long a response of the catalog, or of a watch, is on its way. */
+    Supplier<Duration> catalogLag = () -> Duration.ZERO;
+
+    Supplier<Duration> watchLag = () -> Duration.ZERO;
+
+    /** Sees the tags and the result of each watch's response when it reaches the client. */
+    BiConsumer<List<String>, TagPeers> onWatchResponse = (tags, peers) -> {};
+
     /** All tags whose hosts have been asked for. */
     final Set<String> askedTags = new HashSet<>();
 
@@ -100,10 +110,14 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
     }
 
     void register(String service, int port, String... tags) {
+        register(SimulatedClient.instance(service, port), tags);
+    }
+
+    void register(Instance instance, String... tags) {
+        int port = instance.port();
         List<String> spellings =
                 Stream.of(tags).map(tag -> Tag.parse(tag).spelling()).toList();
-        ListedInstance host =
-                new ListedInstance(SimulatedClient.instance(service, port), spellings, false, Optional.empty());
+        ListedInstance host = new ListedInstance(instance, spellings, false, Optional.empty());
         spread(port, records.put(port, host));
         spread(port, host);
     }
@@ -144,13 +158,27 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
         return result;
     }
 
+    private <T> CompletionStage<T> delay(T response, Duration lag) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        if (lag.isZero()) {
+            result.complete(response);
+        } else {
+            timer.after(lag, () -> result.complete(response));
+        }
+        return result;
+    }
+
     @Override
     public CompletionStage<TagPeers> tagDiscover(List<String> tags, CallContext context) {
         return respond(() -> {
             Map<String, List<Instance>> found = new HashMap<>();
             askedTags.addAll(tags);
             tags.forEach(tag -> Optional.ofNullable(postings.get(tag))
-                    .ifPresent(hosts -> found.put(tag, List.copyOf(hosts.values()))));
+                    .ifPresent(hosts -> found.put(
+                            tag,
+                            hosts.values().stream()
+                                    .filter(host -> host.status() == InstanceStatus.UP)
+                                    .toList())));
             return new TagPeers(found, false);
         });
     }
@@ -165,9 +193,14 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
                     boolean takesDelta,
                     Duration wait,
                     CallContext context) {
-                return tagDiscover(((WatchedTarget.Tags) target).tags(), context)
-                        .thenApply(peers -> new WatchUpdate(
-                                "w", Optional.of(peers), Optional.empty(), Optional.empty(), Optional.empty()));
+                List<String> tags = ((WatchedTarget.Tags) target).tags();
+                return tagDiscover(tags, context)
+                        .thenCompose(peers -> delay(peers, watchLag.get()))
+                        .thenApply(peers -> {
+                            onWatchResponse.accept(tags, peers);
+                            return new WatchUpdate(
+                                    "w", Optional.of(peers), Optional.empty(), Optional.empty(), Optional.empty());
+                        });
             }
 
             @Override
@@ -183,8 +216,10 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
                             () -> interim.complete(CatalogResponse.expiredWith(List.copyOf(inCatalog.keySet()))));
                     return interim;
                 }
-                return catalogReloaded.thenCompose(done -> respond(() -> CatalogResponse.of(
-                        changesSince(request.token(), context.token().orElse("")))));
+                return catalogReloaded
+                        .thenCompose(done -> respond(() -> CatalogResponse.of(
+                                changesSince(request.token(), context.token().orElse("")))))
+                        .thenCompose(response -> delay(response, catalogLag.get()));
             }
         };
     }
@@ -257,7 +292,7 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
 
     @Override
     public CompletionStage<Long> report(SelectionReport.Delivery delivery, CallContext context) {
-        throw new UnsupportedOperationException();
+        return CompletableFuture.completedFuture(timer.millis());
     }
 
     @Override

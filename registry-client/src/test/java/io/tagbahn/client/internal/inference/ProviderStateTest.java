@@ -124,8 +124,38 @@ class ProviderStateTest {
         assertThat(atLeast(1)).containsExactly(1);
 
         client.node.remove(1);
-        client.timer.run(Duration.ofMillis(200));
-        assertThat(atLeast(1)).containsExactly(2);
+        client.timer.run(SECOND);
+        assertThat(select(AT_LEAST.with("min", 1)))
+                .matches(answer ->
+                        ports(answer).equals(List.of(2)) && answer.freshness().stale());
+    }
+
+    @Test
+    void providerThatIsOnlyRetainedTakesNoPlaceUnderTheLimit() {
+        start(3);
+        beginOutage();
+        client.node.remove(1);
+        client.node.rejection = Optional.empty();
+        client.timer.run(Duration.ofSeconds(10));
+
+        assertThat(atLeast(1)).containsExactly(1, 2);
+    }
+
+    @Test
+    void rollbackNeverLeavesAQueryForTheNewestVersionEmpty() {
+        SparqlSelector newest =
+                selector("{ ?provider :release ?own FILTER NOT EXISTS { [] :release ?other FILTER (?other > ?own) } }");
+        client.node.register(2, describe(":acme a :payment ; :release 2 ."));
+        LiveQuery live = client.follow(newest);
+
+        client.node.register(1, describe(":acme a :payment ; :release 1 ."));
+        client.node.remove(2);
+
+        client.throughout(
+                SECOND,
+                () -> assertThat(List.of(select(newest), SimulatedInference.answer(live)))
+                        .noneMatch(answer -> answer.matches().isEmpty()));
+        assertThat(ports(select(newest))).containsExactly(1);
     }
 
     @Test

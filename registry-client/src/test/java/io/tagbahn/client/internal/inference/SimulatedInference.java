@@ -7,7 +7,7 @@ import io.tagbahn.client.SimulatedClient;
 import io.tagbahn.client.SteppedTimer;
 import io.tagbahn.client.TokenSource;
 import io.tagbahn.client.internal.cache.DiscoveryCache;
-import io.tagbahn.client.internal.cache.Retainer;
+import io.tagbahn.client.internal.cache.MissingHosts;
 import io.tagbahn.client.internal.transport.Callbacks;
 import io.tagbahn.client.internal.transport.ClientCounters;
 import io.tagbahn.client.internal.transport.LookupQuery;
@@ -63,6 +63,7 @@ final class SimulatedInference implements ClientContext {
 
     private final RegistryClientConfig config = RegistryClientConfig.defaults().withFallback(false);
     private final PollingContext polling;
+    private final MissingHosts missingHosts;
     private final OntologySource ontologies;
     private final List<LiveQuery> queries = new ArrayList<>();
     private long cpuNanos;
@@ -84,6 +85,7 @@ final class SimulatedInference implements ClientContext {
                 random,
                 new ClientCounters());
         polling = new PollingContext(calls, timer, timer, random, () -> false);
+        missingHosts = new MissingHosts(polling);
         ontologies = new OntologySource.Fixed(List.of(), reasoning.withTags());
         tags = new NamespaceTags(this, ontologies, new OwnerThread(timer));
     }
@@ -159,7 +161,8 @@ final class SimulatedInference implements ClientContext {
     CompletableFuture<Optional<LiveQuery.Update>> selectOnce(SparqlSelector selector) {
         QueryReports reports = new QueryReports(this, ontologies);
         RecentValues recent = new RecentValues(this, reports, reviewed -> new CompletableFuture<>());
-        return new NewValues(this, ontologies, Objects.requireNonNull(data), reports, recent).select(selector);
+        return new NewValues(this, ontologies, Objects.requireNonNull(data), reports, recent)
+                .select(selector, new Lag());
     }
 
     /** Answers a selector by following it for a moment. The result is empty if it fails. */
@@ -246,13 +249,13 @@ final class SimulatedInference implements ClientContext {
     public <A> void save(LookupQuery<A> query, A result, Duration age) {}
 
     @Override
-    public <A> Retainer<A> retainer(LookupQuery<A> query) {
-        return newCache().retainer(query);
+    public MissingHosts missingHosts() {
+        return missingHosts;
     }
 
     @Override
     public DiscoveryCache newCache() {
-        return new DiscoveryCache(polling, config.kept(), calls().counters());
+        return new DiscoveryCache(polling, config.kept(), calls().counters(), missingHosts);
     }
 
     @Override

@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.cache;
+
+import io.tagbahn.client.RegistryInventory;
+import io.tagbahn.client.internal.transport.CoalescingTask;
+import io.tagbahn.client.internal.transport.Failures;
+import io.tagbahn.client.internal.transport.PollingContext;
+import io.tagbahn.concurrent.Jitter;
+import io.tagbahn.model.CallContext;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.RegistryFault;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Asks the registry why hosts have dropped out of a result. The cache, the watches, the callers and the copies of a client share its calls, so
+ * their number does not multiply the load on a registry that is recovering. Thread-safe.
+ */
+public final class MissingHosts {
+
+    private static final Duration PAUSE_MIN = Duration.ofMillis(20);
+    private static final Duration PAUSE_MAX = Duration.ofMillis(500);
+
+    /** A node of an earlier release cannot name withdrawn hosts, and a token need not be allowed to read a fallback directly. */
+    private static final Duration REFUSED_PAUSE = Duration.ofMinutes(1);
+
+    /** What the registry says about a missing host. */
+    public enum Finding {
+        /** The host's record has not been read. */
+        UNKNOWN,
+        /** The host is registered, so its tags have changed. */
+        AVAILABLE,
+        /** The registry does not offer the host, but may merely have lost it. */
+        VANISHED,
+        /** The host was deregistered or drained. */
+        WITHDRAWN
+    }
+
+    /** The outcome of one read, which may also cover the hosts of other subscriptions. */
+    public record Report(
+            Namespace namespace,
+            long askedNanos,
+            Set<InstanceId> asked,
+            HostRecords records,
+            Set<InstanceId> withdrawn) {
+
+        /** @param changedNanos an earlier read says nothing about the host */
+        public Finding about(InstanceId id, long changedNanos) {
+            if (askedNanos - changedNanos < 0 || !asked.contains(id)) {
+                return Finding.UNKNOWN;
+            } else if (withdrawn.contains(id)) {
+                return Finding.WITHDRAWN;
+            } else if (records.available().containsKey(id)) {
+                return Finding.AVAILABLE;
+            }
+            return records.unknown().contains(id) ? Finding.UNKNOWN : Finding.VANISHED;
+        }
+    }
+
+    private record Key(Namespace namespace, boolean readsRecords) {}
+
+    private final PollingContext polling;
+
+    /** Its lock also guards the readers and the subscriptions. */
+    private final Map<Key, Reader> readers = new HashMap<>();
+
+    public MissingHosts(PollingContext polling) {
+        this.polling = polling;
+    }
+
+    /** @param readsRecords whether the listener needs more than {@link Report#withdrawn} */
+    public Subscription subscribe(boolean readsRecords, Executor executor, Consumer<Report> listener) {
+        return new Subscription(
+                readsRecords,
+                report -> new CoalescingTask(executor, polling.timer(), () -> listener.accept(report)).request());
+    }
+
+    /** The missing hosts of one result. It gets a report only after it has asked, so it needs no closing. */
+    public final class Subscription {
+        private final boolean readsRecords;
+        private final Consumer<Report> listener;
+        private Set<Instance> known = Set.of();
+
+        private Subscription(boolean readsRecords, Consumer<Report> listener) {
+            this.readsRecords = readsRecords;
+            this.listener = listener;
+        }
+
+        /** Replaces the hosts for the next report, which comes at once if one of them is new. */
+        public void ask(Collection<Instance> hosts) {
+            synchronized (readers) {
+                boolean hasNews = !known.containsAll(hosts);
+                known.forEach(host -> readerOf(host).waiting.remove(this));
+                known = Set.copyOf(hosts);
+                hosts.stream()
+                        .collect(Collectors.groupingBy(this::readerOf))
+                        .forEach((reader, some) -> reader.add(this, some, hasNews));
+            }
+        }
+
+        /** Treats the hosts of the next {@link #ask} as new. */
+        public void reset() {
+            ask(List.of());
+        }
+
+        private Reader readerOf(Instance host) {
+            return readers.computeIfAbsent(new Key(host.namespace(), readsRecords), Reader::new);
+        }
+    }
+
+    /** Makes one read at a time. Reads get rarer while no further host goes missing. */
+    private final class Reader {
+        private final Key key;
+        private final Map<Subscription, List<Instance>> waiting = new LinkedHashMap<>();
+        private Duration pause = PAUSE_MIN;
+        private long endedNanos = now() - PAUSE_MAX.toNanos();
+        private volatile long refusedUntilNanos = now();
+        private boolean isReading;
+        private boolean isScheduled;
+        /** Counts the scheduled reads, of which only the last one runs. */
+        private long turn;
+
+        Reader(Key key) {
+            this.key = key;
+        }
+
+        void add(Subscription subscription, List<Instance> hosts, boolean hasNews) {
+            waiting.put(subscription, hosts);
+            pause = hasNews ? PAUSE_MIN : pause;
+            if (!isReading && (hasNews || !isScheduled)) {
+                schedule();
+            }
+        }
+
+        private void schedule() {
+            long scheduled = ++turn;
+            long delayNanos =
+                    endedNanos + Jitter.shorten(pause, polling.random()).toNanos() - now();
+            isScheduled = polling.after(Duration.ofNanos(Math.max(1, delayNanos)), () -> read(scheduled));
+        }
+
+        private void read(long scheduled) {
+            Map<Subscription, List<Instance>> asking;
+            synchronized (readers) {
+                isScheduled &= scheduled != turn;
+                if (scheduled != turn || waiting.isEmpty()) {
+                    return;
+                }
+                isReading = true;
+                asking = new LinkedHashMap<>(waiting);
+                waiting.clear();
+                // The tags of a host that is changing may change again, whereas a withdrawal is seen at once.
+                pause = key.readsRecords() ? Collections.min(List.of(pause.multipliedBy(2), PAUSE_MAX)) : PAUSE_MAX;
+            }
+            fetch(asking.values().stream()
+                            .flatMap(List::stream)
+                            .map(Instance::id)
+                            .collect(Collectors.toSet()))
+                    .thenAccept(report -> {
+                        synchronized (readers) {
+                            isReading = false;
+                            endedNanos = now();
+                            schedule();
+                        }
+                        asking.keySet().forEach(subscription -> subscription.listener.accept(report));
+                    });
+        }
+
+        /** Never fails. If the registry cannot tell, the hosts stay until their grace period ends. */
+        private CompletionStage<Report> fetch(Set<InstanceId> ids) {
+            long askedNanos = now();
+            HostRecords unread = new HostRecords(Map.of(), ids);
+            CompletableFuture<HostRecords> read = key.readsRecords()
+                    ? HostRecords.read(polling.calls(), this::scope, List.copyOf(ids))
+                            .exceptionally(error -> unread)
+                    : CompletableFuture.completedFuture(unread);
+            return read.thenCompose(records -> withdrawnAmong(ids.stream()
+                            .filter(id -> !records.available().containsKey(id))
+                            .toList())
+                    .thenApply(withdrawn -> new Report(key.namespace(), askedNanos, ids, records, withdrawn)));
+        }
+
+        private CompletableFuture<Set<InstanceId>> withdrawnAmong(List<InstanceId> ids) {
+            Set<InstanceId> withdrawn = new HashSet<>();
+            Function<List<InstanceId>, CompletableFuture<Void>> call = part -> polling.calls()
+                    .refresh((node, context) -> node.inventory().withdrawn(part, scope(context)))
+                    .thenAccept(withdrawn::addAll);
+            return HostRecords.inParts(
+                            now() - refusedUntilNanos < 0 ? List.of() : ids, RegistryInventory.WITHDRAWN_IDS_MAX, call)
+                    .handle((done, error) -> {
+                        if (error != null && isRefusal(Failures.of(error))) {
+                            refusedUntilNanos = now() + REFUSED_PAUSE.toNanos();
+                        }
+                        return withdrawn;
+                    });
+        }
+
+        private CallContext scope(CallContext context) {
+            return context.withNamespace(key.namespace()).inBackground();
+        }
+    }
+
+    private static boolean isRefusal(RegistryException error) {
+        return Failures.isNotAllowed(error) || (error instanceof RegistryFault fault && fault.isUnknownMethod());
+    }
+
+    private long now() {
+        return polling.nanos().getAsLong();
+    }
+}

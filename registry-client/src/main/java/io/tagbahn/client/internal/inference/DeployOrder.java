@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference;
+
+import io.tagbahn.client.internal.transport.PollingContext;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Keeps a departure from overtaking the registrations before it, which take longer because the reasoner has to read them. A departed host stays
+ * until the answers reflect a {@link ReadBarrier}. If that takes too long, the host leaves and the answers are stale. Confined to the copy's thread.
+ */
+final class DeployOrder {
+
+    /** Exceeds {@link Lag#PATIENCE}, and leaves the callers time to drop the host within a second. */
+    private static final Duration HOLD_MAX = Duration.ofMillis(750);
+
+    /** A host that the registry no longer offers. */
+    final class Departure {
+        private final long leftNanos;
+        private CompletableFuture<Void> received = nextBarrier();
+        private OptionalLong receivedNanos = OptionalLong.empty();
+
+        private Departure(long leftNanos) {
+            this.leftNanos = leftNanos;
+        }
+
+        /** Returns whether the earlier registrations have arrived, although they may be unread. */
+        boolean hasReceivedAll() {
+            return received.isDone();
+        }
+
+        boolean isOverdue() {
+            return polling.nanos().getAsLong() - leftNanos >= HOLD_MAX.toNanos();
+        }
+
+        boolean isHeld() {
+            return pending.contains(this) && !isOverdue();
+        }
+
+        private boolean hasReadAll(Lag unread) {
+            if (hasReceivedAll() && receivedNanos.isEmpty()) {
+                receivedNanos = OptionalLong.of(polling.nanos().getAsLong());
+            }
+            return receivedNanos.isPresent() && !unread.lacksChangeFrom(receivedNanos.getAsLong());
+        }
+    }
+
+    private final PollingContext polling;
+    private final ReadBarrier barrier;
+    private final Runnable listener;
+    private final Set<Departure> pending = new HashSet<>();
+
+    /** @param listener called on any thread if a departure may have ended */
+    DeployOrder(PollingContext polling, ReadBarrier barrier, Runnable listener) {
+        this.polling = polling;
+        this.barrier = barrier;
+        this.listener = listener;
+    }
+
+    Departure add(long leftNanos) {
+        Departure departure = new Departure(leftNanos);
+        pending.add(departure);
+        polling.after(HOLD_MAX.minusNanos(polling.nanos().getAsLong() - leftNanos), listener);
+        return departure;
+    }
+
+    /** Call it if a successor may have been replaced too, before the copy has seen its hosts. */
+    void renewBarriers() {
+        for (Departure departure : pending) {
+            departure.received = nextBarrier();
+            departure.receivedNanos = OptionalLong.empty();
+        }
+    }
+
+    private CompletableFuture<Void> nextBarrier() {
+        CompletableFuture<Void> next = barrier.next();
+        var unused = next.thenRun(listener);
+        return next;
+    }
+
+    /** @param unread the changes that have arrived, but that the answers do not reflect yet */
+    void advance(Lag unread) {
+        pending.removeIf(departure -> departure.hasReadAll(unread));
+    }
+
+    void noteLag(Lag lag) {
+        pending.forEach(departure -> lag.lacksChange(departure.leftNanos));
+    }
+
+    boolean isSettled() {
+        return pending.isEmpty();
+    }
+}

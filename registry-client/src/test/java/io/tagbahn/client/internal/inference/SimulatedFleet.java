@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference;
+
+import io.tagbahn.client.SimulatedClient;
+import io.tagbahn.client.SteppedTimer;
+import io.tagbahn.client.TestShop;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.Unreachable;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Providers that are deployed at random, and the history that the registry has acknowledged. Each provider serves a range of keys, and a host
+ * stops as soon as it has left the registry.
+ */
+final class SimulatedFleet {
+
+    static final int KEYS = 8;
+
+    /** One version of a provider. It serves the keys from {@code from} up to, but without, {@code to}. */
+    record Offer(String provider, int from, int to, int fee) {
+        boolean serves(double key) {
+            return from <= key && key < to;
+        }
+
+        /** Each key also has a name and a concept. */
+        String[] tags() {
+            String concepts =
+                    IntStream.range(from, to).mapToObj(key -> ", :shard" + key).collect(Collectors.joining());
+            String turtle =
+                    ":%s a :card%s ; :from %s ; :to %s ; :fee %s .".formatted(provider, concepts, from, to, fee);
+            return Stream.concat(
+                            Stream.of(TestShop.describe(turtle)),
+                            IntStream.range(from, to).mapToObj(key -> key == 0 ? "pay" : "shard" + key))
+                    .toArray(String[]::new);
+        }
+    }
+
+    /** The time in which one process ran and was registered. */
+    static final class Life {
+        final int port;
+        final Offer offer;
+        final long fromNanos;
+        long untilNanos = Long.MAX_VALUE;
+        boolean hasCrashed;
+
+        Life(int port, Offer offer, long fromNanos) {
+            this.port = port;
+            this.offer = offer;
+            this.fromNanos = fromNanos;
+        }
+
+        boolean covers(long nanos) {
+            return fromNanos <= nanos && nanos < untilNanos;
+        }
+    }
+
+    final List<Life> history = new ArrayList<>();
+    final List<String> log = new ArrayList<>();
+    private final SteppedTimer timer;
+    private final InMemoryNamespace node;
+    private final Random random;
+    private int ports;
+    private int versions;
+
+    SimulatedFleet(SteppedTimer timer, InMemoryNamespace node, Random random) {
+        this.timer = timer;
+        this.node = node;
+        this.random = random;
+        deploy(newOffer("left", 0, KEYS / 2));
+        deploy(newOffer("right", KEYS / 2, KEYS));
+        if (random.nextInt(3) == 0) {
+            deploy(newOffer("all", 0, KEYS));
+        }
+    }
+
+    List<Life> running() {
+        return history.stream().filter(life -> life.covers(timer.getAsLong())).toList();
+    }
+
+    /** Makes one change, during which time passes. */
+    void change() {
+        Life life = running().get(random.nextInt(running().size()));
+        Offer offer = life.offer;
+        switch (random.nextInt(8)) {
+            case 0 -> split(offer);
+            case 1 -> merge(offer);
+            case 2 -> rollBack(life);
+            case 3 -> {
+                leave(life);
+                pause(5_000);
+                start(life.port, random.nextBoolean() ? offer : nextVersion(offer));
+            }
+            case 4 -> crashAndRepair(life);
+            case 5 -> {
+                start(++ports, offer);
+                pause(1_000);
+                leave(life);
+            }
+            default -> replace(List.of(offer), List.of(nextVersion(offer)));
+        }
+        pause(4_000);
+    }
+
+    private void split(Offer offer) {
+        if (offer.to() - offer.from() > 1) {
+            int middle = (offer.from() + offer.to()) / 2;
+            replace(
+                    List.of(offer),
+                    List.of(
+                            newOffer(offer.provider(), offer.from(), middle),
+                            newOffer("part" + versions, middle, offer.to())));
+        }
+    }
+
+    private void merge(Offer offer) {
+        running().stream()
+                .map(life -> life.offer)
+                .filter(next -> next.from() == offer.to())
+                .findFirst()
+                .ifPresent(next ->
+                        replace(List.of(offer, next), List.of(newOffer(offer.provider(), offer.from(), next.to()))));
+    }
+
+    private void rollBack(Life former) {
+        Life successor = start(++ports, nextVersion(former.offer));
+        leave(former);
+        pause(5_000);
+        start(former.port, former.offer);
+        leave(successor);
+    }
+
+    private void crashAndRepair(Life life) {
+        end(life, "crashes");
+        life.hasCrashed = true;
+        pause(3_000);
+        node.remove(life.port);
+        pause(8_000);
+        start(life.port, life.offer);
+    }
+
+    private void replace(List<Offer> former, List<Offer> successors) {
+        successors.forEach(this::deploy);
+        pause(2_000);
+        running().stream().filter(life -> former.contains(life.offer)).forEach(this::leave);
+    }
+
+    /** The registry loses everything, and the hosts register again one by one. */
+    void restartRegistry() {
+        log.add(timer.getAsLong() / 1_000_000 + " the registry restarts");
+        node.rejection = Optional.of(new Unreachable("refused"));
+        history.forEach(life -> node.remove(life.port));
+        timer.run(Duration.ofSeconds(8));
+        node.rejection = Optional.empty();
+        for (Life life : running()) {
+            pause(3_000);
+            node.register(life.port, life.offer.tags());
+        }
+    }
+
+    private Offer nextVersion(Offer offer) {
+        return newOffer(offer.provider(), offer.from(), offer.to());
+    }
+
+    private Offer newOffer(String provider, int from, int to) {
+        return new Offer(provider, from, to, 1_000 * random.nextInt(10) + ++versions);
+    }
+
+    private void deploy(Offer offer) {
+        for (int hosts = random.nextInt(4) == 0 ? 3 : 1; hosts > 0; hosts--) {
+            start(++ports, offer);
+        }
+    }
+
+    private Life start(int port, Offer offer) {
+        Life life = new Life(port, offer, timer.getAsLong());
+        log.add(life.fromNanos / 1_000_000 + " " + port + " starts " + offer);
+        history.add(life);
+        node.withdrawn.remove(port);
+        node.register(port, offer.tags());
+        return life;
+    }
+
+    private void leave(Life life) {
+        node.withdrawn.add(life.port);
+        if (random.nextInt(3) == 0) {
+            end(life, "is drained");
+            node.register(
+                    SimulatedClient.instance("pay", life.port).withStatus(InstanceStatus.DRAINING), life.offer.tags());
+        } else {
+            end(life, "deregisters");
+            node.remove(life.port);
+        }
+    }
+
+    private void end(Life life, String how) {
+        life.untilNanos = timer.getAsLong();
+        log.add(life.untilNanos / 1_000_000 + " " + life.port + " " + how);
+    }
+
+    private void pause(int millisMax) {
+        timer.run(Duration.ofMillis(random.nextInt(3) == 0 ? 0 : random.nextInt(millisMax)));
+    }
+
+    /** Returns whether some matching host was running at every moment of a period. */
+    boolean hadHostThroughout(Predicate<Offer> matches, long fromNanos, long untilNanos) {
+        long coveredNanos = fromNanos;
+        for (Life life : history) {
+            if (matches.test(life.offer) && life.covers(coveredNanos)) {
+                coveredNanos = life.untilNanos;
+            }
+        }
+        return coveredNanos > untilNanos;
+    }
+}
