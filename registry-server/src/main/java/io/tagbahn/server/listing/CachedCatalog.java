@@ -9,6 +9,7 @@ import io.tagbahn.server.cluster.read.CatalogReader;
 import io.tagbahn.server.cluster.read.ReadGap;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -222,16 +223,28 @@ final class CachedCatalog {
         List<String> added = loading.added();
         for (AdditionsWaiter waiter : waitingForAdditions) {
             if (readNanos - waiter.askedNanos() >= ADDITIONS_INTERVAL.toNanos()) {
-                List<String> visible = added.stream()
-                        .filter(waiter.view().isVisible())
-                        .limit(CatalogPages.SMALL_PAGE_MAX)
-                        .toList();
+                List<String> visible =
+                        added.stream().filter(waiter.view().isVisible()).toList();
                 if (!visible.isEmpty()) {
-                    thread.execute(() -> waiter.result().completeExceptionally(new StillLoading(visible)));
+                    thread.execute(
+                            () -> waiter.result().completeExceptionally(new StillLoading(pageOf(visible, readNanos))));
                 }
             }
         }
         waitingForAdditions.removeIf(waiter -> waiter.result().isDone());
+    }
+
+    /** The node cannot know which additions a reader has. If they exceed a page, half of it has the newest, and the others take turns. */
+    private static List<String> pageOf(List<String> oldestFirst, long nowNanos) {
+        List<String> entries = new ArrayList<>(oldestFirst);
+        if (entries.size() <= CatalogPages.SMALL_PAGE_MAX) {
+            return entries;
+        }
+        int half = CatalogPages.SMALL_PAGE_MAX / 2;
+        Collections.reverse(entries);
+        List<String> older = entries.subList(half, entries.size());
+        Collections.rotate(older, Math.floorMod(nowNanos / ADDITIONS_INTERVAL.toNanos() * half, older.size()));
+        return List.copyOf(entries.subList(0, CatalogPages.SMALL_PAGE_MAX));
     }
 
     private CompletionStage<Void> catchUp() {

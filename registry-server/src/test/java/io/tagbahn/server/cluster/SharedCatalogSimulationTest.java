@@ -178,6 +178,28 @@ class SharedCatalogSimulationTest {
     }
 
     @Test
+    void readerThatWaitsForALongLoadGetsAnEntryThatFollowsMoreThanAPageOfOthers() {
+        SimulatedCluster cluster = new SimulatedCluster(1, 2);
+        cluster.changesKept = 10_000;
+        SimulatedShop shop = new SimulatedShop(cluster, 3);
+        shop.await(shop.register("n0", BLUE, "vault", tags("urn:vault:", 50_000)));
+        SimulatedCatalogReader reader = loaded(shop, "tag-prefix=urn:price:");
+        reader.forgetPosition();
+        reader.limit = 2_000;
+        shop.cluster.catalogTaskDelay = Duration.ofMillis(200);
+        CompletionStage<CatalogResponse> first = reader.read("n1", Duration.ofSeconds(3));
+        shop.cluster.run(Duration.ofMillis(700));
+        shop.await(shop.register("n0", BLUE, "many", tags("urn:price:many:", 2_500)));
+        shop.cluster.run(Duration.ofMillis(400));
+
+        shop.await(shop.register("n0", BLUE, "late", List.of("urn:price:late")));
+        CatalogResponse response = shop.await(first);
+
+        assertThat(response.expired()).isTrue();
+        assertThat(response.page().added()).contains("urn:price:late");
+    }
+
+    @Test
     void readerThatWaitsForALongLoadGetsTheNewEntriesThatItMaySee() {
         SimulatedShop shop = shop(3);
         shop.await(shop.register("n0", BLUE, "vault", tags("urn:vault:", 50_000)));

@@ -176,6 +176,9 @@ public final class SimulatedCluster {
     long catalogBytesMax = Long.MAX_VALUE;
     Duration catalogTaskDelay = Duration.ZERO;
 
+    /** The length of the change log of each node that starts from now on. */
+    int changesKept = 1_000;
+
     /** What callers without a token may do. */
     Optional<TokenRule> anonymous = Optional.empty();
     /** The error with which a node answers the methods that the last release lacks. */
@@ -257,7 +260,7 @@ public final class SimulatedCluster {
                     threads.get(SimulatedThreads.Job.ONTOLOGIES),
                     1_000_000,
                     ticker);
-            ChangeLogs changeLogs = new ChangeLogs(++starts, Retention.of(1_000, 1 << 20, 1 << 20), ticker);
+            ChangeLogs changeLogs = new ChangeLogs(++starts, Retention.of(changesKept, 1 << 20, 1 << 20), ticker);
             replica.onEntries(EntryListener.both(meaning.indexer(), changeLogs));
             Map<InstanceId, PersistentCopy> log = logs.computeIfAbsent(id, node -> new LinkedHashMap<>());
             replica.restorePersistent(
