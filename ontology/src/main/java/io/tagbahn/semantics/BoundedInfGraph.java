@@ -5,7 +5,13 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Tag;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.jena.atlas.iterator.Iter;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
@@ -29,6 +35,9 @@ import org.apache.jena.reasoner.rulesys.impl.RETESourceNode;
 import org.apache.jena.reasoner.rulesys.impl.RuleClauseCode;
 import org.apache.jena.util.OneToManyMap;
 import org.apache.jena.util.iterator.ExtendedIterator;
+import org.apache.jena.util.iterator.WrappedIterator;
+import org.apache.jena.vocabulary.RDFS;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Jena's hybrid rule engine (RETE forward, tabled backward), metered by a {@link ReasoningBudget}.
@@ -36,7 +45,7 @@ import org.apache.jena.util.iterator.ExtendedIterator;
  * <p>Jena's engines have no limits and ignore interrupts. Metering the data graph is not enough, because joins and tabled
  * goals can loop without reading it. These subclasses hook into every place where an engine loops or stores a result.
  */
-final class BoundedInfGraph extends FBRuleInfGraph {
+final class BoundedInfGraph extends FBRuleInfGraph implements Entailment {
 
     /** Memory of a derived triple with a new term and its three index entries, in facts. */
     private static final int TRIPLE_FACTS = 5;
@@ -51,9 +60,14 @@ final class BoundedInfGraph extends FBRuleInfGraph {
     private static final int FUNCTOR_CHARS_MAX = 16 * Tag.BYTES_MAX;
 
     private final ReasoningBudget budget;
+    private final HierarchyRules hierarchies;
 
-    BoundedInfGraph(List<Rule> rules, Graph data, ReasoningBudget budget) {
-        super(new FBRuleReasoner(rules), rules, null, data);
+    /** The hierarchies that no backward rule extends, and whose closure therefore need not be copied. */
+    private List<Node> complete = List.of();
+
+    BoundedInfGraph(HierarchyRules hierarchies, Graph data, ReasoningBudget budget) {
+        super(new FBRuleReasoner(hierarchies.remaining()), hierarchies.remaining(), null, data);
+        this.hierarchies = hierarchies;
         this.budget = budget;
         this.bEngine = new BackwardEngine();
         // Untabled recursion grows the interpreter's stack, which cannot be metered. Tabling also ends left recursion.
@@ -67,8 +81,63 @@ final class BoundedInfGraph extends FBRuleInfGraph {
 
     @Override
     public ExtendedIterator<Triple> findDataMatches(Node subject, Node predicate, Node object) {
+        return findDataMatches(new TriplePattern(subject, predicate, object));
+    }
+
+    @Override
+    public ExtendedIterator<Triple> findDataMatches(TriplePattern pattern) {
         budget.check();
-        return super.findDataMatches(subject, predicate, object);
+        ExtendedIterator<Triple> stored = super.findDataMatches(pattern);
+        if (hierarchies.caches().isEmpty()) {
+            return stored;
+        }
+        Triple match = pattern.asTripleMatch();
+        return match.equals(Triple.ANY)
+                ? stored.andThen(Iter.flatMap(hierarchies.caches().keySet().iterator(), this::pairsToCopy))
+                : stored.filterDrop(hierarchies::contains)
+                        .andThen(hierarchies.find(match.getSubject(), match.getPredicate(), match.getObject()));
+    }
+
+    private Iterator<Triple> pairsToCopy(Node predicate) {
+        HierarchyCache cache = Objects.requireNonNull(hierarchies.caches().get(predicate));
+        return complete.contains(predicate) ? cache.beyond(getRawGraph()) : cache.find(Node.ANY, Node.ANY);
+    }
+
+    /** Runs the forward rules, which create the last of the backward ones. */
+    Entailment run() {
+        prepare();
+        List<Rule> backward = getBRules();
+        complete = hierarchies.caches().keySet().stream()
+                .filter(predicate -> backward.stream()
+                        .noneMatch(rule -> mayHave(rule.getHead(), predicate) || mayHave(rule.getBody(), Node.ANY)))
+                .toList();
+        hierarchies.equivalence(complete.contains(RDFS.Nodes.subClassOf)).ifPresent(this::addBRule);
+        return this;
+    }
+
+    /** Returns whether a pattern has this predicate, or a variable in its place. */
+    private static boolean mayHave(ClauseEntry[] clauses, Node predicate) {
+        return Stream.of(clauses)
+                .anyMatch(clause -> clause instanceof TriplePattern pattern
+                        && (!pattern.getPredicate().isConcrete()
+                                || pattern.getPredicate().equals(predicate)));
+    }
+
+    @Override
+    public ExtendedIterator<Triple> axioms(Node predicate) {
+        return complete.contains(predicate)
+                ? WrappedIterator.create(pairsToCopy(predicate)).filterDrop(this::accept)
+                : find(Node.ANY, predicate, Node.ANY);
+    }
+
+    @Override
+    public ExtendedIterator<Triple> triples() {
+        return find();
+    }
+
+    @Override
+    public List<Node> transitivePredicates() {
+        return complete;
     }
 
     @Override
@@ -109,6 +178,9 @@ final class BoundedInfGraph extends FBRuleInfGraph {
         /** If any rule retracts triples, Jena queues the matches of all rules instead of firing them at once. */
         private final boolean queuesMatches;
 
+        /** The pairs that the last edge of a hierarchy has yet to add. */
+        private Iterator<Triple> newPairs = Collections.emptyIterator();
+
         ForwardEngine(List<Rule> ruleList) {
             super(BoundedInfGraph.this, ruleList);
             this.queuesMatches = !ruleList.stream().allMatch(Rule::isMonotonic);
@@ -130,7 +202,11 @@ final class BoundedInfGraph extends FBRuleInfGraph {
         private void addToNetwork(Rule rule) {
             BitSet bound = new BitSet();
             RETESourceNode matched = null;
-            for (ClauseEntry clause : rule.getBody()) {
+            List<ClauseEntry> body = new ArrayList<>(List.of(rule.getBody()));
+            if (body.size() > 1 && isLookedUp(body.get(0), rule) && !isLookedUp(body.get(1), rule)) {
+                Collections.swap(body, 0, 1);
+            }
+            for (ClauseEntry clause : body) {
                 if (clause instanceof TriplePattern pattern) {
                     List<Node> variables = new ArrayList<>();
                     RETEClauseFilter filter = RETEClauseFilter.compile(pattern, rule.getNumVars(), variables);
@@ -142,7 +218,13 @@ final class BoundedInfGraph extends FBRuleInfGraph {
                             .mapToObj(index -> (byte) index)
                             .toList();
                     bound.or(used);
-                    matched = matched == null ? filter : join(matched, filter, shared);
+                    matched = matched == null
+                            ? filter
+                            : join(
+                                    matched,
+                                    filter,
+                                    shared,
+                                    Optional.of(pattern).filter(right -> isLookedUp(right, rule)));
                 }
             }
             if (matched != null) {
@@ -150,9 +232,23 @@ final class BoundedInfGraph extends FBRuleInfGraph {
             }
         }
 
-        private RETESourceNode join(RETESourceNode left, RETESourceNode right, List<Byte> sharedVariables) {
-            JoinSide leftSide = new JoinSide(sharedVariables);
-            JoinSide rightSide = new JoinSide(sharedVariables);
+        /** Returns whether a pattern would match a whole hierarchy, which a join then looks up instead of storing it. */
+        private boolean isLookedUp(ClauseEntry clause, Rule rule) {
+            return clause instanceof TriplePattern pattern
+                    && pattern.getSubject().isVariable()
+                    && pattern.getObject().isVariable()
+                    && (hierarchies.caches().containsKey(pattern.getPredicate())
+                            || (!queuesMatches && "axiomAlias".equals(rule.getName())));
+        }
+
+        private RETESourceNode join(
+                RETESourceNode left,
+                RETESourceNode right,
+                List<Byte> sharedVariables,
+                Optional<TriplePattern> lookedUp) {
+            RETEQueue leftSide = new JoinSide(sharedVariables, lookedUp);
+            RETEQueue rightSide =
+                    lookedUp.isPresent() ? new UnstoredSide(sharedVariables) : new JoinSide(sharedVariables, lookedUp);
             leftSide.setSibling(rightSide);
             rightSide.setSibling(leftSide);
             left.setContinuation(leftSide);
@@ -160,23 +256,65 @@ final class BoundedInfGraph extends FBRuleInfGraph {
             return leftSide;
         }
 
+        /** Replaces each edge of a hierarchy with the pairs that it adds to the closure. */
         @Override
-        protected synchronized Triple nextAddTriple() {
-            budget.check();
-            return super.nextAddTriple();
+        protected synchronized @Nullable Triple nextAddTriple() {
+            while (!newPairs.hasNext()) {
+                budget.check();
+                Triple next = super.nextAddTriple();
+                HierarchyCache cache =
+                        next == null ? null : hierarchies.caches().get(next.getPredicate());
+                if (next == null || cache == null) {
+                    return next;
+                }
+                newPairs = cache.add(next.getSubject(), next.getObject());
+            }
+            return newPairs.next();
         }
     }
 
     private final class JoinSide extends RETEQueue {
+        /** The pattern of the other side, if that is an {@link UnstoredSide}. */
+        private final Optional<TriplePattern> lookedUp;
 
-        JoinSide(List<Byte> sharedVariables) {
+        JoinSide(List<Byte> sharedVariables, Optional<TriplePattern> lookedUp) {
             super(sharedVariables);
+            this.lookedUp = lookedUp;
         }
 
         @Override
         public void fire(BindingVector bindings, boolean isAdd) {
             budget.charge(1);
             super.fire(bindings, isAdd);
+            lookedUp.ifPresent(pattern -> lookUp(pattern, bindings));
+        }
+
+        private void lookUp(TriplePattern pattern, BindingVector bindings) {
+            TriplePattern goal = bindings.partInstantiate(pattern);
+            // A rule that fires adds to the stored triples, but to no cache.
+            Iterator<Triple> matches = pattern.getPredicate().isConcrete()
+                    ? hierarchies.find(goal.getSubject(), goal.getPredicate(), goal.getObject())
+                    : findDataMatches(goal).toList().iterator();
+            matches.forEachRemaining(match -> {
+                BindingVector joined = new BindingVector(bindings);
+                if (joined.bind(pattern.getSubject(), match.getSubject())
+                        && joined.bind(pattern.getObject(), match.getObject())) {
+                    continuation.fire(joined, true);
+                }
+            });
+        }
+    }
+
+    /** Joins each match with the other side, and forgets it. */
+    private static final class UnstoredSide extends RETEQueue {
+        UnstoredSide(List<Byte> sharedVariables) {
+            super(sharedVariables);
+        }
+
+        @Override
+        public void fire(BindingVector bindings, boolean isAdd) {
+            super.fire(bindings, isAdd);
+            queue.remove(bindings);
         }
     }
 

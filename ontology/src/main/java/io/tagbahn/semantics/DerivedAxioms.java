@@ -64,7 +64,8 @@ final class DerivedAxioms {
     private final Map<String, Integer> depths = new HashMap<>();
 
     /** @param isSubject selects the terms whose axioms are wanted; the shared order stands in for the axioms of the others */
-    DerivedAxioms(Graph data, Graph inferred, SharedOrder shared, Predicate<String> isSubject, ReasoningBudget budget) {
+    DerivedAxioms(
+            Graph data, Entailment inferred, SharedOrder shared, Predicate<String> isSubject, ReasoningBudget budget) {
         this.isSubject = isSubject;
         this.entailed = new Order(shared.entailed());
         this.compiled = new Order(shared.compiled());
@@ -107,12 +108,11 @@ final class DerivedAxioms {
                 unsatisfiable.stream().filter(isShared).collect(Collectors.toSet()));
     }
 
-    private Set<Axiom> conclusions(Graph inferred) {
+    private Set<Axiom> conclusions(Entailment inferred) {
         Set<Axiom> found = new HashSet<>();
         for (AxiomKind kind : AxiomKind.values()) {
             if (!NOT_QUERIED.contains(kind)) {
-                inferred.find(Node.ANY, Vocabulary.node(kind.predicate()), Node.ANY)
-                        .forEach(triple -> collect(kind, triple, found));
+                inferred.axioms(Vocabulary.node(kind.predicate())).forEach(triple -> collect(kind, triple, found));
             }
         }
         found.removeIf(axiom -> unsatisfiable.contains(axiom.subject()) || unsatisfiable.contains(axiom.object()));

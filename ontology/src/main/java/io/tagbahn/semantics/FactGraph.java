@@ -9,13 +9,15 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.semantics.local.DescriptionGraph;
+import io.tagbahn.semantics.local.TransitiveGraph;
 import io.tagbahn.semantics.local.TripleCounts;
 import io.tagbahn.semantics.sparql.Budget;
-import io.tagbahn.semantics.sparql.FollowedLink;
+import io.tagbahn.semantics.sparql.ProviderIriCheck;
 import io.tagbahn.text.TermWarnings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +25,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.jena.atlas.iterator.Iter;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
@@ -31,6 +35,7 @@ import org.apache.jena.reasoner.rulesys.Functor;
 import org.apache.jena.sparql.core.Var;
 import org.apache.jena.sparql.engine.binding.Binding;
 import org.apache.jena.sparql.engine.binding.BindingBuilder;
+import org.apache.jena.util.iterator.ExtendedIterator;
 import org.apache.jena.vocabulary.RDF;
 import org.apache.jena.vocabulary.RDFS;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  * The ontologies, the facts and all conclusions of one run of a reasoner, for selectors to query. Immutable and thread-safe.
  *
  * <p>The conclusions are materialized, because an inference graph changes when it is read, and so serves only one query at a time.
+ * The closure of the stated hierarchy is not: a {@link TransitiveGraph} supplies it.
  *
  * @hidden
  */
@@ -61,7 +67,7 @@ public final class FactGraph {
     // These checks scan all instances of a class, so their results are kept for the terms that the graph has.
     private final Map<String, Boolean> originalNames = new ConcurrentHashMap<>();
     private final Map<Node, Boolean> classesLackingInstances = new ConcurrentHashMap<>();
-    private final Map<FollowedLink, Optional<Node>> missedProviders = new ConcurrentHashMap<>();
+    private final Map<ProviderIriCheck, Optional<Node>> missedProviders = new ConcurrentHashMap<>();
 
     /** Built on first use. No lock is needed, because all threads build equal ones. */
     private volatile @Nullable TermSuggester suggester;
@@ -102,10 +108,11 @@ public final class FactGraph {
     }
 
     /** Copies what an inference graph entails, without the triples in which rules keep their intermediate results. */
-    static void materialize(Graph inferred, Consumer<Triple> target, ReasoningBudget budget) {
+    static void materialize(ExtendedIterator<Triple> inferred, Consumer<Triple> target, ReasoningBudget budget) {
         Map<Node, Node> literals = new HashMap<>();
-        inferred.find()
-                .filterKeep(triple -> termsOf(triple).noneMatch(FactGraph::isAuxiliary))
+        inferred.filterKeep(triple -> !isAuxiliary(triple.getSubject())
+                        && !isAuxiliary(triple.getPredicate())
+                        && !isAuxiliary(triple.getObject()))
                 .forEach(triple -> {
                     budget.charge(1);
                     Node object = triple.getObject();
@@ -189,13 +196,15 @@ public final class FactGraph {
                 .forEach(type -> diagnostics.add(Diagnostic.about(
                         type.getURI(),
                         "has subclasses whose instances the query misses; add @include <RDFS>. to the rules")));
-        selector.query().links().stream()
-                .filter(link -> graph.contains(Node.ANY, link.property(), link.value())
+        selector.query()
+                .iriChecks(values)
+                .filter(link -> link.mayApply(graph)
                         && missedProviders
                                 .computeIfAbsent(link, first -> link.missedProvider(graph))
                                 .isPresent())
-                .map(FollowedLink::warning)
-                .distinct()
+                .collect(Collectors.toMap(
+                        ProviderIriCheck::link, ProviderIriCheck::warning, (first, next) -> first, LinkedHashMap::new))
+                .values()
                 .forEach(diagnostics::add);
         if (found.keySet().stream().anyMatch(Node::isLiteral)) {
             diagnostics.add(Diagnostic.hint("some values of ?provider are literals, which select no host"));
@@ -246,7 +255,7 @@ public final class FactGraph {
     private String unknown(String iri, Set<String> factTerms) {
         TermSuggester known = suggester;
         if (known == null) {
-            Stream<String> graphTerms = graph.stream()
+            Stream<String> graphTerms = Iter.asStream(DescriptionGraph.stored(graph))
                     .flatMap(FactGraph::termsOf)
                     .filter(Node::isURI)
                     .map(Node::getURI);

@@ -7,6 +7,7 @@ import io.tagbahn.semantics.local.DescriptionGraph;
 import io.tagbahn.semantics.local.FactGroups;
 import io.tagbahn.semantics.local.PersistentMap;
 import io.tagbahn.semantics.local.SharedTriples;
+import io.tagbahn.semantics.local.TransitiveGraph;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -66,10 +67,15 @@ final class LocalConclusions {
         FactInput input = new FactInput(all, reasoner.predicates());
         Batch batch = new Batch();
         Graph shared = ModelFactory.createDefaultModel().getGraph();
-        this.graph = withGraph ? Optional.of(new DescriptionGraph(shared)) : Optional.empty();
         Reasoning.WholeRun run = reasoner.run(
-                input, all.size(), memory, graph.map(any -> triple -> batch.addTriple(triple, shared::add)));
+                input,
+                all.size(),
+                memory,
+                withGraph ? Optional.of(triple -> batch.addTriple(triple, shared::add)) : Optional.empty());
         Reasoning.Inference inference = run.inference();
+        this.graph = withGraph
+                ? Optional.of(new DescriptionGraph(new TransitiveGraph(shared, inference.transitive())))
+                : Optional.empty();
         this.plan = run.plan();
         this.backwardFailure = backwardFailure(inference);
 

@@ -103,11 +103,14 @@ public final class Reasoning {
         static final Derivation NONE = new Derivation(List.of(), List.of(), Set.of());
     }
 
-    /** @param data the stated triples that the rules ran on */
-    record Inference(Graph data, DerivedAxioms derived, SafeBuiltins builtins) {}
+    /**
+     * @param data the stated triples that the rules ran on
+     * @param transitive see {@link Entailment#transitivePredicates}
+     */
+    record Inference(Graph data, DerivedAxioms derived, SafeBuiltins builtins, List<Node> transitive) {}
 
     /** The rules that a run needs, and the predicates of the triples that they need. */
-    record Plan(Optional<RuleSet> rules, List<Node> predicates) {
+    record Plan(Optional<RuleSet> rules, boolean isRdfs, List<Node> predicates) {
 
         /** Runs the rules, on the thread of the budget. {@link DerivedAxioms} describes the order and the subjects. */
         Inference infer(
@@ -117,9 +120,11 @@ public final class Reasoning {
                 Optional<Consumer<Triple>> entailed,
                 ReasoningBudget budget) {
             SafeBuiltins builtins = new SafeBuiltins(budget);
-            Graph inferred = rules.isPresent() ? rules.get().bind(data, builtins, budget) : data;
+            Entailment inferred = rules.map(set ->
+                            isRdfs ? new RdfsEntailment(data, set.rules(), budget) : set.bind(data, builtins, budget))
+                    .orElseGet(() -> new Entailment.Stated(data));
             DerivedAxioms derived = new DerivedAxioms(data, inferred, order, isSubject, budget);
-            entailed.ifPresent(target -> FactGraph.materialize(inferred, target, budget));
+            entailed.ifPresent(target -> FactGraph.materialize(inferred.triples(), target, budget));
             if (!derived.unsatisfiable().isEmpty()) {
                 log.warn(
                         "ignoring the reasoner's conclusions about {} unsatisfiable classes: {}",
@@ -128,7 +133,7 @@ public final class Reasoning {
                                 .limit(CLASSES_LOGGED_MAX)
                                 .toList());
             }
-            return new Inference(data, derived, builtins);
+            return new Inference(data, derived, builtins, inferred.transitivePredicates());
         }
     }
 
@@ -154,7 +159,7 @@ public final class Reasoning {
         this.limits = limits;
     }
 
-    /** Jena's RDFS reasoner. */
+    /** The conclusions of Jena's RDFS reasoner. A query follows the hierarchy when it asks for it, so large taxonomies are cheap. */
     public static Reasoning rdfs() {
         Jena.start();
         return new Reasoning(Optional.of(RuleSet.of(Reasoners.rdfs())), Optional.empty(), /* isRdfs= */ true);
@@ -336,8 +341,12 @@ public final class Reasoning {
                 .querying(PredicateSet.ALL)
                 .concludeWithGraph(facts, MemoryBudget.UNLIMITED);
         conclusions.diagnostics().forEach(log::warn);
-        return ModelFactory.createModelForGraph(
-                conclusions.graph().orElseThrow().graph());
+        Graph entailed = conclusions.graph().orElseThrow().graph();
+        return ReasoningBudget.run(limits, MemoryBudget.UNLIMITED, budget -> {
+            Model copy = ModelFactory.createDefaultModel();
+            FactGraph.materialize(entailed.find(), copy.getGraph()::add, budget);
+            return copy;
+        });
     }
 
     /**
@@ -406,7 +415,7 @@ public final class Reasoning {
     /**
      * Runs the reasoner over the {@link #documents} and the facts, and returns the conclusions that they do not state.
      *
-     * @param entailed if present, receives all triples, stated and concluded
+     * @param entailed if present, receives {@link Entailment#triples}
      */
     WholeRun derive(
             List<Ontology> documents,
@@ -455,10 +464,8 @@ public final class Reasoning {
     }
 
     private Plan plan(List<Ontology> included, boolean needsAllTriples) {
-        boolean axiomsSuffice = isRdfs && ReasonerInput.hasNoAxiomAliases(included);
-        return new Plan(
-                axiomsSuffice ? rules.map(RuleSet::withoutAxiomAliases) : rules,
-                axiomsSuffice && !needsAllTriples ? ReasonerInput.AXIOM_PREDICATES : ReasonerInput.ALL_PREDICATES);
+        boolean axiomsSuffice = isRdfs && !needsAllTriples && ReasonerInput.hasNoAxiomAliases(included);
+        return new Plan(rules, isRdfs, axiomsSuffice ? ReasonerInput.AXIOM_PREDICATES : ReasonerInput.ALL_PREDICATES);
     }
 
     /** A class of its own, so that {@link Reasoning} loads without Jena and can say that it is missing. */

@@ -159,22 +159,15 @@ record RuleSet(List<Rule> rules, List<RulePreprocessHook> hooks, Graph schema) {
         }
     }
 
-    /** Drops the rules for subproperties of {@code rdfs:subClassOf} and {@code rdfs:subPropertyOf}, whose joins store every triple. */
-    RuleSet withoutAxiomAliases() {
-        return new RuleSet(
-                rules.stream()
-                        .filter(rule -> !"axiomAlias".equals(rule.getName()))
-                        .toList(),
-                hooks,
-                schema);
-    }
-
     /** The data together with everything that the rules derive from it. */
-    Graph bind(Graph data, SafeBuiltins builtins, ReasoningBudget budget) {
+    Entailment bind(Graph data, SafeBuiltins builtins, ReasoningBudget budget) {
         BoundedInfGraph graph = new BoundedInfGraph(
-                rules.stream().map(rule -> metered(rule, builtins)).toList(), data, budget);
+                new HierarchyRules(
+                        rules.stream().map(rule -> metered(rule, builtins)).toList(), budget),
+                data,
+                budget);
         hooks.forEach(graph::addPreprocessingHook);
-        return graph;
+        return graph.run();
     }
 
     private static Rule metered(Rule rule, SafeBuiltins builtins) {

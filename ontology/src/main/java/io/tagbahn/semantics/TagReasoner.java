@@ -8,6 +8,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.semantics.local.PersistentMap;
+import io.tagbahn.semantics.local.TransitiveGraph;
 import io.tagbahn.semantics.rules.PredicateSet;
 import io.tagbahn.semantics.rules.RuleTerms;
 import java.util.Collection;
@@ -132,8 +133,8 @@ public final class TagReasoner {
 
     private Conclusions conclude(Collection<String> facts, MemoryBudget memory, Optional<Graph> entailed) {
         FactInput input = new FactInput(facts, readsPredicate);
-        Reasoning.Derivation derived = run(input, facts.size(), memory, entailed.map(graph -> graph::add))
-                .derivation();
+        Reasoning.WholeRun run = run(input, facts.size(), memory, entailed.map(graph -> graph::add));
+        Reasoning.Derivation derived = run.derivation();
         Closure closure = compile(
                 derived, input.types(), new TagFacts(input.accepted(), PersistentMap.empty(), input.incomplete()));
         return new Conclusions(
@@ -142,7 +143,8 @@ public final class TagReasoner {
                 input.illTyped(),
                 input.incomplete(),
                 derived.diagnostics(),
-                entailed.map(graph -> factGraph(graph, closure)));
+                entailed.map(graph ->
+                        factGraph(new TransitiveGraph(graph, run.inference().transitive()), closure)));
     }
 
     Reasoning.WholeRun run(FactInput input, int facts, MemoryBudget memory, Optional<Consumer<Triple>> entailed) {

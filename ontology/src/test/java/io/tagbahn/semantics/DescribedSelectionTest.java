@@ -237,7 +237,7 @@ class DescribedSelectionTest {
                 IntStream.range(0, 200)
                         .mapToObj(i -> ":C" + i + " rdfs:subClassOf :C" + (i + 1) + " .")
                         .collect(Collectors.joining("\n")));
-        Reasoning limited = Reasoning.rdfs().withLimits(ReasoningLimits.DEFAULT.withSize(10_000));
+        Reasoning limited = Reasoning.rdfs().withLimits(ReasoningLimits.DEFAULT.withSize(200));
         assertThatThrownBy(() -> limited.compile(List.of(SHOP, large)))
                 .hasMessageContainingAll("are <urn:buildings> (200 triples)", "withoutOntology");
 

@@ -99,7 +99,24 @@ class ReasoningLimitsTest {
 
     @Test
     void deepHierarchyHitsTheSizeLimit() {
-        assertStopped(Reasoning.rdfs().withLimits(SMALL), ReasoningLimits.SIZE, "more than 20000 facts");
+        assertStopped(Reasoning.owl().withLimits(SMALL), ReasoningLimits.SIZE, "more than 20000 facts");
+        assertStopped(rules("@include <RDFS>.").withLimits(SMALL), ReasoningLimits.SIZE, "more than 20000 facts");
+        assertThatThrownBy(() -> Reasoning.rdfs().withLimits(SMALL).infer(ONTOLOGIES, List.of()))
+                .hasMessageContaining("more than 20000 facts");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {":i%s a :C0 .", ":p%1$s rdfs:subPropertyOf :q . :q rdfs:subPropertyOf :r%1$s . :s%1$s :p%1$s 1 ."
+            })
+    void inheritanceUnderRdfsHitsTheSizeLimit(String template) {
+        Ontology many = turtle(
+                "urn:many",
+                IntStream.range(0, 200).mapToObj(template::formatted).collect(Collectors.joining("\n")));
+
+        assertThatThrownBy(() -> TestFacts.graphOf(
+                        Reasoning.rdfs().withLimits(SMALL), List.of(ONTOLOGIES.get(0), many), List.of()))
+                .hasMessageContaining("more than 20000 facts");
     }
 
     @Test

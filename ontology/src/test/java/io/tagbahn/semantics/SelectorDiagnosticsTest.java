@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.Diagnostics;
 import java.util.List;
+import org.apache.jena.query.ARQ;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -51,5 +53,43 @@ class SelectorDiagnosticsTest {
 
         assertThat(providers.diagnostics()).isEmpty();
         assertThat(String.join(" ", names(providers))).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            FILTER NOT EXISTS { ?provider :suspended true }                        | acme giro | true
+            MINUS { ?provider :suspended true }                                    | acme giro | true
+            OPTIONAL { ?provider :suspended ?flag } FILTER (!BOUND(?flag))         | acme giro | true
+            FILTER NOT EXISTS { :audit :blocks ?provider }                         | acme giro | true
+            FILTER NOT EXISTS { ?provider prov:specializationOf/:suspended true }  | giro      | false
+            FILTER NOT EXISTS { ?provider prov:specializationOf?/:suspended true } | giro      | false
+            FILTER NOT EXISTS { :audit :blocks/^prov:specializationOf? ?provider } | giro      | false
+            FILTER NOT EXISTS { ?provider :suspended false }                       | acme giro | false
+            """)
+    void patternThatMatchesOnlyTheOriginalIriCausesAWarning(String pattern, String expected, boolean isWarned) {
+        Ontology operations = TestOntologies.turtle(
+                "@prefix : <https://shop.example/ns#> . :acme a :payment ; :suspended true . :audit :blocks :acme .");
+        FactGraph graph = TestFacts.graphOf(
+                Reasoning.rdfs(),
+                List.of(operations),
+                List.of(":acme a :payment ; :fee 1 .", ":giro a :payment ; :fee 2 ."));
+
+        Providers providers = select(graph, "{ ?provider a :payment ; :fee ?fee " + pattern + " }");
+
+        assertThat(String.join(" ", names(providers))).isEqualTo(expected);
+        assertThat(Diagnostics.from(providers.diagnostics()).termWarnings())
+                .hasSize(isWarned ? 1 : 0)
+                .allMatch(warning -> warning.contains("prov:specializationOf"));
+    }
+
+    @Test
+    void applicationsStrictModeDoesNotTurnOneRowsErrorIntoAFailure() {
+        ARQ.setStrictMode();
+        try {
+            assertThat(names(select(SHOP, "{ ?provider :days ?d FILTER (1 / (?d * 1.0) > 0) }")))
+                    .containsExactly("acme");
+        } finally {
+            ARQ.setNormalMode();
+        }
     }
 }

@@ -20,12 +20,16 @@ final class TestFacts {
     private TestFacts() {}
 
     static FactGraph graphOf(List<String> descriptions) {
+        return graphOf(Reasoning.rdfs(), List.of(), descriptions);
+    }
+
+    static FactGraph graphOf(Reasoning reasoning, List<Ontology> ontologies, List<String> descriptions) {
         List<String> tags = descriptions.stream()
                 .map(turtle -> Description.read("provider.ttl", (PREFIXES + turtle).getBytes(StandardCharsets.UTF_8)))
                 .flatMap(description -> description.tags().stream())
                 .map(Tag::spelling)
                 .toList();
-        return new TagReasoner(Reasoning.rdfs(), List.of(), OntologyScope.EVERYTHING)
+        return new TagReasoner(reasoning, ontologies, OntologyScope.EVERYTHING)
                 .querying(PredicateSet.ALL)
                 .concludeWithGraph(tags, MemoryBudget.UNLIMITED)
                 .graph()

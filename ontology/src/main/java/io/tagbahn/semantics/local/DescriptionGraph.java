@@ -54,6 +54,13 @@ public final class DescriptionGraph extends GraphBase implements TripleCounts {
         this.byPredicate = byPredicate;
     }
 
+    /** Returns the triples that a graph stores. They have all of its terms. */
+    public static Iterator<Triple> stored(Graph graph) {
+        return graph instanceof DescriptionGraph described
+                ? Iter.concat(stored(described.shared), Iter.flatMap(described.bySubject.values(), List::iterator))
+                : TransitiveGraph.stored(graph).find();
+    }
+
     public Graph shared() {
         return shared;
     }

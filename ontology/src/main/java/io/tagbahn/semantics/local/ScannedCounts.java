@@ -19,7 +19,7 @@ final class ScannedCounts implements TripleCounts {
     private final Map<Node, Long> objects = new ConcurrentHashMap<>();
 
     ScannedCounts(Graph graph) {
-        this.graph = graph;
+        this.graph = TransitiveGraph.stored(graph); // counting a closure could take longer than any query
     }
 
     @Override

@@ -50,7 +50,7 @@ public final class StandardRules {
                 (?s owl:onProperty ?p) -> (?r rdfs:subClassOf ?s)]
             """;
 
-    /** Replaces Jena's transitive closure cache, whose memory is quadratic in the depth and cannot be metered. */
+    /** What Jena's transitive closure cache concludes. The text is part of the keys in a client's cache file, so it must not change. */
     private static final String TRANSITIVITY = """
             [(?a rdfs:subClassOf ?b) (?b rdfs:subClassOf ?c) -> (?a rdfs:subClassOf ?c)]
             [(?a rdfs:subPropertyOf ?b) (?b rdfs:subPropertyOf ?c) -> (?a rdfs:subPropertyOf ?c)]

@@ -93,7 +93,9 @@ public final class Budget {
     }
 
     Context newContext(RewriteFactory optimizers) {
-        Context context = ARQ.getContext().copy();
+        // The global context belongs to the application, and could turn off the optimizer that enforces the limits.
+        Context context = new Context();
+        context.set(ARQ.optimization, true);
         context.set(ARQ.httpServiceAllowed, false);
         context.set(ARQ.propertyFunctions, false);
         FunctionRegistry.set(context, new Casts());

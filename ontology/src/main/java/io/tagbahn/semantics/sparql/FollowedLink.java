@@ -3,7 +3,6 @@ package io.tagbahn.semantics.sparql;
 
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.Diagnostic;
-import io.tagbahn.semantics.description.Facts;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,7 +10,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
-import org.apache.jena.graph.NodeFactory;
 import org.apache.jena.graph.Triple;
 
 /**
@@ -21,12 +19,10 @@ import org.apache.jena.graph.Triple;
  * @hidden
  */
 @Internal
-public record FollowedLink(Node link, Node property, Node value) {
+public record FollowedLink(Node link, Node property, Node value) implements ProviderIriCheck {
 
     /** The most links of one query that are checked. */
     private static final int LINKS_MAX = 100;
-
-    private static final Node VERSION_OF = NodeFactory.createURI(Facts.SPECIALIZATION_OF.value());
 
     static List<FollowedLink> among(List<Triple> patterns) {
         Map<Node, List<Triple>> bySubject = patterns.stream()
@@ -45,12 +41,18 @@ public record FollowedLink(Node link, Node property, Node value) {
                 .toList();
     }
 
+    @Override
+    public boolean mayApply(Graph graph) {
+        return graph.contains(Node.ANY, property, value);
+    }
+
     /** Returns a provider's original IRI to which the link leads, while only the provider's versions have the wanted fact. */
+    @Override
     public Optional<Node> missedProvider(Graph graph) {
         return missedAmong(graph.stream(Node.ANY, link, Node.ANY).map(Triple::getObject), graph);
     }
 
-    /** Like {@link #missedProvider}, but tries only some terms. */
+    @Override
     public Optional<Node> missedAmong(Stream<Node> targets, Graph graph) {
         return targets.distinct()
                 .filter(target -> graph.contains(Node.ANY, link, target) && !graph.contains(target, property, value))
@@ -59,6 +61,7 @@ public record FollowedLink(Node link, Node property, Node value) {
                 .findFirst();
     }
 
+    @Override
     public Diagnostic warning() {
         return Diagnostic.about(
                 link.getURI(),

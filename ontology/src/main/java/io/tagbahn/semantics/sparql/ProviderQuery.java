@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
@@ -76,6 +77,7 @@ public final class ProviderQuery {
     private final PrefixMapping prefixes;
     private final QueryTerms terms;
     private final List<FollowedLink> links;
+    private final List<ProviderPattern> providerPatterns;
     private final RequiredPatterns required;
     private final int limit;
     private final Op algebra;
@@ -98,6 +100,7 @@ public final class ProviderQuery {
                 "an outer OFFSET is not supported; LIMIT already skips the providers that cannot take calls");
         Op whole = Algebra.compile(query);
         this.terms = new QueryTerms(whole);
+        this.providerPatterns = ProviderPattern.among(terms.steps, PROVIDER);
         this.links = FollowedLink.among(terms.steps);
         require(
                 query.getProjectVars().contains(PROVIDER),
@@ -158,8 +161,8 @@ public final class ProviderQuery {
         return required;
     }
 
-    public List<FollowedLink> links() {
-        return links;
+    public Stream<ProviderIriCheck> iriChecks(Binding values) {
+        return Stream.concat(links.stream(), providerPatterns.stream().map(pattern -> pattern.with(values)));
     }
 
     /** Returns the objects of the patterns with {@code rdf:type}. */

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics.local;
+
+import io.tagbahn.annotation.Internal;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.apache.jena.atlas.iterator.Iter;
+import org.apache.jena.graph.Graph;
+import org.apache.jena.graph.Node;
+import org.apache.jena.graph.Triple;
+import org.apache.jena.graph.impl.GraphBase;
+import org.apache.jena.util.iterator.ExtendedIterator;
+
+/**
+ * A view of a graph in which some predicates are transitive. It follows their edges when it is asked, because the closure of a hierarchy is
+ * many times its size. Thread-safe while the graph does not change.
+ *
+ * @hidden
+ */
+@Internal
+public final class TransitiveGraph extends GraphBase {
+
+    private final Graph edges;
+    private final List<Node> predicates;
+
+    public TransitiveGraph(Graph edges, List<Node> predicates) {
+        this.edges = edges;
+        this.predicates = predicates;
+    }
+
+    /** Returns a graph without the triples that only this view adds. */
+    static Graph stored(Graph graph) {
+        return graph instanceof TransitiveGraph view ? view.edges : graph;
+    }
+
+    /** Returns the terms that one or more steps lead to. */
+    public static Set<Node> reachable(Node start, Function<Node, Iterator<Node>> step) {
+        Set<Node> found = new HashSet<>();
+        Deque<Node> pending = new ArrayDeque<>(List.of(start));
+        while (!pending.isEmpty()) {
+            step.apply(pending.remove()).forEachRemaining(next -> {
+                if (found.add(next)) {
+                    pending.add(next);
+                }
+            });
+        }
+        return found;
+    }
+
+    public Set<Node> above(Node term, Node predicate) {
+        return reachable(term, lower -> edges.find(lower, predicate, Node.ANY).mapWith(Triple::getObject));
+    }
+
+    public Set<Node> below(Node term, Node predicate) {
+        return reachable(term, upper -> edges.find(Node.ANY, predicate, upper).mapWith(Triple::getSubject));
+    }
+
+    /** The stored triples come first, so a test for any match rarely follows an edge. */
+    @Override
+    protected ExtendedIterator<Triple> graphBaseFind(Triple pattern) {
+        Node wanted = pattern.getPredicate();
+        if (wanted.isConcrete() && !predicates.contains(wanted)) {
+            return edges.find(pattern);
+        }
+        Iterator<Triple> closure = Iter.flatMap(
+                (wanted.isConcrete() ? List.of(wanted) : predicates).iterator(),
+                predicate -> closure(pattern.getSubject(), predicate, pattern.getObject()));
+        return edges.find(pattern).andThen(Iter.filter(closure, triple -> !edges.contains(triple)));
+    }
+
+    private Iterator<Triple> closure(Node subject, Node predicate, Node object) {
+        if (subject.isConcrete()) {
+            return Iter.iter(above(subject, predicate).iterator())
+                    .filter(upper -> !object.isConcrete() || object.equals(upper))
+                    .map(upper -> Triple.create(subject, predicate, upper));
+        } else if (object.isConcrete()) {
+            return Iter.map(below(object, predicate).iterator(), lower -> Triple.create(lower, predicate, object));
+        }
+        Set<Node> subjects = edges.find(Node.ANY, predicate, Node.ANY)
+                .mapWith(Triple::getSubject)
+                .toSet();
+        return Iter.flatMap(subjects.iterator(), lower -> closure(lower, predicate, object));
+    }
+}
