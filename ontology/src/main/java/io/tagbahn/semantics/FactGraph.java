@@ -116,11 +116,14 @@ public final class FactGraph {
                 .forEach(triple -> {
                     budget.charge(1);
                     Node object = triple.getObject();
+                    // Equal literals share one node. Other triples are not copied, because a local reasoning keeps its
+                    // input too.
+                    Node equal = object.isLiteral() ? literals.putIfAbsent(object, object) : null;
                     if (!triple.getSubject().isLiteral()) {
-                        target.accept(Triple.create(
-                                triple.getSubject(),
-                                triple.getPredicate(),
-                                object.isLiteral() ? literals.computeIfAbsent(object, first -> first) : object));
+                        target.accept(
+                                equal == null
+                                        ? triple
+                                        : Triple.create(triple.getSubject(), triple.getPredicate(), equal));
                     }
                 });
     }
