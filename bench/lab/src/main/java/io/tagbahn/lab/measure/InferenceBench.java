@@ -64,6 +64,7 @@ import org.apache.jena.vocabulary.RDF;
  * bench/run InferenceBench LAUNCHER first             the first answer of a new JVM, paired five times with a bare Jena program
  * bench/run InferenceBench LAUNCHER first OTHER       the first answer among 10,000 descriptions, paired five times with the
  *                                                     client of another distribution among as many plain tags
+ * bench/run InferenceBench LAUNCHER hierarchies       the first answer over large ontologies, paired five times with bare Jena
  * bench/run InferenceBench LAUNCHER selectors         a SPARQL selector among 100,000 facts, paired five times with bare ARQ
  * bench/run InferenceBench LAUNCHER values            calls with recent values, paired five times with a fixed one, and the heap
  *                                                     after 100,000 values
@@ -124,6 +125,10 @@ public final class InferenceBench {
             selectWithRule(args[1], args[2]);
             return;
         }
+        if (args.length == 4 && args[0].equals("--hierarchy")) {
+            HierarchyCosts.answerOnce(Path.of(args[1]), args[2].equals("rules"), args[3]);
+            return;
+        }
         if (args.length == 4 && args[0].equals("--child")) {
             try (RegistryClient client = connect(args[1], args[2])) {
                 MeasuredCaller.serve(client, args[3]);
@@ -136,7 +141,7 @@ public final class InferenceBench {
         }
         if (!isMeasurement(args)) {
             System.err.println(
-                    "usage: bench/run InferenceBench LAUNCHER lookups|fifty|selectors|values|amounts|first [LAUNCHER]|--against LAUNCHER"
+                    "usage: bench/run InferenceBench LAUNCHER lookups|fifty|hierarchies|selectors|values|amounts|first [LAUNCHER]|--against LAUNCHER"
                             + "|changes rdfs,rules,heap,dbpedia [LAUNCHER]");
             System.exit(2);
         }
@@ -159,6 +164,7 @@ public final class InferenceBench {
                     case "changes" -> bench.measureChanges(args);
                     case "descriptions" -> bench.measureDescriptions(Path.of(args[0]), Path.of(args[2]));
                     case "first" -> bench.measureFirstAnswer();
+                    case "hierarchies" -> new HierarchyCosts(client, address).run();
                     case "values" -> bench.measureValues();
                     case "amounts" -> bench.measureAmounts();
                     case "selectors" -> bench.measureSelectors();
@@ -176,7 +182,7 @@ public final class InferenceBench {
             return false;
         }
         return switch (args[1]) {
-            case "lookups", "fifty", "selectors", "values", "amounts" -> args.length == 2;
+            case "lookups", "fifty", "hierarchies", "selectors", "values", "amounts" -> args.length == 2;
             case "first" -> args.length == 2 || (args.length == 3 && isLauncher(args[2]));
             case "changes" ->
                 (args.length == 3 || (args.length == 4 && isLauncher(args[3])))
@@ -463,7 +469,7 @@ public final class InferenceBench {
         return figures(startJvm(List.of("-cp", System.getProperty("java.class.path")), "--child", argument));
     }
 
-    private static String[] figures(Process child) throws IOException {
+    static String[] figures(Process child) throws IOException {
         String line = firstLine(child);
         child.onExit().join();
         return line.split(" ", -1);
