@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * CallerConfig#timeout}, covers all attempts and the body handler. A handler that returns a stream has finished once it returns it.
  *
  * <p>Any request is repeated if no byte of it was sent, or if a provider under a selector's {@code LIMIT} responds with 429. An idempotent
- * request is also repeated after any 429, after 503, and if no response starts. A body of unknown length is never sent twice. The last response is
+ * request is also repeated after any 429, 503 or 508, and if no response starts. A body of unknown length is never sent twice. The last response is
  * returned whatever its status, and it is the only one that the body handler sees. A 4xx other than 429 does not count against the host.
  *
  * <p>Creating the first one in a JVM loads the code for HTTP and TLS, so do that while your service starts.
