@@ -5,19 +5,13 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.AdminState;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.HeartbeatResult;
-import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NotFound;
-import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
-import io.tagbahn.model.Scope;
-import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.StoreKeys;
-import io.tagbahn.model.Tag;
-import io.tagbahn.server.access.Permission;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
 import io.tagbahn.server.access.ReservedKeys;
@@ -33,7 +27,6 @@ import io.tagbahn.server.protocol.CheckStatus;
 import io.tagbahn.server.protocol.LeaseEvent;
 import io.tagbahn.server.protocol.LeaseEventFilter;
 import io.tagbahn.server.protocol.OperatorOverride;
-import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.protocol.WeightChange;
 import io.tagbahn.server.protocol.WeightOverride;
 import io.tagbahn.server.protocol.WriteRequest;
@@ -42,12 +35,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -69,7 +60,7 @@ public final class Writes {
 
     /** Registers an instance, or changes its tags. */
     public CompletionStage<WriteResult> register(RegisterRequest request, ReservedKeys keys, long deadlineNanos) {
-        return register(request, keys, deadlineNanos, command -> CompletableFuture.completedFuture(deadlineNanos));
+        return register(request, keys, RegisterSteps.Generation.UNRESERVED, deadlineNanos);
     }
 
     /**
@@ -77,95 +68,13 @@ public final class Writes {
      * generation 7, only one of them can write generation 8.
      */
     public CompletionStage<WriteResult> update(RegisterRequest request, ReservedKeys keys, long deadlineNanos) {
-        return register(request, keys, deadlineNanos, command -> coordinator().claim(command, deadlineNanos));
+        return register(request, keys, RegisterSteps.Generation.RESERVED, deadlineNanos);
     }
 
-    /** @param prepare runs once the request is authorized, and returns the deadline for the write */
     private CompletionStage<WriteResult> register(
-            RegisterRequest request,
-            ReservedKeys keys,
-            long deadlineNanos,
-            Function<RegisterCommand, CompletionStage<Long>> prepare) {
-        InstanceId id = request.instance().id();
-        Function<RegisterCommand, CompletionStage<WriteResult>> write =
-                command -> admit(request, command, prepare, deadlineNanos);
-        return withinLimits(id, deadlineNanos, known -> {
-            // A single rule of the token must allow both the stored registration and the new content. The content is
-            // checked last, because its denial names a tag, which may come from the stored registration.
-            guard.check(caller, permissionToModify(id, known).and(permissionToWrite(request, keys, known)));
-            Optional<OperatorOverride> override = guard.data().store().findOverride(key(id));
-            return override.isPresent() && request.mode() == RegisterMode.REPLACE
-                    ? registerOverridden(
-                            request.instance(),
-                            OverrideReasons.unmarked(override.get()),
-                            () -> chooseGeneration(request, known, write),
-                            deadlineNanos)
-                    : chooseGeneration(request, known, write);
-        });
-    }
-
-    /**
-     * Writes a registration with a generation under which its token can still change it. Suppose that an upload moves a
-     * tag out of the token's concept, and the instance then registers again. With a generation from the clock, which is
-     * after the upload, the token could no longer change or end the registration. The generation therefore counts up
-     * from the stored one.
-     */
-    private CompletionStage<WriteResult> chooseGeneration(
-            RegisterRequest request,
-            Optional<Change.RecordCopy> known,
-            Function<RegisterCommand, CompletionStage<WriteResult>> write) {
-        RegisterCommand command = RegisterCommand.of(caller.namespace(), request);
-        if (request.mode() != RegisterMode.REPLACE || mayRegisterAnew(request)) {
-            return write.apply(command);
-        }
-        if (request.generation().isPresent()) {
-            known.ifPresent(stored -> checkStaysWithinLimits(request, stored));
-            return write.apply(command);
-        }
-        LongFunction<CompletionStage<WriteResult>> after = generation -> {
-            guard.check(caller, Permissions.register(request.instance(), request.tags(), generation + 1));
-            return write.apply(command.withGeneration(OptionalLong.of(generation + 1)));
-        };
-        return after.apply(known.map(Change.RecordCopy::generation).orElse(caller.createdMillis()))
-                .exceptionallyCompose(error -> Futures.cause(error) instanceof StaleGeneration stale
-                        ? after.apply(stale.current())
-                        : CompletableFuture.failedFuture(error));
-    }
-
-    /** Writes through the namespace's gate. If the namespace is deleted meanwhile, the gate removes the instance again. */
-    private CompletionStage<WriteResult> admit(
-            RegisterRequest request,
-            RegisterCommand command,
-            Function<RegisterCommand, CompletionStage<Long>> prepare,
-            long deadlineNanos) {
-        Function<Long, CompletionStage<WriteResult>> store = untilNanos -> request.persistent()
-                ? coordinator().registerPersistent(command, untilNanos)
-                : coordinator().register(command, untilNanos);
-        Supplier<CompletionStage<WriteResult>> write =
-                () -> prepare.apply(command).thenCompose(store);
-        return gate().register(command.instance().id(), request.persistent(), deadlineNanos, write);
-    }
-
-    /**
-     * Rejects a generation under which the token could no longer change or end the registration. The client libraries
-     * react by counting up from the stored generation.
-     */
-    private void checkStaysWithinLimits(RegisterRequest request, Change.RecordCopy stored) {
-        long generation = request.generation().orElseThrow();
-        List<String> tags = request.tags().stream().map(Tag::spelling).toList();
-        if (generation - 1 > stored.generation()
-                && !Permissions.mayModify(caller, request.instance(), tags, generation, guard.closureFor(caller))) {
-            throw new InvalidArgument(
-                    "generation",
-                    "only earlier ontologies let this token register these tags, so it could not change or end a registration of generation "
-                            + generation + "; use " + (stored.generation() + 1) + " or omit the generation");
-        }
-    }
-
-    private boolean mayRegisterAnew(RegisterRequest request) {
-        return caller.isUnlimited()
-                || Permissions.mayRegister(
-                        caller.limits(Scope.REGISTER), request.instance(), request.tags(), guard.closureFor(caller));
+            RegisterRequest request, ReservedKeys keys, RegisterSteps.Generation generation, long deadlineNanos) {
+        RegisterSteps steps = new RegisterSteps(guard, caller, context, request, keys, generation, deadlineNanos);
+        return withinLimits(request.instance().id(), deadlineNanos, steps::run);
     }
 
     /** Renews leases. */
@@ -428,48 +337,6 @@ public final class Writes {
                         : CompletableFuture.completedFuture(null));
     }
 
-    /** Registers an instance whose id has an override. The result says what a new instance has inherited. */
-    private CompletionStage<WriteResult> registerOverridden(
-            Instance instance,
-            OperatorOverride override,
-            Supplier<CompletionStage<WriteResult>> write,
-            long deadlineNanos) {
-        boolean endsWeight = override.weight().isSet() && !override.weight().appliesTo(instance);
-        OperatorOverride inherited = endsWeight ? override.withWeight(WeightOverride.NONE) : override;
-        return readRecord(instance.id(), deadlineNanos)
-                .handle((known, error) -> error == null
-                        && known.filter(record -> isSameProcess(record.instance(), instance))
-                                .isPresent())
-                .thenCompose(isRepeated ->
-                        write.get().thenApply(result -> isRepeated ? result : result.withInherited(inherited)))
-                .thenCompose(result -> endsWeight
-                        ? endWeight(instance.id(), override.weight(), deadlineNanos)
-                                .thenApply(done -> result)
-                        : CompletableFuture.completedFuture(result));
-    }
-
-    /**
-     * Returns whether two registrations appear to come from one process. The id alone does not tell, because a new
-     * version may start before the lease of its crashed predecessor has ended.
-     */
-    private static boolean isSameProcess(Instance before, Instance after) {
-        return before.serviceName().equals(after.serviceName())
-                && before.address().equals(after.address())
-                && before.metadata().equals(after.metadata());
-    }
-
-    private CompletionStage<Void> endWeight(InstanceId id, WeightOverride weight, long deadlineNanos) {
-        return guard.auditor()
-                .record(
-                        "setWeight",
-                        Map.of("instance", id.value(), "weight", "cleared", "reason", "it was set for another service"),
-                        context,
-                        guard.data()
-                                .cluster()
-                                .overrideCleanup()
-                                .clear(key(id), OperatorOverride.NONE.withWeight(weight), deadlineNanos));
-    }
-
     /**
      * Sets the status of a TTL check and restarts its TTL.
      *
@@ -509,39 +376,13 @@ public final class Writes {
             return change.apply(Optional.empty());
         }
         return readRecord(id, deadlineNanos).thenCompose(known -> {
-            guard.check(caller, permissionToModify(id, known));
+            guard.check(caller, RegisterSteps.permissionToModify(id, known));
             return change.apply(known);
         });
     }
 
-    /** Reads a registration before a write, and returns it without store keys. */
     private CompletionStage<Optional<Change.RecordCopy>> readRecord(InstanceId id, long deadlineNanos) {
-        return guard.data()
-                .cluster()
-                .record(key(id), guard.preliminaryDeadline(deadlineNanos))
-                .thenApply(stored -> stored.map(Change.RecordCopy::plain));
-    }
-
-    private static Permission permissionToModify(InstanceId id, Optional<Change.RecordCopy> known) {
-        return known.map(record -> Permissions.modify(record.instance(), record.entries(), record.generation()))
-                .orElseGet(() -> Permissions.modifyUnregistered(id));
-    }
-
-    private static Permission permissionToWrite(
-            RegisterRequest request, ReservedKeys keys, Optional<Change.RecordCopy> known) {
-        // A client that registers again, as after a restart of the registry, repeats its generation. Eureka's clients
-        // have none, so each of their registrations may be a repeated one.
-        long generation = Math.min(
-                request.generation().orElse(keys == ReservedKeys.EUREKA ? 0 : Permissions.NEW_REGISTRATION),
-                known.map(Change.RecordCopy::generation).orElse(Permissions.NEW_REGISTRATION));
-        Permission tags = request.mode() == RegisterMode.REPLACE
-                ? Permissions.register(request.instance(), request.tags(), generation)
-                : Permissions.amend(request.instance(), request.tags(), generation);
-        Permission content = tags.and(keys.permit(request.instance(), known.map(Change.RecordCopy::instance)));
-        return known.filter(record -> request.mode() == RegisterMode.REMOVE)
-                .map(record -> content.and(
-                        Permissions.removeTags(record.instance(), record.entries(), request.tags(), generation)))
-                .orElse(content);
+        return RegisterSteps.readRecord(guard, key(id), deadlineNanos);
     }
 
     private WriteCoordinator coordinator() {
