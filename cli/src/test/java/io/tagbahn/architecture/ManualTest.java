@@ -30,6 +30,8 @@ final class ManualTest {
         pages.add(ROOT.resolve("README.md"));
         pages.add(ROOT.resolve("CONTRIBUTING.md"));
         pages.add(ROOT.resolve("SECURITY.md"));
+        Stream.of("ontology", "thrift", "registry-server", "registry-client", "bench")
+                .forEach(module -> pages.add(ROOT.resolve(module).resolve("README.md")));
         List<String> broken = new ArrayList<>();
         for (Path page : pages) {
             for (String link : find(RELATIVE_LINK, page)) {

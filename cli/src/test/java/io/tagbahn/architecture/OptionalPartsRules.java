@@ -11,7 +11,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.stream.Stream;
 
-/** The core, as the start of architecture.md defines it, depends on no optional part. A package that is not listed here is optional. */
+/** The core depends on no optional part, which the start of architecture.md names. Nor may it depend on any other package that is not listed here. */
 final class OptionalPartsRules {
 
     private static final DescribedPredicate<JavaClass> FOUNDATIONS = below(
