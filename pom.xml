@@ -686,7 +686,7 @@
         <test.forks>1</test.forks>
       </properties>
     </profile>
-    <!-- For tests after a complete build, with -DskipArchive: keeps the classes, and the distribution that other tests are running. -->
+    <!-- For tests after a complete build: keeps the classes, and the distribution that other tests are running. -->
     <profile>
       <id>prebuilt</id>
       <properties>

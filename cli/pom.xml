@@ -234,14 +234,9 @@
   </build>
 
   <profiles>
-    <!-- The archive, with the licences of its jars and a software bill of materials. The launcher's build skips them. -->
+    <!-- The archive, with the licences of its jars and a software bill of materials. -->
     <profile>
       <id>archive</id>
-      <activation>
-        <property>
-          <name>!skipArchive</name>
-        </property>
-      </activation>
       <build>
         <plugins>
           <plugin>
