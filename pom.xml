@@ -93,9 +93,9 @@
     <!-- Disables warnings that only newer compilers have; see the profile "newer-compiler". -->
     <lint.newer/>
 
-    <!-- JUnit tag expressions that select tests; the profiles "slow" and "all-tests" change them. -->
+    <!-- JUnit tag expressions that select tests; the profiles "extended", "slow" and "all-tests" change them. -->
     <test.groups/>
-    <test.excludedGroups>slow</test.excludedGroups>
+    <test.excludedGroups>extended | slow</test.excludedGroups>
     <!-- The cases that a test runs if it calls Suites.split, as @Seeds does: first, others or all. -->
     <test.cases>first</test.cases>
     <!-- Failsafe does not read -DskipTests by itself. -->
@@ -642,6 +642,14 @@
         <module>bench/micro</module>
       </modules>
     </profile>
+    <!-- Runs only the tests with @Tag("extended"). A test that also has @Tag("slow"), or inherits it, is slow. -->
+    <profile>
+      <id>extended</id>
+      <properties>
+        <test.groups>extended</test.groups>
+        <test.excludedGroups>slow</test.excludedGroups>
+      </properties>
+    </profile>
     <!-- Runs only the tests with @Tag("slow") and the further cases of split tests, which the default build leaves out. -->
     <profile>
       <id>slow</id>
@@ -651,7 +659,7 @@
         <test.excludedGroups/>
       </properties>
     </profile>
-    <!-- Runs slow and other tests alike. A test named with -Dtest or -Dit.test runs even if it is slow. -->
+    <!-- Runs all kinds of test. A test that is named with -Dtest or -Dit.test runs whatever its kind. -->
     <profile>
       <id>all-tests</id>
       <activation>

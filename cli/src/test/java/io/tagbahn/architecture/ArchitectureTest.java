@@ -7,7 +7,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 
 /** Checks all architecture rules in one test class, because importing the classes takes longer than any rule. */
-@ArchTag("slow")
+@ArchTag("extended")
 @AnalyzeClasses(packages = "io.tagbahn", importOptions = ShippedClasses.class)
 final class ArchitectureTest {
 

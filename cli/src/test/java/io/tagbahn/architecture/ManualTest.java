@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the links between the manual's pages. */
-@Tag("slow")
+@Tag("extended")
 final class ManualTest {
 
     private static final Path ROOT = Path.of("..");

@@ -17,13 +17,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks the claims in the README, and the excerpts of the payments example in the manual. */
-@Tag("slow")
+@Tag("extended")
 final class ReadmeTest {
 
     private static final Path README = Path.of("..", "README.md");
     private static final Path EXAMPLE = README.resolveSibling("examples/payments");
 
-    /** The gate's stage {@code release} compiles and runs the example. */
+    /** The CI stage {@code release} compiles and runs the example. */
     @ParameterizedTest
     @CsvSource({
         "README.md, java", "README.md, turtle", "README.md, sparql",

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lints the files that Git tracks. */
-@Tag("slow")
+@Tag("extended")
 final class RepositoryTest {
 
     private static final Path ROOT = root();
@@ -64,12 +64,12 @@ final class RepositoryTest {
     @Test
     void defaultBuildSkipsNoTest() {
         Pattern conditional = Pattern.compile("\\bAssump" + "tions\\b|org\\.junit\\.jupiter\\.api\\.condition");
-        Pattern slowClass = Pattern.compile("(?m)^@Tag\\(\"slow\"\\)");
+        Pattern leftOut = Pattern.compile("(?m)^@Tag\\(\"(extended|slow)\"\\)");
         assertThat(offenders(
                         "java",
                         (file, text) -> conditional.matcher(text).find()
-                                && !slowClass.matcher(text).find()))
-                .as("tests that can be skipped, but are not in the slow suite")
+                                && !leftOut.matcher(text).find()))
+                .as("tests that can be skipped, but are in the default build")
                 .isEmpty();
     }
 

@@ -21,12 +21,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the benchmarks of the registry at a small size and checks their output, not their speed. */
-@Tag("slow")
+@Tag("extended")
 final class BenchIT {
 
     @TempDir
     private Path folder;
 
+    @Tag("slow")
     @Test
     void thesisPrintsARowPerExperimentAndSavesTheRequestedFiles() throws IOException {
         Path tags = folder.resolve("tags.txt");
@@ -95,6 +96,7 @@ final class BenchIT {
         }
     }
 
+    @Tag("slow")
     @Test
     void loadPrintsARowForEachOperationAndRate() {
         try (TestingProcess bench = TestingBench.start(
@@ -142,6 +144,7 @@ final class BenchIT {
         }
     }
 
+    @Tag("slow")
     @Test
     void scalePrintsOperationCostsAndSavesAllTables() throws IOException {
         try (TestingProcess bench = TestingBench.start(
@@ -199,6 +202,7 @@ final class BenchIT {
         }
     }
 
+    @Tag("slow")
     @Test
     void peersMeasuresWatchesWithoutAnyOtherProgram() throws IOException {
         JsonArray rows = TestingBench.rows(
@@ -217,6 +221,7 @@ final class BenchIT {
                 .isBetween(100.0, 1_000.0);
     }
 
+    @Tag("slow")
     @Test
     void peersFillsThreeNewNodesWithMultiTagInstances() throws IOException {
         JsonArray rows =
@@ -233,6 +238,7 @@ final class BenchIT {
                 .isNotEmptyFile();
     }
 
+    @Tag("slow")
     @Test
     void overloadPrintsARowForEachWellBehavedCaller() throws IOException {
         JsonArray rows = TestingBench.rows(
@@ -275,6 +281,7 @@ final class BenchIT {
         }
     }
 
+    @Tag("slow")
     @Test
     void missingTagsFileErrorNamesTheOption() {
         TestingRun.Outcome outcome = TestingRun.of("bench", "thesis", "--tags", "nowhere");
@@ -282,6 +289,7 @@ final class BenchIT {
         assertThat(outcome.err()).contains("--tags: nowhere: no such file");
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(
             strings = {

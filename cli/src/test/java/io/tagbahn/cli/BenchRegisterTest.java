@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code tagbahn bench register} on a cluster that is in use. Each test has a namespace of its own. */
+@Tag("extended")
 final class BenchRegisterTest {
 
     private static TestingShop shop;

@@ -21,10 +21,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code tagbahn callers}, the names in it, and the warnings before a change. Each test has a namespace of its own. */
+@Tag("extended")
 final class CallersCommandTest {
 
     private static TestingShop shop;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A short run of {@code bench chaos} that checks the invariants that hold however slow the machine is. */
-@Tag("slow")
+@Tag("extended")
 final class ChaosIT {
 
     private static final Duration RUN_MAX = Duration.ofMinutes(15);
@@ -36,6 +36,7 @@ final class ChaosIT {
     @TempDir
     private Path folder;
 
+    @Tag("slow")
     @Test
     void nothingIsLostOrWrongWhileNodesAreKilledRestartedAndJoin() {
         List<JsonObject> rows = run("lookups", "everywhere", "lease", "persistent");
@@ -54,6 +55,7 @@ final class ChaosIT {
         }
     }
 
+    @Tag("slow")
     @Test
     void servicesReregisterAfterAllNodesLoseTheirData() {
         List<JsonObject> rows = run("amnesia");

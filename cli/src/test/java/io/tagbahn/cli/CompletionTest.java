@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Completion of names from a real node, and the script in a real bash. */
+@Tag("extended")
 final class CompletionTest {
 
     private static final String ODD_ID = "odd $(touch made) `touch made`; 'a' \"b\" \\ * !! é";

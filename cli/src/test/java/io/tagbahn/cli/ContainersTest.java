@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks, without a container engine, that the image and the Compose file match this checkout. */
+@Tag("extended")
 final class ContainersTest {
 
     private static final String DATA = "/var/lib/tagbahn";

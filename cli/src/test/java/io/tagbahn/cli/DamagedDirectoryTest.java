@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whatever happens to a file of the data directory, its contents are recovered whole or the loss is reported. */
+@Tag("extended")
 final class DamagedDirectoryTest {
 
     private static final String LOG = "persistent-registrations";

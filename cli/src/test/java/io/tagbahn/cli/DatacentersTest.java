@@ -57,6 +57,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code import --from tagbahn} between two nodes. The one in the US is open; the one in the EU requires tokens and TLS. */
+@org.junit.jupiter.api.Tag("extended")
 final class DatacentersTest {
 
     private static TestingNode us;

@@ -22,10 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command and the Java client while the registry is in self-preservation. */
+@Tag("extended")
 class DegradedResultsTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(15);

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the commands, the node's interfaces and limited tokens do with a description. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@org.junit.jupiter.api.Tag("extended")
 final class DescriptionCommandsTest {
 
     private static final String SHOP = "https://shop.example/ns#";

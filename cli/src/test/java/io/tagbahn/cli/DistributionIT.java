@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the packaged distribution as users and scripts do. */
-@Tag("slow")
+@Tag("extended")
 final class DistributionIT {
 
     private static final String OBRAS = "http://example.org/obras#";
@@ -34,6 +34,7 @@ final class DistributionIT {
     @TempDir
     private Path folder;
 
+    @Tag("slow")
     @Test
     void demoReproducesTheThesisResult() {
         try (TestingProcess demo = TestingProcess.start(folder, "demo", "--json")) {
@@ -58,6 +59,7 @@ final class DistributionIT {
         }
     }
 
+    @Tag("slow")
     @Test
     void accentedPathWorksInALocaleThatIsNotInstalled() {
         // The shell writes the name, so that it does not depend on this JVM's own locale.
@@ -74,6 +76,7 @@ final class DistributionIT {
         }
     }
 
+    @Tag("slow")
     @Test
     void demoTextOutputExplainsEachMatch() {
         try (TestingProcess demo = TestingProcess.start(folder, "demo")) {
@@ -84,6 +87,7 @@ final class DistributionIT {
         }
     }
 
+    @Tag("slow")
     @Test
     void keptDemoServesUntilStopped() {
         try (TestingProcess demo = TestingProcess.start(folder, "demo", "--keep")) {
@@ -129,6 +133,7 @@ final class DistributionIT {
         }
     }
 
+    @Tag("slow")
     @Test
     void nodesOnDifferentPortsUseSeparateDataDirectories() throws IOException {
         try (TestingProcess one = TestingProcess.start(folder, "serve", "--listen", "127.0.0.1:0", "--data-dir", "d");
@@ -156,6 +161,7 @@ final class DistributionIT {
         }
     }
 
+    @Tag("slow")
     @Test
     void registrationEndsWithItsProcess() {
         try (TestingProcess node = TestingProcess.start(folder, "serve", "--listen", "127.0.0.1:0")) {
@@ -180,6 +186,7 @@ final class DistributionIT {
         }
     }
 
+    @Tag("slow")
     @Test
     void runsFromAReadOnlyFolder() throws IOException {
         Path copy = folder.resolve("a folder");
@@ -211,6 +218,7 @@ final class DistributionIT {
         }
     }
 
+    @Tag("slow")
     @Test
     void missingOrOldJavaIsReported() throws IOException {
         Path home = folder.resolve("old");

@@ -28,12 +28,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The impact report, and the options that act on it. Each test has a taxonomy and services of its own. */
+@Tag("extended")
 final class ImpactReportTest {
 
     private static final Duration LEASE = Duration.ofMinutes(10);

@@ -53,6 +53,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code import} into a real node, from a scripted source. {@code tests/third-party/spring} imports the real ones. */
+@Tag("extended")
 final class ImportCommandTest {
 
     private static final String CATALOG = "/v1/catalog/services";

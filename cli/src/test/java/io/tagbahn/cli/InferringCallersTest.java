@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Listings and conditional changes beside callers that select with OWL, rules and SPARQL. */
-@Tag("slow")
+@Tag("extended")
 final class InferringCallersTest {
 
     private static final String PREFIXES = """

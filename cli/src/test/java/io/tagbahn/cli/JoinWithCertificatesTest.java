@@ -57,6 +57,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that join a seed whose ports require certificates. */
 @Tag("new-jdk")
+@Tag("extended")
 final class JoinWithCertificatesTest {
 
     private static final String REFUSED = "answers but refuses this node";
@@ -164,7 +165,6 @@ final class JoinWithCertificatesTest {
         }
     }
 
-    @Tag("slow")
     @Test
     void refusedNodeSaysWhyOnceAndJoinsWhenItsCertificateIsReplaced() throws Exception {
         Path certificate = Files.copy(serverOnly, folder.resolve("node.pem"));

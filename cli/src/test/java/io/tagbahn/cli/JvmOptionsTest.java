@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the launcher with a real JVM, which prints its final flags and then finds no main class. */
 @Tag("new-jdk")
+@Tag("extended")
 final class JvmOptionsTest {
 
     private static final Path LAUNCHER = Path.of("src/main/dist/bin/tagbahn").toAbsolutePath();

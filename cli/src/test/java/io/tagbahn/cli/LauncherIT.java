@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the root launcher in a checkout whose build takes a second and leaves a marker file. */
-@Tag("slow")
+@Tag("extended")
 final class LauncherIT {
 
     private static final String BUILD = """

@@ -21,10 +21,12 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the commands and the log say while a secured node waits for the rest of its cluster. */
+@Tag("extended")
 final class NoMajorityTest {
 
     private static final Map<String, String> SETTINGS =

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The ontology commands. */
 @Tag("new-jdk")
+@Tag("extended")
 class OntologyCommandTest {
 
     private static final String EX = "http://example.org/obras#";

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code register --persistent}, {@code apply}, {@code export} and {@code snapshot} against real nodes. */
+@Tag("extended")
 final class PersistentCommandsTest {
 
     private static final String SERVICES = """

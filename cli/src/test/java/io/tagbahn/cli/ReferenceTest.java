@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares the generated pages of docs/reference with the code. With {@code -Dreference.write}, it writes them first. */
-@Tag("slow")
+@Tag("extended")
 final class ReferenceTest {
 
     private static final Path REFERENCE = Path.of("..", "docs", "reference");

@@ -3,7 +3,6 @@ package io.tagbahn.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tagbahn.testsupport.Suites;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -69,8 +68,8 @@ final class Released {
                 .isEmpty();
     }
 
-    /** Returns a release and all later ones. The default build gets the newest, and the slow suite gets the others. */
+    /** Returns a release and all later ones. */
     static Stream<String> since(String first) {
-        return Suites.split(1, NEWEST_FIRST.stream().limit(NEWEST_FIRST.indexOf(first) + 1L));
+        return NEWEST_FIRST.stream().limit(NEWEST_FIRST.indexOf(first) + 1L);
     }
 }

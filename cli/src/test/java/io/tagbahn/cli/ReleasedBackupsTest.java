@@ -15,7 +15,6 @@ import io.tagbahn.client.calls.Caller;
 import io.tagbahn.client.calls.HostRejected;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.testsupport.Suites;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A client that starts during an outage finds the ranking in a release's cache file. {@code RecordBackups} has the fees. */
 @ParameterizedClass
 @MethodSource("releases")
-@Tag(Suites.SPLIT)
+@Tag("extended")
 final class ReleasedBackupsTest {
 
     private final Path fixture;

@@ -20,7 +20,6 @@ import io.tagbahn.model.TokenInfo;
 import io.tagbahn.model.TokenLimits;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.server.node.Node;
-import io.tagbahn.testsupport.Suites;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -39,7 +38,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.assertj.core.groups.Tuple;
 import org.awaitility.core.ThrowingRunnable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -48,7 +46,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A data directory and a client cache file that a release wrote (with tests/compatibility/record-data) open without loss. */
 @ParameterizedClass
 @MethodSource("releases")
-@Tag(Suites.SPLIT)
 final class ReleasedDataTest {
 
     private static final String SHOP = "http://example.org/shop";

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import io.tagbahn.cli.TestingRun.Outcome;
-import io.tagbahn.testsupport.Suites;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass
 @MethodSource("releases")
 @SuppressWarnings("NullAway.Init") // start() sets the node
-@Tag(Suites.SPLIT)
+@Tag("extended")
 final class ReleasedFilesTest {
 
     private static final Pattern ROUTER_READY = Pattern.compile("ready http=\\S+:(\\d+) admin=\\S+:(\\d+)\n");

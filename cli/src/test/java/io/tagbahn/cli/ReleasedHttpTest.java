@@ -25,11 +25,13 @@ import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every released HTTP route, JSON field, problem type and metric still exists. */
 @SuppressWarnings("NullAway.Init") // start() sets the fields
+@Tag("extended")
 final class ReleasedHttpTest {
 
     private static final Pattern ROUTE = Pattern.compile("([A-Z]+) (/\\S*)");

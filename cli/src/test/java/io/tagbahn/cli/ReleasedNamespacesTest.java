@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.server.node.Node;
-import io.tagbahn.testsupport.Suites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The namespaces, token rules, imported copies, check results and voters that a release stored open without loss. */
 @ParameterizedClass
 @MethodSource("releases")
-@Tag(Suites.SPLIT)
+@Tag("extended")
 final class ReleasedNamespacesTest {
 
     private final Path fixture;

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.server.node.Node;
-import io.tagbahn.testsupport.Suites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The history of concepts and the end mark of an export, as a release wrote them, still take effect. */
 @ParameterizedClass
 @MethodSource("releases")
-@Tag(Suites.SPLIT)
+@Tag("extended")
 final class ReleasedSafeguardsTest {
 
     private final Path fixture;

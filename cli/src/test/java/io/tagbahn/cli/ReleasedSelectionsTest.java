@@ -16,7 +16,6 @@ import io.tagbahn.client.calls.Idempotency;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.SparqlSelector;
-import io.tagbahn.testsupport.Suites;
 import io.tagbahn.testsupport.Timeouts;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -41,7 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The descriptions, cached selections and routes of a release still select the same hosts. */
 @ParameterizedClass
 @MethodSource("releases")
-@Tag(Suites.SPLIT)
+@Tag("extended")
 final class ReleasedSelectionsTest {
 
     private final Path fixture;

@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every released setting is still accepted and has the same default. */
+@Tag("extended")
 final class ReleasedSettingsTest {
 
     /** Enables the features whose other settings are ignored while they are off. No node is started. */

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.cli.TestingRun.Outcome;
 import io.tagbahn.server.node.Node;
-import io.tagbahn.testsupport.Suites;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -19,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The weight overrides that a release stored still apply, and keep their services. */
 @ParameterizedClass
 @MethodSource("releases")
-@Tag(Suites.SPLIT)
+@Tag("extended")
 final class ReleasedWeightsTest {
 
     private final Path fixture;

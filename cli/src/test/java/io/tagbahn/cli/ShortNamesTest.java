@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Concepts by their short names, from a registration to an explanation. */
+@org.junit.jupiter.api.Tag("extended")
 final class ShortNamesTest {
 
     private static final String IRI = "https://shop.example/ns";

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What services, watches and routers notice of a change to a taxonomy. Each test has a taxonomy of its own. */
+@Tag("extended")
 final class TaxonomyChangeTest {
 
     private static final Duration LEASE = Duration.ofMinutes(5);

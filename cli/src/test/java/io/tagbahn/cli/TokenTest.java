@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tokens and TLS, used from the command line and the client library. */
-@Tag("slow")
+@Tag("extended")
 class TokenTest {
 
     private static final String CONCEPT = "http://example.org/obras#Obra";
@@ -86,6 +86,7 @@ class TokenTest {
         return TestingRun.of("token", "bootstrap", "--data-dir", data, "--in", token.toString(), "--allow", rule);
     }
 
+    @Tag("slow")
     @Test
     void aSuppliedTokenKeepsItsFirstRulesAndItsRevocation() throws IOException {
         String id = "abcde23456";
@@ -275,6 +276,7 @@ class TokenTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void invalidInputIsReported() {
         try (TestingNode node = node()) {
@@ -328,6 +330,7 @@ class TokenTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void clientsSeeARenewedCertificateWithoutARestartAndTrustNoOther() throws IOException, GeneralSecurityException {
         TestingCertificates certificates = new TestingCertificates(folder.resolve("tls"));
@@ -432,6 +435,7 @@ class TokenTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void nodesFindEachOtherThroughEncryptedPortsAndPlainOnes() throws IOException, GeneralSecurityException {
         TestingCertificates certificates = new TestingCertificates(folder.resolve("tls"));

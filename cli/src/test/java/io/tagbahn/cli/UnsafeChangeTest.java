@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changes that break a caller or a deployment indirectly, which {@code --if-safe} must refuse. Each test has a taxonomy of its own. */
+@Tag("extended")
 final class UnsafeChangeTest {
     @TempDir
     private static Path folder;

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The author and time of a change stay with the data, and not only in one node's audit log. */
+@Tag("extended")
 final class WhoChangedWhatTest {
 
     @TempDir

@@ -9,12 +9,14 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The limits on the memory and the work that reading a document takes. */
+@Tag("extended")
 class DocumentCostTest {
 
     private static final OntologyReader READER = new OntologyReader().withIri(new Iri("https://cost.example/ns"));

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs over single descriptions give the answers of one run over everything. */
+@org.junit.jupiter.api.Tag("extended")
 class IncrementalReasonerTest {
 
     private static final long SEED = Long.getLong("incremental.seed", 1);

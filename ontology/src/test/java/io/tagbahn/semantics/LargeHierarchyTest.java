@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Run other seeds with {@code -Dhierarchies.seed=N}. */
+@Tag("extended")
 class LargeHierarchyTest {
 
     static LongStream seeds() {

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever values one provider states, a selector succeeds and treats the other providers as it did before. */
+@Tag("extended")
 class OddFactsTest {
 
     private static final long SEED = Long.getLong("selectors.seed", 1);

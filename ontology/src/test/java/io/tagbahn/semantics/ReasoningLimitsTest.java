@@ -16,11 +16,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.jena.rdf.model.ModelFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reasoning that would never end is stopped, and leaves no thread behind. */
+@Tag("extended")
 class ReasoningLimitsTest {
 
     private static final ReasoningLimits SMALL = new ReasoningLimits(Duration.ofMinutes(10), 20_000);

@@ -47,7 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Up to ten calls a second to the cheapest of two real HTTP servers, which stays registered whatever happens to it. */
-@Tag("slow")
+@Tag("extended")
 class BestProviderTest {
 
     private static final int HANG = 0;

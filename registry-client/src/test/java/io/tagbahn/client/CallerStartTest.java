@@ -19,11 +19,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Creating a caller from a client, and waiting until it is ready. */
 @SuppressWarnings("NullAway.Init") // start() sets the fields
+@Tag("extended")
 final class CallerStartTest {
 
     private static final SparqlSelector CHEAPEST = SparqlSelector.parse(TestProviders.CHEAPEST);

@@ -55,7 +55,7 @@ class CatalogResumeTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("extended")
     void rollingRestartCausesNoFullDownload(@TempDir Path folder) throws IOException, InterruptedException {
         Map<String, String> settings =
                 Map.of("cluster.replicas", "2", "http.listen", "127.0.0.1:0", "limits.names-per-page", "200");

@@ -35,10 +35,12 @@ import java.util.stream.Collectors;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The meters of a client and a caller, against a real node. */
+@Tag("extended")
 class ClientMetricsTest {
 
     private static final String ALIVE = "tagbahn.client.registration.alive";

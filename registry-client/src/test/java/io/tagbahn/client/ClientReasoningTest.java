@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 
 /** {@link SemanticIndex} and {@link SemanticCopy} with a Jena reasoner, against a node. */
+@Tag("extended")
 class ClientReasoningTest {
 
     private static final String NS = "https://shop.example/ns#";

@@ -73,6 +73,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Random hosts of that query also refuse their calls, which must then follow ARQ's order.
  * Run other seeds with {@code -Ddescriptions.seed=N}.
  */
+@Tag("extended")
 class DescriptionAgreementTest {
 
     private static final long SEED = Long.getLong("descriptions.seed", 1);

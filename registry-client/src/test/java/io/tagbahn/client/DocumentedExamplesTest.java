@@ -46,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the examples of the manual's pages about Java, and checks that those contain the code between the markers. */
+@org.junit.jupiter.api.Tag("extended")
 class DocumentedExamplesTest {
 
     private static final Path SHOP_ONTOLOGY = Path.of("..", "examples", "shop", "shop.ttl");

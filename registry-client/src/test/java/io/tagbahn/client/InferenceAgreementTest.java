@@ -42,6 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** For seeded ontologies, tags and namespaces, the registry, {@link SemanticIndex} and {@link SemanticCopy} agree. */
+@org.junit.jupiter.api.Tag("extended")
 class InferenceAgreementTest {
 
     static final String NS = "https://shop.example/ns#";

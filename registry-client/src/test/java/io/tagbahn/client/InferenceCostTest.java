@@ -23,10 +23,12 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The work of inference in the client follows the changes and the matches, and not the size of the registry. */
+@Tag("extended")
 class InferenceCostTest {
 
     private Node node;

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Inference in the client while the registry restarts, changes or holds more than a query's limit. */
+@Tag("extended")
 class InferenceFaultsTest {
 
     private static final String NS = "https://shop.example/ns#";
@@ -192,7 +193,6 @@ class InferenceFaultsTest {
     }
 
     @Test
-    @Tag("slow")
     void callsOfACopyGrowWithTheChangesAndNotWithItsQueries() {
         int changes = 40; // enough for small watches to be merged
         advertise(0);
@@ -219,7 +219,6 @@ class InferenceFaultsTest {
     }
 
     @Test
-    @Tag("slow")
     void copyKeepsFollowingAQueryThatWasEvictedAndAskedAgain() {
         advertise(0);
         SemanticCopy copy = SemanticCopy.of(client, ownPayments(2));
@@ -264,7 +263,6 @@ class InferenceFaultsTest {
     }
 
     @Test
-    @Tag("slow")
     void resultThatIsCutOffSaysSo() {
         int count = MatchQuery.LIMIT_DEFAULT + 1;
         client.register(

@@ -14,10 +14,12 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nothing stays registered once the application has given up. Leases are too long to expire. */
+@Tag("extended")
 class InterruptedRegistrationTest {
 
     private static final Instance CARDS = SimulatedClient.instance("cards", 8001);

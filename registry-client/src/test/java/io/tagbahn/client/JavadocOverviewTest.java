@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles the code on the Javadoc's first page, and runs it as one program. */
-@Tag("slow")
+@Tag("extended")
 final class JavadocOverviewTest {
 
     private static final Pattern SNIPPET = Pattern.compile("(?s)<pre>\\{@code(.*?)}</pre>");

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Hosts register, change their tags and deregister on five nodes, with crashes and uploads. An index and a copy then select what a
  * bare Jena program selects. Run another seed with {@code -Djena.seed=N}.
  */
-@Tag("slow")
+@Tag("extended")
 class JenaAgreementTest {
 
     private static final long SEED = Long.getLong("jena.seed", 1);

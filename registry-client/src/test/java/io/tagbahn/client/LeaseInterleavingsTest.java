@@ -10,9 +10,11 @@ import io.tagbahn.model.LeaseGrant;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random updates, expiries, cuts, losses and restarts: the newest data wins, and removed instances stay removed. */
+@Tag("extended")
 class LeaseInterleavingsTest {
 
     private static final int RUNS = 400;

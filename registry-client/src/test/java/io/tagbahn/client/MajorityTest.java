@@ -34,9 +34,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The client's choice between nodes that do and do not reach a majority of their cluster. */
+@Tag("extended")
 class MajorityTest {
 
     private static final int CALLS = 20;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** More lookups and watches than one connection carries at once. */
+@Tag("extended")
 class ManyCallsTest {
 
     private static final int MANY = 5_000;

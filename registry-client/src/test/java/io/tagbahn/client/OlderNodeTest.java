@@ -28,11 +28,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A namespace is never sent to a node that would ignore it, and inference does without a catalog that a node refuses. */
+@Tag("extended")
 class OlderNodeTest {
 
     private static final LeaseRef LEASE = new LeaseRef(new InstanceId("cards-1"), 0);

@@ -21,10 +21,12 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client lists the ontologies and then downloads each one, while the set of ontologies is changing. */
+@Tag("extended")
 class OntologyDownloadTest {
 
     @TempDir

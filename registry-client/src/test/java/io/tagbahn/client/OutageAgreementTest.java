@@ -48,6 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every way to follow a service or a concept shows the same instances and marks through an outage and a restart. */
+@Tag("extended")
 class OutageAgreementTest {
 
     private static final String PAYMENT = "urn:payment";

@@ -49,6 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the registry knows about callers that infer. Each test has a namespace of its own on two shared nodes. */
+@Tag("extended")
 final class SelectionReportsTest {
 
     private static final Reasoning FAST = TestShop.rules("").withTags();
@@ -150,7 +151,6 @@ final class SelectionReportsTest {
         assertThat(unmet()).isEmpty();
     }
 
-    @Tag("slow")
     @Test
     void fallbackCountsOnceTheCallerHasJudgedItsDescription() {
         Registration shared = deploy("debit", 1, 2);
@@ -167,7 +167,6 @@ final class SelectionReportsTest {
         assertThat(drain(shared).isSafe()).isFalse();
     }
 
-    @Tag("slow")
     @Test
     void replicasOfACallerLetEveryStepOfRollingDeploysPass() {
         Deque<Registration> hosts = new ArrayDeque<>();
@@ -194,7 +193,6 @@ final class SelectionReportsTest {
         }
     }
 
-    @Tag("slow")
     @Test
     void reportThatIsCutKeepsTheProvidersThatCanTakeCalls() {
         String[] idle = IntStream.range(0, 300)
@@ -212,7 +210,6 @@ final class SelectionReportsTest {
         assertThat(drain(best, next).isSafe()).isFalse();
     }
 
-    @Tag("slow")
     @Test
     void valuesBeyondTheLimitsShareARowThatStillProtectsTheCaller() {
         Registration host = deploy("acme", 1, 2_100);

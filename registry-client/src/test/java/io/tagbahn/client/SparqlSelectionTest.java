@@ -147,7 +147,7 @@ class SparqlSelectionTest {
         }
     }
 
-    @Tag("slow")
+    @Tag("extended")
     @Test
     void tenThousandValuesAreNotKeptAndDisplaceNoCaller() {
         register(1, 10, 1);

@@ -133,7 +133,7 @@ class TokenNamespaceTest {
         }
     }
 
-    @Tag("slow")
+    @Tag("extended")
     @Test
     void limitedTokenFollowsOnlyTheTagsAndFactsThatItMayRead() {
         InferenceAgreementTest.define(operator, "team", List.of());
@@ -191,7 +191,7 @@ class TokenNamespaceTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("extended")
     void limitedReaderCannotTellHowManyEntriesAreHidden() throws TException {
         InferenceAgreementTest.define(operator, "crowded", List.of());
         RegistryClient crowded = operator.inNamespace("crowded");
@@ -258,7 +258,7 @@ class TokenNamespaceTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("extended")
     void copyServesALimitedTokenUntilItIsRevoked() {
         NewToken token =
                 reader("staging", new TokenLimits(List.of(), List.of(), List.of(), List.of(new Iri("urn:payment"))));
@@ -274,7 +274,7 @@ class TokenNamespaceTest {
         }
     }
 
-    @Tag("slow")
+    @Tag("extended")
     @Test
     void firstRegistrationWaitsForARevokedTokenToBeReplacedUnlessItIsFixed(@TempDir Path folder) throws IOException {
         TokenRule rule = new TokenRule(Set.of(Scope.REGISTER), List.of("default"), TokenLimits.NONE);

@@ -111,7 +111,7 @@ class ValuesPerCallTest {
         assertThatThrownBy(() -> call(901, 0)).isInstanceOf(NoHosts.class).hasMessageContaining("min=901");
     }
 
-    @Tag("slow")
+    @Tag("extended")
     @Test
     void moreNewValuesAtOnceThanTheCallerKeepsAreAllAnswered() {
         deploy(1, "acme", 500);
@@ -130,7 +130,7 @@ class ValuesPerCallTest {
         assertThat(calls).map(CompletableFuture::join).containsOnly(1);
     }
 
-    @Tag("slow")
+    @Tag("extended")
     @Test
     void outageKeepsNewValuesAnsweredAndTheCacheFileKeepsTheBackups() {
         deploy(1, "acme", 500);
@@ -152,7 +152,7 @@ class ValuesPerCallTest {
         assertThat(ports(copy.select(AT_LEAST.with("min", 0)))).containsExactly(1);
     }
 
-    @Tag("slow")
+    @Tag("extended")
     @Test
     void readyCallerAnswersAnyValueInAnOutageEvenFromItsFallback() throws InterruptedException {
         IntStream.rangeClosed(1, 30).forEach(port -> deploy(port, "p" + port, 10 * port));
@@ -192,7 +192,7 @@ class ValuesPerCallTest {
         assertThat(called).isEqualTo(2);
     }
 
-    @Tag("slow")
+    @Tag("extended")
     @Test
     void selectorOutlivesItsLastWatchDuringAnOutage() {
         deploy(1, "acme", 5);
@@ -207,7 +207,7 @@ class ValuesPerCallTest {
         assertThat(ports(copy.select(cheapest(1)))).containsExactly(1);
     }
 
-    @Tag("slow")
+    @Tag("extended")
     @Test
     void rememberedValuesAreJudgedAgainAndForgottenOnesStopCounting() {
         Registration former = deploy(1, "acme", 2_000);

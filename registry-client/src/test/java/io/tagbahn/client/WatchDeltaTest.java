@@ -55,6 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
  * change, responses are lost and readers move between nodes. The properties {@code delta.seed} and {@code delta.steps} select
  * another run.
  */
+@org.junit.jupiter.api.Tag("extended")
 class WatchDeltaTest {
 
     private static final String ROOT = InferenceAgreementTest.NS + "c0";

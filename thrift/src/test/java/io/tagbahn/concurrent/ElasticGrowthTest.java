@@ -12,9 +12,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The executor adds threads for tasks that block, but not for tasks that need more CPU time. */
+@Tag("extended")
 class ElasticGrowthTest {
 
     private static final int TASKS = 200;

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Reads the files that OpenSSL writes. */
-@Tag("slow") // needs OpenSSL
+@Tag("extended") // needs OpenSSL
 @Tag("new-jdk")
 final class PemTest {
 

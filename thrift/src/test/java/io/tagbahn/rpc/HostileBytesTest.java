@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Malformed and forged input must not exhaust memory or affect other calls. */
 @ExtendWith(NoLeaks.class)
-@Tag("slow")
+@Tag("extended")
 class HostileBytesTest {
 
     private static final int FORGED_VALUES = 3;

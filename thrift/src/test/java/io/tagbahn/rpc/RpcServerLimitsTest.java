@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @ExtendWith(NoLeaks.class)
-@Tag("slow")
+@Tag("extended")
 class RpcServerLimitsTest {
 
     private static final RpcLimits LIMITS = RpcLimits.defaults();

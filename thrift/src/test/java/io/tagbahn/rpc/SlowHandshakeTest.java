@@ -20,11 +20,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A server takes longer for a TLS handshake than its client's calls wait. */
 @ExtendWith(NoLeaks.class)
+@Tag("extended")
 final class SlowHandshakeTest {
 
     private static final RpcClientConfig IMPATIENT = RpcClientConfig.builder()

@@ -8,12 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import org.jspecify.annotations.NullMarked;
 
 /** The project-wide architecture rules, for the lab. The tests in {@code cli} cannot see this module. */
 @AnalyzeClasses(packages = "io.tagbahn.lab", importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("extended")
 final class LabArchitectureTest {
 
     @ArchTest

@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 final class OpenLoopTest {
 
     private static final long TICK_NANOS = Duration.ofMillis(1).toNanos();

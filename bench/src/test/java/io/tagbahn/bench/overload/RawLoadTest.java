@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How the load generator counts responses, and how its callers react to rejection. */
+@Tag("extended")
 class RawLoadTest {
 
     private static final Duration DEADLINE = Duration.ofSeconds(5);

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the experiments with a small input. */
+@org.junit.jupiter.api.Tag("extended")
 final class ThesisBenchIT {
 
     @TempDir

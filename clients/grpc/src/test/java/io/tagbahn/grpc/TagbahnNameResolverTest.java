@@ -134,6 +134,7 @@ class TagbahnNameResolverTest {
         return channel;
     }
 
+    @org.junit.jupiter.api.Tag("extended")
     @Test
     void channelFollowsASelectionAndLosesNoCallWhenTheCheapestProviderLeaves() throws InterruptedException {
         RegisteredServer acme = serveWithFee("acme", 1);
@@ -192,6 +193,7 @@ class TagbahnNameResolverTest {
                 .count();
     }
 
+    @org.junit.jupiter.api.Tag("extended")
     @Test
     void serviceIsCalledByConcept() throws Exception {
         Path works = Files.writeString(
@@ -307,6 +309,7 @@ class TagbahnNameResolverTest {
                         e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED));
     }
 
+    @org.junit.jupiter.api.Tag("extended")
     @Test
     void noCallFailsWhileServersComeAndGo() {
         RegisteredServer running = serve("books", "v0", List.of(), Map.of());

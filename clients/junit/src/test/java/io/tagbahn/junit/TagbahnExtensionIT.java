@@ -28,7 +28,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("slow")
+@Tag("extended")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TagbahnExtensionIT {
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.support.ReflectionSupport;
 import org.springframework.cloud.client.ServiceInstance;
@@ -29,6 +30,7 @@ import org.springframework.util.ClassUtils;
 import org.springframework.web.servlet.function.ServerResponse;
 
 /** The probes of Spring's load balancer, in virtual time. */
+@Tag("extended")
 class BackupFailoverTest {
 
     private static final int BACKUP = 9;

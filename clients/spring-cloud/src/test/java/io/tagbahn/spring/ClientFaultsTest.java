@@ -63,7 +63,7 @@ import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
 
 /** Each of Spring's clients and gateways, against each fault of a provider that stays registered. Also compiled for Spring Boot 4. */
-@Tag("slow")
+@Tag("extended")
 @SuppressWarnings("EnumOrdinal") // any distinct numbers will do
 class ClientFaultsTest {
 

@@ -36,6 +36,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.WebApplicationType;
@@ -116,6 +117,7 @@ class SpringCloudTest {
                 .body(String.class);
     }
 
+    @Tag("extended")
     @Test
     void applicationIsRegisteredFromItsPropertiesAndFoundByBothClients() {
         provider(
@@ -152,6 +154,7 @@ class SpringCloudTest {
                 .isEmpty();
     }
 
+    @Tag("extended")
     @Test
     void loadBalancerCallsCurrentInstancesByNameAndByConcept() throws Exception {
         Path works = Files.writeString(
@@ -197,6 +200,7 @@ class SpringCloudTest {
         assertThat(registry.discover("shop").instances()).hasSize(1);
     }
 
+    @Tag("extended")
     @Test
     void applicationDrainsAndDeregistersBeforeItsServerStops() {
         ConfigurableApplicationContext a = provider("a", DRAIN);
@@ -267,6 +271,7 @@ class SpringCloudTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void outageKeepsTheLastInstancesAndReportsHealthUnknown() {
         ConfigurableApplicationContext provider = provider("a");

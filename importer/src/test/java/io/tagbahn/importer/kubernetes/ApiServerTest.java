@@ -51,7 +51,7 @@ final class ApiServerTest {
         return server.get("list", "/api/v1/services?limit=1", (response, request) -> response.status());
     }
 
-    @Tag("slow")
+    @Tag("extended")
     @Test
     void brokenFilesAreReportedOnceAndTheirLastGoodVersionsStayInUse() throws Exception {
         Path token = Files.writeString(folder.resolve("token"), "first");
@@ -106,7 +106,7 @@ final class ApiServerTest {
         return server;
     }
 
-    @Tag("slow")
+    @Tag("extended")
     @Test
     void serverNameWithoutADotIsSent() throws Exception {
         try (TestingApiServer server =
@@ -117,7 +117,7 @@ final class ApiServerTest {
     }
 
     /** The server is OpenSSL's, because the JDK's refuses such a name. */
-    @Tag("slow")
+    @Tag("extended")
     @Test
     void serverNameWithAnUnderscoreIsVerified() throws Exception {
         KubernetesFixture.certificate(folder, "", "dns:kubernetes,dns:*.shop.example");

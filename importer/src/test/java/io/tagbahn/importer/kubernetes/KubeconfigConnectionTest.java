@@ -32,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Connects to an API server with each kind of kubeconfig: certificates, proxies and credentials. */
+@Tag("extended")
 final class KubeconfigConnectionTest extends KubernetesFixture {
 
     @Tag("slow")

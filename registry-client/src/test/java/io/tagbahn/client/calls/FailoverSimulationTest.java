@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks the manual's bounds under random traffic and faults. Choose the runs with {@code -Dfailover.seed} and {@code -Dfailover.seeds}. */
-@Tag("slow")
+@Tag("extended")
 final class FailoverSimulationTest {
 
     /** The calls that a sole host lost in release 0.5.0, for each seed from 0. */

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs callers and providers in processes of their own, and compares what the callers report with what the providers have executed. */
-@Tag("slow")
+@Tag("extended")
 @Tag("new-jdk")
 @SuppressWarnings("NullAway.Init") // start() sets the fields
 final class HttpCallerProcessesTest {

@@ -219,7 +219,7 @@ final class HttpCallerTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("extended")
     void lastHostGetsMoreTimeForItsHandshake() throws IOException {
         CallerConfig config =
                 CallerConfig.defaults().withTimeout(Duration.ofSeconds(5)).withRetry(RetryConfig.none());
@@ -306,7 +306,7 @@ final class HttpCallerTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("extended")
     void stalledRequestBodyDoesNotCountAgainstTheHost() throws IOException {
         HttpCaller caller = callerOf(responding(200, ""));
         for (int i = 0; i < 6; i++) {
@@ -412,7 +412,7 @@ final class HttpCallerTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("extended")
     void builtInClientUsesNoProxyAndEndsWithItsCallerAlthoughTheHostKeepsTheConnection() throws IOException {
         Caller hostsCaller = callerOf(exchange -> {
                     exchange.sendResponseHeaders(200, -1);

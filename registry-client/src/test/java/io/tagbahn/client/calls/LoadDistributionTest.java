@@ -18,11 +18,13 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Simulates load distribution with real callers, stub hosts and virtual time. */
+@Tag("extended")
 final class LoadDistributionTest {
 
     private final SteppedTime time = new SteppedTime(42);

@@ -23,10 +23,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Callers and a node, over real connections. */
+@Tag("extended")
 final class RegistryFeedTest {
 
     private static final CallerConfig PATIENT = CallerConfig.defaults().withTimeout(PATIENCE);

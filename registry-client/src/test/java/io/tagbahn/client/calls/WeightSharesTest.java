@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Simulates real callers in virtual time, and counts the calls that a canary gets. Host 0 is the canary. */
+@Tag("extended")
 final class WeightSharesTest {
 
     private static final long SEED = Long.getLong("weights.seed", 1);

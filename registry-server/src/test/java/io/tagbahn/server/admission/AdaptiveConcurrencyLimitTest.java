@@ -9,6 +9,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 final class AdaptiveConcurrencyLimitTest {
 
     private static final long MILLI = Duration.ofMillis(1).toNanos();

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Many records, each so large that only a few fit into one message between nodes. */
+@Tag("extended")
 class BigRecordsTest {
 
     private static final int INSTANCES = 60;

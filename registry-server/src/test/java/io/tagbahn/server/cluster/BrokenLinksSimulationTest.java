@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * differ only in the nodes' names, so each runs in one random variant, unless {@code -Dlinks.variants=4} asks for all.
  * {@code -Dcluster.seed=N} changes that choice, the timing, and the order in which links break.
  */
+@Tag("extended")
 final class BrokenLinksSimulationTest {
 
     private static final long SEED = Long.getLong("cluster.seed", 1);

@@ -19,9 +19,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How long cached lookups at n4 wait for their confirmation, and which changes it must report. */
+@Tag("extended")
 final class CacheConfirmationTest {
 
     private static final String CARD = "urn:shop:card";

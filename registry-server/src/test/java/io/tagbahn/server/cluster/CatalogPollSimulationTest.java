@@ -22,11 +22,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Simulates long polls of the catalog on another node than the one that has issued their token. */
+@Tag("extended")
 class CatalogPollSimulationTest {
 
     private static final Duration WAIT = Duration.ofSeconds(60);

@@ -21,14 +21,16 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Mixes registrations with joins, leaves, crashes, pauses and changes of the ontology, for readers of the catalog that keep changing
  * nodes. Each page is checked against the writes that were acknowledged before its request.
  */
+@Tag("extended")
 class CatalogResumeSimulationTest {
 
-    @Seeds(count = 6)
+    @Seeds(count = 6, always = 6)
     void readersConvergeWithoutLosingEntriesOrDownloadingAgain(long seed) {
         new Scenario(seed).run();
     }

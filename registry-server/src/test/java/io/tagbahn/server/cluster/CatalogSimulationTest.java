@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Simulates catalogue readers while entries change, messages are lost and repaired late, and nodes crash and restart.
  * Every reader's copy must converge.
  */
+@org.junit.jupiter.api.Tag("extended")
 class CatalogSimulationTest {
 
     private static final int NODES = 4;

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When the nodes of a cluster restore their checkpoints, and what they mark. The default lease is 30 s. */
+@org.junit.jupiter.api.Tag("extended")
 class CheckpointSimulationTest {
 
     private static final Duration HOUR = Duration.ofHours(1);

@@ -34,6 +34,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What a lookup by concept returns just after an instance has dropped a matching tag, and the messages that it takes. */
+@org.junit.jupiter.api.Tag("extended")
 class DroppedTagsTest {
 
     private static final String PAYMENT = "urn:x:payment";

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Lasting faults of one direction and one protocol. {@code -Dcluster.seeds=N} runs each with N seeds. */
-@Tag("slow")
+@Tag("extended")
 final class FirewallSimulationTest {
 
     /** The bounds that the manual states. */
@@ -161,7 +161,7 @@ final class FirewallSimulationTest {
         healAndCheckAllNodes();
     }
 
-    @Seeds(count = 2)
+    @Seeds(count = 2, always = 2)
     void blockedNewNodesNeitherServeNorVoteNorDelayAnotherJoin(long seed) {
         cluster = new SimulatedCluster(seed, 3);
         cluster.startAll(2);
@@ -252,7 +252,7 @@ final class FirewallSimulationTest {
         runWhileServing(Duration.ofSeconds(30), "n0", "n1", "n2");
     }
 
-    @Seeds(count = 2)
+    @Seeds(count = 2, always = 2)
     void slowLinksPausesAndPartitionsStopNoNode(long seed) {
         cluster = new SimulatedCluster(seed, 3);
         cluster.startAll(3);

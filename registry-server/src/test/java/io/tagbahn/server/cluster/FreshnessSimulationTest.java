@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * What every read path answers after pauses, restarts and revocations, and during partitions.
  */
+@org.junit.jupiter.api.Tag("extended")
 final class FreshnessSimulationTest {
     private static final List<ReadPath> ALL = List.of(ReadPath.values());
     private static final List<ReadPath> WITH_TOKEN =

@@ -107,8 +107,8 @@ class HeldLeasesSimulationTest {
                         lease -> cluster.running().stream().anyMatch(node -> node.store.contains(lease.instanceId())));
     }
 
-    @Tag("slow")
-    @Seeds(count = 3)
+    @Tag("extended")
+    @Seeds(count = 3, always = 3)
     void pauseOfANodeIsNoSilenceOfItsClients(long seed) {
         start(seed);
 
@@ -127,7 +127,7 @@ class HeldLeasesSimulationTest {
         assertOnlyLiveInstancesRemain();
     }
 
-    @Tag("slow")
+    @Tag("extended")
     @Test
     void leasesThatOneHomePreservesAreMarkedOnEveryNode() {
         start(1);
@@ -140,7 +140,7 @@ class HeldLeasesSimulationTest {
         assertOnlyLiveInstancesRemain();
     }
 
-    @Tag("slow")
+    @Tag("extended")
     @Test
     void leasesThatWaitForASilentHomeAreMarkedOnEveryNode() {
         start(1);

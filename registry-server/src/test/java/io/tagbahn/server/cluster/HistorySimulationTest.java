@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class HistorySimulationTest {
 
-    /** The default build runs this seed, and the slow suite runs the others. */
+    /** The default build runs this seed, and the other suites run the rest. */
     private static final long FIRST_SEED = 1;
 
     private static final int SEEDS = Integer.getInteger("history.seeds", 12);
@@ -44,7 +44,7 @@ class HistorySimulationTest {
         restartsOfTheWholeClusterCauseNoViolation(FIRST_SEED);
     }
 
-    @Tag("slow")
+    @Tag("extended")
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void randomFaultsCauseNoViolation(long seed) {
@@ -151,8 +151,8 @@ class HistorySimulationTest {
     }
 
     /** The first seed has one replica, so that no other owner on the current ring can stand in. */
-    @Tag("slow")
-    @Seeds(count = 3)
+    @Tag("extended")
+    @Seeds(count = 3, always = 3)
     void rollingRestartLeavesLookupsAndQueriesComplete(long seed) {
         HistoryScenario scenario = new HistoryScenario(seed, 1 + Math.floorMod(seed - 1, 3));
         scenario.start();

@@ -29,6 +29,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Messages that arrive very late, and nodes that return long after they were declared dead. */
+@org.junit.jupiter.api.Tag("extended")
 class LateMessagesTest {
 
     private static final int INSTANCES = 40;

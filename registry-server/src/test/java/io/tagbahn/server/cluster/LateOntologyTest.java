@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Five nodes with tokens and a fallback list, of which some cannot compile an upload in time. */
+@Tag("extended")
 final class LateOntologyTest {
 
     private static final Duration BUSY = Duration.ofSeconds(90);

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.server.sim.Seeds;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The node n0 keeps its clients waiting. Their leases last 10 s, and are too few for a mass loss. */
+@Tag("extended")
 class LatenessSimulationTest {
 
     private static final int INSTANCES = 20;

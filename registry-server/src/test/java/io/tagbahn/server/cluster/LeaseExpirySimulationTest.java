@@ -32,11 +32,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who may expire a lease, and what a heartbeat's response promises. Leases last 3 s. */
+@Tag("extended")
 class LeaseExpirySimulationTest {
 
     private static final Duration LEASE = Duration.ofSeconds(3);

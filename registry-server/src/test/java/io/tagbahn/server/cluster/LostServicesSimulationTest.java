@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Losses and retirements outlast the nodes that saw them. */
+@Tag("extended")
 class LostServicesSimulationTest {
 
     private final SimulatedCluster cluster = new SimulatedCluster(1, 3);

@@ -26,11 +26,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.thrift.TException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who may acknowledge a durable write, while nodes crash, leave and return. */
+@Tag("extended")
 final class MajoritySimulationTest {
     private static final Duration FORGET = Duration.ofSeconds(15);
     private static final Duration MEETING_MAX = Duration.ofSeconds(60);

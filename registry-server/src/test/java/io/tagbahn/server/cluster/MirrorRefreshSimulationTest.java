@@ -21,9 +21,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The bound on stale reads of the copy that serves Consul's API. */
+@Tag("extended")
 class MirrorRefreshSimulationTest {
     private final SimulatedCluster cluster = new SimulatedCluster(1, 3);
     private final Set<String> copied = new HashSet<>();

@@ -38,11 +38,13 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** TTL checks and the mirror of all records, through crashes and partitions. */
+@Tag("extended")
 final class NamedChecksSimulationTest {
 
     private static final int INSTANCES = 12;

@@ -34,11 +34,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Namespaces in a simulated cluster, through the service layer.
  */
+@Tag("extended")
 final class NamespaceSimulationTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

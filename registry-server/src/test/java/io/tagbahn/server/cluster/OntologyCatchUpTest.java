@@ -12,11 +12,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that were cut off or absent while an ontology changed. */
+@Tag("extended")
 class OntologyCatchUpTest {
 
     private static final byte[] DOCUMENT = "<urn:a> <urn:p> <urn:b> .\n".getBytes(StandardCharsets.UTF_8);

@@ -38,6 +38,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** A node that starts, resumes or lacks a change gives no unmarked result from its outdated ontologies. */
+@org.junit.jupiter.api.Tag("extended")
 final class OutdatedOntologiesTest {
 
     private static final CallContext CALLER = CallContext.NONE;

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The last acknowledged write holds, whatever happens to instances, nodes, disks and clocks. */
+@Tag("extended")
 class OverrideSimulationTest {
 
     private static final int NODES_MAX = 6;

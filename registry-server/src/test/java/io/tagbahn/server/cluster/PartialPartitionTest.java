@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Two of three nodes cannot reach each other. Both reach the third, and no node is declared dead. */
+@org.junit.jupiter.api.Tag("extended")
 class PartialPartitionTest {
 
     private static final int INSTANCES = 20;

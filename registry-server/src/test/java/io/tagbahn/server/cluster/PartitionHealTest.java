@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** After a one-minute partition heals, every node soon finds the writes of both halves. */
+@org.junit.jupiter.api.Tag("extended")
 class PartitionHealTest {
 
     private static final int NODES = 6;

@@ -50,6 +50,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lookups show the last acknowledged write of a persistent instance, whatever happens to nodes and disks. */
+@Tag("extended")
 class PersistentSimulationTest {
 
     private static final int NODES_MAX = 6;

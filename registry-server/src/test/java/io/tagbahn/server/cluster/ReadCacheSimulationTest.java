@@ -41,6 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Repeated reads on one of three nodes that each own a third of the entries. */
+@org.junit.jupiter.api.Tag("extended")
 class ReadCacheSimulationTest {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final String PAYMENT = "urn:x:payment";

@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Queries over several terms, while the postings of an instance have reached only some of their owners. */
+@org.junit.jupiter.api.Tag("extended")
 class RecordVersionsTest {
 
     private static final String PAYMENT = "urn:x:payment";

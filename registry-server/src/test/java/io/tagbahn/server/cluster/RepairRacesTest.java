@@ -7,9 +7,11 @@ import io.tagbahn.model.RegisterMode;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hints, read repair and checkpoints carry old or partial copies, which must not damage what a node has. */
+@Tag("extended")
 final class RepairRacesTest {
 
     private final PlacedInstance cards = new PlacedInstance();

@@ -32,6 +32,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A change of the ring moves each copy once, and loses nothing. {@code -Dring.instances=N} counts the copies of more instances. */
+@Tag("extended")
 class RingChangeTest {
 
     private static final int INSTANCES = Integer.getInteger("ring.instances", 200);

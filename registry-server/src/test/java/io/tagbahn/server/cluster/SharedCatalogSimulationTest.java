@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What readers of the catalog cost a simulated cluster, and what they get while it lacks nodes or memory. */
-@Tag("slow")
+@Tag("extended")
 class SharedCatalogSimulationTest {
 
     private static final int TAGS = 2_500;

@@ -22,10 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The first fallback has a copy whose importer falls silent. Of five nodes, two never see the copy's heartbeats. */
+@Tag("extended")
 final class SilentImportSimulationTest {
 
     private static final long SEED = Long.getLong("import.seed", 1);

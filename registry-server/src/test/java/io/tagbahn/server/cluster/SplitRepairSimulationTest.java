@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code -Dsplits.variants=12} runs them all for two sides, and a third of them for more sides.
  * {@code -Dcluster.seed=N} changes the sides' members, the timing and the order of the links.
  */
-@Tag("slow")
+@Tag("extended")
 final class SplitRepairSimulationTest {
 
     private static final long SEED = Long.getLong("cluster.seed", 1);
@@ -139,7 +139,7 @@ final class SplitRepairSimulationTest {
         }
     }
 
-    @Seeds(count = 2)
+    @Seeds(count = 2, always = 2)
     void memberThatIsReliedOnAgainHasEveryWriteOfTheCut(long seed) {
         SimulatedShop shop = new SimulatedShop(new SimulatedCluster(seed, Placement.ALL), 5);
         SimulatedCluster cluster = shop.cluster;

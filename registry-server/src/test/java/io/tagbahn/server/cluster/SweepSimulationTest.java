@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.RegisterMode;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 final class SweepSimulationTest {
 
     /** The homes send nothing about an expired instance, so the owner can only conclude from their silence that it is gone. */

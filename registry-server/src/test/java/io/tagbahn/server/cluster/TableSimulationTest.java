@@ -23,9 +23,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A replicated table, while nodes crash, are cut off, fill their disks or run other releases. */
+@Tag("extended")
 final class TableSimulationTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

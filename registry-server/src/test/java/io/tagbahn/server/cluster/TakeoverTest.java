@@ -28,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Responses of the surviving nodes while they take over from failed nodes. */
+@org.junit.jupiter.api.Tag("extended")
 class TakeoverTest {
 
     private static final int REPLICAS = 3;

@@ -21,9 +21,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The first token with rules needs the confirmation of every member. */
+@Tag("extended")
 final class TokenRulesSimulationTest {
 
     private final SimulatedCluster cluster = new SimulatedCluster(1, 3);

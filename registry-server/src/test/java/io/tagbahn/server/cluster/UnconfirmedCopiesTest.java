@@ -30,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that were paused and declared dead must catch up with the changes they missed. */
+@org.junit.jupiter.api.Tag("extended")
 class UnconfirmedCopiesTest {
 
     private static final int INSTANCES = 60;

@@ -20,11 +20,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** One reader polls without a pause, as a group of event streams does, while its service changes 100 times a second. */
+@Tag("extended")
 class WatchChurnSimulationTest {
 
     private static final WatchTarget CARDS = new WatchTarget.Entries(List.of("cards"));

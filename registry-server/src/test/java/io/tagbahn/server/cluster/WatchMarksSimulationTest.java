@@ -31,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A watch follows the mark and the total of its result, also while the instances stay the same. */
+@org.junit.jupiter.api.Tag("extended")
 final class WatchMarksSimulationTest {
 
     private static final Optional<Duration> WAIT = Optional.of(Duration.ofSeconds(30));

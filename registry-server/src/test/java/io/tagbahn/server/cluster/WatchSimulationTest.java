@@ -56,6 +56,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Simulates watchers while messages are lost and repaired late. */
+@org.junit.jupiter.api.Tag("extended")
 class WatchSimulationTest {
 
     private static final Duration LONG = Duration.ofSeconds(10);

@@ -9,11 +9,13 @@ import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.server.cluster.write.WriteResult;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writes whose coordinator or primary has missed something. Each test checks the nodes as soon as the call returns. */
+@Tag("extended")
 final class WriteRacesTest {
 
     private static final Duration HOUR = Duration.ofHours(1);

@@ -47,6 +47,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@link AccessWrites}, and its columns in {@link TokenKind}.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("extended")
 final class AccessTableTest {
 
     private static AccessShop shop;

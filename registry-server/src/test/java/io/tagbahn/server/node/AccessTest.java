@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /** Token authorization on the Thrift port. */
 @Tag("new-jdk")
+@Tag("extended")
 class AccessTest extends AccessFixture {
 
     // ------------------------------------------------------------ without a token

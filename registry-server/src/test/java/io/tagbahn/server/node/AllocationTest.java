@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * leaves room for other JDKs. Raise one only for a cost that you have decided to accept.
  */
 @Tag("new-jdk")
+@Tag("extended")
 class AllocationTest {
 
     private static final int REQUESTS = 300;

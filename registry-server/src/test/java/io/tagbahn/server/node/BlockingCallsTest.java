@@ -23,7 +23,7 @@ import org.xbill.DNS.Type;
 
 /** The threads that docs/reference/source-tree.md forbids to block do not, while a cluster forms, serves and shrinks. */
 @Tag("new-jdk")
-@Tag("slow")
+@Tag("extended")
 final class BlockingCallsTest {
 
     private static final String MUST_NOT_BLOCK = "(rpc|http|dns|gossip|health)-[-0-9]+|registry-writer|cluster-timer"

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The record of lookups against the table of {@link AccessTableTest}: every read is recorded, and each token sees only its part. */
+@Tag("extended")
 final class CallersAccessTest {
 
     private static AccessShop shop;

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a single node serves after a restart, with a real disk. */
+@Tag("extended")
 class CheckpointTest {
 
     private static final Map<String, String> BRIEF_RECOVERY = Map.of("lease.default", "1s");

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.xbill.DNS.Type;
 
 /** Consul's filters on unset fields, aliases in DNS, and Eureka's statuses, as the original servers treat them. */
+@Tag("extended")
 final class CompatibleAnswersTest {
 
     private static Node node;

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Changes to parts of one instance that arrive at different nodes at the same moment do not overwrite each other. */
 @SuppressWarnings("NullAway.Init") // start() sets the cluster
+@Tag("extended")
 final class ConcurrentChangesTest {
 
     private static TestingCluster cluster;

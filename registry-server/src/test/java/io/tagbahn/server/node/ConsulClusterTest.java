@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Consul's API behind a load balancer: each request may arrive at another node. */
+@Tag("extended")
 final class ConsulClusterTest {
 
     private final Path folder;

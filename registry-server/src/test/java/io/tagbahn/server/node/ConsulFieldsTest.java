@@ -31,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Every field in the body of a write to Consul's API is honoured or refused. */
+@Tag("extended")
 final class ConsulFieldsTest {
 
     /** The path of each kind of write, and its body with a place for further fields. */

@@ -35,6 +35,7 @@ import org.xbill.DNS.Type;
  * <p>The service {@code cart} has the instance {@code c1} on the node {@code a} in the US, and {@code c2} to {@code c4} on
  * {@code b}, {@code c} and {@code d} in the EU, where {@code c} and {@code d} share a zone. The caller has {@code mine}.
  */
+@Tag("extended")
 final class ConsulReferenceTest {
 
     private static final List<String> READS = List.of(

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Queries a node with BIND's dig. It is in the slow suite because the default build needs only a JDK. */
-@Tag("slow")
+/** Queries a node with BIND's dig. It is an extended test because the default build needs only a JDK. */
+@Tag("extended")
 class DigTest {
 
     private static final String NS = "http://example.org/works#";

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Type;
 
 /** A node that requires tokens, and whose DNS answers for the namespace {@code prod} only. */
+@Tag("extended")
 final class DnsNamespacesTest {
 
     private static AccessShop shop;

@@ -24,6 +24,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Record;
@@ -31,6 +32,7 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /** Queries the case study through every API, over real sockets, while one host drains and returns. */
+@Tag("extended")
 class DrainingEverywhereTest {
 
     private static final String OBRAS = "http://example.org/obras";

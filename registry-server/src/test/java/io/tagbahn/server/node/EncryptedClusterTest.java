@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes with cluster keys, over loopback sockets. */
 @Tag("new-jdk")
-@Tag("slow")
+@Tag("extended")
 final class EncryptedClusterTest {
 
     @TempDir

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that cannot write. A file in place of a directory, or the reverse, makes writes fail for root too. */
+@Tag("extended")
 class FailingDiskTest {
 
     private static final String SHOP = "urn:shop";

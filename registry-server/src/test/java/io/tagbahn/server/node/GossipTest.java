@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Gossip membership over loopback sockets. */
-@Tag("slow")
+@Tag("extended")
 final class GossipTest {
 
     @TempDir
@@ -89,6 +89,7 @@ final class GossipTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void clusterReclaimsAnEmptyNodeAtItsSeedAddressButNotAForeignOne() throws IOException {
         try (GossipingNodes nodes = new GossipingNodes(folder)) {
@@ -180,6 +181,7 @@ final class GossipTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void nodesThatJoinAtOnceAgree() {
         ExecutorService starters = Executors.newFixedThreadPool(8);
@@ -198,6 +200,7 @@ final class GossipTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void garbageOnMemberPortsIsCountedAndIgnored() throws IOException {
         long seed = 17;
@@ -256,6 +259,7 @@ final class GossipTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void nodeThatStopsWhileJoiningNeverBecomesReady() {
         try (GossipingNodes nodes = new GossipingNodes(folder)) {
@@ -285,6 +289,7 @@ final class GossipTest {
                 .hasMessageContaining("cluster.plain");
     }
 
+    @Tag("slow")
     @Test
     void corruptMemberFileDoesNotPreventStartup() throws IOException {
         Files.createDirectories(folder.resolve("a"));

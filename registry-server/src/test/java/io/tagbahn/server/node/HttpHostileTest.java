@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Malformed and abusive requests to the HTTP port of a real node. */
-@Tag("slow")
+@Tag("extended")
 final class HttpHostileTest {
 
     private static final String HOST = "host: localhost\r\n";

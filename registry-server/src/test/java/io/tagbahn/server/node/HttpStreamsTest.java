@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Event streams from a real node. */
-@Tag("slow")
+@Tag("extended")
 final class HttpStreamsTest {
 
     @TempDir

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Makes random changes to a taxonomy and an ontology with {@code ifSafe}, and checks each verdict by really asking: through every interface,
  * with the drained instances out of service and back in it, and by registering every instance again with every token.
  */
+@Tag("extended")
 final class ImpactSafetyTest {
     private static final int ROUNDS = Integer.getInteger("impact.rounds", 16);
     private static final int INSTANCES = 14;

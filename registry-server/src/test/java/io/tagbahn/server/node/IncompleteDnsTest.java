@@ -18,6 +18,7 @@ import org.xbill.DNS.Record;
 import org.xbill.DNS.Type;
 
 /** What DNS answers if instances may be missing. */
+@Tag("extended")
 final class IncompleteDnsTest {
 
     private static final String SHOP = "https://shop.example/ns";

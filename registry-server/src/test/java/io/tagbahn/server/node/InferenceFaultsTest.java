@@ -58,7 +58,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Regression tests for ontology and watch faults reported in similar systems. */
-@Tag("slow")
+@Tag("extended")
 class InferenceFaultsTest {
 
     private static final String IRI = "http://example.org/f";

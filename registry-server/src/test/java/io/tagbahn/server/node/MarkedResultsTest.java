@@ -24,6 +24,7 @@ import org.xbill.DNS.Section;
 import org.xbill.DNS.Type;
 
 /** How each interface translates the mark of a result after a crash. */
+@Tag("extended")
 class MarkedResultsTest {
 
     @TempDir

@@ -103,7 +103,7 @@ class NamespaceIsolationTest {
         return references.getOrDefault(namespace, nodes.get(0));
     }
 
-    @Tag("slow")
+    @Tag("extended")
     @Test
     void eachNamespaceBehavesLikeARegistryOfItsOwn() {
         long seed = Long.getLong("namespaces.seed", 1);

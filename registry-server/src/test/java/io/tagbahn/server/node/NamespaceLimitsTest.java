@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A preview namespace that runs into a limit or a heuristic of the node changes no result in production. */
+@Tag("extended")
 class NamespaceLimitsTest {
 
     @TempDir

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Queries over several terms, and filters, on three nodes that each own a third of the tags. */
+@Tag("extended")
 final class QueryTest {
 
     private static final String SHOP = "https://shop.example/ns";

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Conditional changes of instances that reach different nodes of five at the same time. */
+@Tag("extended")
 final class RacingDrainsTest {
 
     private static TestingCluster cluster;

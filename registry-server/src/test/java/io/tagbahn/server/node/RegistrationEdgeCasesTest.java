@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Regression tests for faults reported in other registries, on a real node over Thrift. */
+@Tag("extended")
 class RegistrationEdgeCasesTest {
 
     private static final List<String> ODD = List.of(

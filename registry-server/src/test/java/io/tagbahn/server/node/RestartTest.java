@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What nodes say after all of them have stopped, over HTTP and with real disks. */
+@Tag("extended")
 class RestartTest {
     private static final String DB = "{'service': 'db', 'host': '127.0.0.1', 'port': 5432, 'persistent': true}";
 

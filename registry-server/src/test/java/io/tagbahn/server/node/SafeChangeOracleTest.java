@@ -44,6 +44,7 @@ import org.xbill.DNS.Type;
  * Makes random conditional changes among random callers, and checks every verdict against a model that shares no code with the registry,
  * and against a {@link FullScan}. Each round has a namespace and a taxonomy of its own. Later rounds have a crashed node, a restarted one and a full record.
  */
+@Tag("extended")
 final class SafeChangeOracleTest {
     private static final int ROUNDS = 12;
     private static final int CRASH_ROUND = 6;

@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A scrape reads records only until it knows that a query finds an instance. */
+@Tag("extended")
 final class ScrapeReadsTest {
     private static final int WORKERS = 2 * RegistrationReader.PAGE_MAX + 500;
 

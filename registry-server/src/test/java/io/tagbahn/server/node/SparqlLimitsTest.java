@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The SPARQL queries that a node refuses or stops. */
 @Tag("new-jdk")
+@Tag("extended")
 class SparqlLimitsTest extends SparqlFixture {
 
     private static ServerSocket canary;
@@ -163,7 +164,6 @@ class SparqlLimitsTest extends SparqlFixture {
         return doubled(times).replace("CONCAT(", "(").replace(", ?v", " * ?v").replace("\"0123456789\"", "1234567890");
     }
 
-    @Tag("slow")
     @Test
     void valuesDoNotGrowWithoutBounds() {
         assertRefused(post(doubled(40)), "65536 characters");
@@ -182,7 +182,6 @@ class SparqlLimitsTest extends SparqlFixture {
                 "65536");
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -230,7 +229,6 @@ class SparqlLimitsTest extends SparqlFixture {
                 .containsExactly("ab0$cb0$d");
     }
 
-    @Tag("slow")
     @Test
     void functionValuesCountTowardsTheMemoryLimit() {
         String rows = "VALUES ?t { '" + "a".repeat(50_000) + "' } VALUES ?n { " + "1 ".repeat(700) + "} ";
@@ -249,7 +247,6 @@ class SparqlLimitsTest extends SparqlFixture {
     }
 
     @Test
-    @Tag("slow")
     void memoryForSortingAndDistinctIsBounded() {
         String crossed = "{ ?a tb:id ?b . ?c tb:id ?d . ?e tb:id ?f }";
         for (String query : List.of(

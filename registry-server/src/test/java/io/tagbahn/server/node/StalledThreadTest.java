@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** One thread of a node hangs in the node's clock, while its other threads run. */
+@Tag("extended")
 final class StalledThreadTest {
 
     private static final String ANY_PORT = "127.0.0.1:0";

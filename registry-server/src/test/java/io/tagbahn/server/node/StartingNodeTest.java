@@ -11,12 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.xbill.DNS.Rcode;
 import org.xbill.DNS.Type;
 
 /** What each interface of a node answers as soon as its ports are open. */
+@Tag("extended")
 final class StartingNodeTest {
 
     private static final String SHOP = "https://shop.example/ns";

@@ -9,10 +9,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Callers behind a proxy, as quotas see them. The message of an exhausted quota names the caller. */
+@Tag("extended")
 final class TrustedProxiesTest {
 
     private static final long SEED = Long.getLong("proxies.seed", 1);

@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that cannot load a stored ontology does not answer as if its concepts were empty. */
+@Tag("extended")
 final class UnreadableOntologyTest {
 
     private static final String SHOP = "https://shop.example/ns";

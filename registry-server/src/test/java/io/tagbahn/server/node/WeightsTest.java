@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator's weight on the HTTP interfaces of five nodes, of which only some store each instance. */
+@Tag("extended")
 final class WeightsTest {
 
     @TempDir

@@ -32,9 +32,11 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares incrementally maintained digests with digests computed from the whole store. */
+@Tag("extended")
 class DigestsTest {
 
     private static final List<String> NODES = List.of("self", "b", "c", "d");

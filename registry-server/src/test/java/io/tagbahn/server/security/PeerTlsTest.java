@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** TLS between nodes, and the rejection of other connections. */
-@Tag("slow")
+@Tag("extended")
 final class PeerTlsTest {
 
     /** The largest messages take over ten seconds of CPU, because the JVM of the tests computes AES-GCM in software. */

@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Clusters with data never merge, and one cluster never splits. {@code -Dswim.seeds=N} runs more seeds. */
+@Tag("extended")
 class ClusterIdTest {
 
     private static final Duration MINUTE = Duration.ofMinutes(1);

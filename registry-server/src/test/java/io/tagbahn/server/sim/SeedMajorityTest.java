@@ -7,10 +7,12 @@ import io.tagbahn.server.protocol.Refusal;
 import io.tagbahn.server.swim.Effect;
 import java.time.Duration;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** New nodes that have the same five seeds. Some accept each other, some refuse those, and the rest are down. */
+@Tag("extended")
 final class SeedMajorityTest {
 
     @ParameterizedTest

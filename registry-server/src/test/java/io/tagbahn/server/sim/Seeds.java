@@ -17,22 +17,24 @@ import org.junit.jupiter.params.provider.ArgumentsSource;
 import org.junit.jupiter.params.support.ParameterDeclarations;
 
 /**
- * Runs a test for consecutive seeds. The default build runs the first seed, and the slow suite runs the others.
+ * Runs a test for consecutive seeds. The first seed runs in the test's own suite, and the slow suite runs the others.
  * {@code -Dcluster.seeds=N} runs N seeds instead, starting after {@code -Dcluster.seed=S}.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @Tag(Suites.SPLIT)
-@ParameterizedTest(name = "seed {0}")
+@ParameterizedTest(name = "seed {0}", allowZeroInvocations = true)
 @ArgumentsSource(Seeds.Provider.class)
 public @interface Seeds {
 
     int first() default 1;
 
-    /** At least two, so that each suite has a seed. */
     int count();
 
-    /** Selects the seeds of the running suite. The default build leaves out a slow test, so the slow suite runs all of its seeds. */
+    /** How many of the seeds run in the test's own suite. */
+    int always() default 1;
+
+    /** Selects the seeds of the running suite. No other suite runs a slow test, so the slow suite runs all of its seeds. */
     final class Provider implements ArgumentsProvider {
         @Override
         public Stream<Arguments> provideArguments(ParameterDeclarations parameters, ExtensionContext context) {
@@ -42,7 +44,7 @@ public @interface Seeds {
             Stream<Arguments> cases = all.mapToObj(Arguments::of);
             boolean whole = System.getProperty("cluster.seeds") != null
                     || context.getTags().contains("slow");
-            return whole ? cases : Suites.split(1, cases);
+            return whole ? cases : Suites.split(seeds.always(), cases);
         }
     }
 }

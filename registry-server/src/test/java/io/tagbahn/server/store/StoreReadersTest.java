@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** Concurrent readers while one writer changes the store. */
+@org.junit.jupiter.api.Tag("extended")
 class StoreReadersTest {
 
     private static final int LASTING = 3_000;

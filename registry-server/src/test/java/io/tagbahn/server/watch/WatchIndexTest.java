@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
+@org.junit.jupiter.api.Tag("extended")
 class WatchIndexTest {
 
     private static final String NS = "http://example.org/i#";

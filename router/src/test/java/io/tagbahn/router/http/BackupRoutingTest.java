@@ -33,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Routes to the cheapest provider, which stays registered whatever happens to it. */
+@Tag("extended")
 final class BackupRoutingTest {
 
     private static final Duration INTERVAL = Duration.ofMillis(100);
@@ -136,7 +137,6 @@ final class BackupRoutingTest {
         assertThat(send("POST", "/").join().statusCode()).isEqualTo(502);
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"500, POST", "503, PUT"})
     void failingProviderLosesOnlyTheRequestsThatOpenAndProbeItsBreaker(int status, String method) {
@@ -150,7 +150,6 @@ final class BackupRoutingTest {
         assertThat(seenByBackup).doesNotContainAnyElementsOf(seenByBest);
     }
 
-    @Tag("slow")
     @Test
     void hangingProviderIsAvoidedUntilItRecovers() {
         best = request -> {};
@@ -162,7 +161,6 @@ final class BackupRoutingTest {
         awaitAnswerFrom("best", "/");
     }
 
-    @Tag("slow")
     @Test
     void slowProviderKeepsItsRequests() {
         answers(20, "POST", "/");
@@ -172,7 +170,6 @@ final class BackupRoutingTest {
         assertThat(steadyAnswers(20)).containsOnly("best");
     }
 
-    @Tag("slow")
     @Test
     void canaryGetsItsWeightsShareAndAnotherProviderTiesOnlyOnRequest() {
         TestProviders.registerCanary(fixture.registry, "acme", "1", fixture.serve(saying("canary")));

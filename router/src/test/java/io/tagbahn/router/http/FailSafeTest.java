@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Failures of some requests or instances do not make the router refuse requests that would work. */
 @SuppressWarnings("NullAway.Init") // start() sets the fixture
+@Tag("extended")
 final class FailSafeTest {
 
     private static ProxyFixture fixture;
@@ -52,7 +53,6 @@ final class FailSafeTest {
         fixture.close();
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void timeoutsOnOnePathFailNoRequestToAnother(int instances) throws IOException {

@@ -57,7 +57,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Sends each kind of request through the router and through {@link HttpCaller}, while the best provider has each kind of fault. */
-@Tag("slow")
+@Tag("extended")
 @SuppressWarnings({"NullAway.Init", "EnumOrdinal"}) // start() sets the fields; any distinct numbers will do
 final class FaultTableTest {
 

@@ -19,10 +19,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Half-closed connections (RFC 9112, section 9.6), and the headers that RFC 9110 requires in a response. */
+@Tag("extended")
 final class HttpStandardsTest {
 
     private static final Message OK = Message.of("200 OK").sized("done");

@@ -26,10 +26,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Where the router must act instead of passing things on: GOAWAY, resets, and headers that are meant for it. */
+@Tag("extended")
 final class IntermediaryTest {
 
     private static final int REFUSED_STREAM = 7;

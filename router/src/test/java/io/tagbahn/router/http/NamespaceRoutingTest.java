@@ -19,10 +19,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A router in the namespace {@code preview}, which falls back to {@code staging}. */
+@Tag("extended")
 final class NamespaceRoutingTest {
 
     private static ProxyFixture fixture;

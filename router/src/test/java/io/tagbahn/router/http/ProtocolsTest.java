@@ -50,6 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** HTTP versions, trailers, WebSocket and streaming. */
+@Tag("extended")
 final class ProtocolsTest {
 
     private static ProxyFixture fixture;

@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs each exchange once directly and once through the router, and compares what both ends receive. Try another seed
  * with {@code -Ddifferential.seed=N}, and run more exchanges with {@code -Ddifferential.exchanges=N}.
  */
+@Tag("extended")
 final class ProxyDifferentialTest {
 
     private static final long SEED = Long.getLong("differential.seed", 1);

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A router's event loops do not block, and its probes notice a thread that does. */
+@Tag("extended")
 final class RouterThreadsTest {
 
     private final Path folder;

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Routes whose instances the router selects with Jena. */
+@Tag("extended")
 final class SelectionRoutingTest {
 
     private static final String QUERY = """
@@ -105,7 +106,6 @@ final class SelectionRoutingTest {
         left.join();
     }
 
-    @Tag("slow")
     @Test
     void changedQueriesRulesAndValuesApplyOnEveryListenerWithoutALostRequest() throws IOException {
         HttpConfig config = ProxyFixture.plain().withRoutes(fixture.routes(ROUTES));
@@ -128,7 +128,6 @@ final class SelectionRoutingTest {
         awaitMove(router, "/cheapest", "acme", "instant");
     }
 
-    @Tag("slow")
     @Test
     void badVersionLeavesTheOldRoutesActiveUntilItIsRepaired() throws IOException {
         Router router = fixture.router(ROUTES);
@@ -152,7 +151,6 @@ final class SelectionRoutingTest {
         awaitMove(router, "/cheapest", "giro", "slow");
     }
 
-    @Tag("slow")
     @Test
     void emptySelectionIsRejectedOnlyIfATermIsUnknown() throws IOException {
         Router router = fixture.router(ROUTES);
@@ -173,7 +171,6 @@ final class SelectionRoutingTest {
         await().until(() -> fixture.get(router, "/cheapest").statusCode() == 503);
     }
 
-    @Tag("slow")
     @Test
     void duringAnOutageNewSelectionsWaitButOtherChangesApply() throws IOException {
         Router router = fixture.router(ROUTES);

@@ -16,6 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class ConnectionLimitsTest extends RouterFixture {
 
     private static final int BUFFER_BYTES = 8 << 20;

@@ -38,8 +38,10 @@ import org.apache.thrift.TBase;
 import org.apache.thrift.TDeserializer;
 import org.apache.thrift.TException;
 import org.apache.thrift.TSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class HyperbahnEndpointsTest extends RouterFixture {
 
     private static final String ACCEPTED = "{\"connectionCount\":1}";

@@ -26,8 +26,10 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class RelayTest extends RouterFixture {
 
     private static final Backend.Handler ECHO = (peer, request) -> peer.respond(request, 0, request.body());

@@ -40,12 +40,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.http.client.SimpleClientHttpRequestFactory;
 import org.springframework.web.client.RestClient;
 
 /** Sends POSTs, which must never be executed twice, through a {@link Caller} and real HTTP clients. */
+@Tag("extended")
 final class HttpClientsTest {
 
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();

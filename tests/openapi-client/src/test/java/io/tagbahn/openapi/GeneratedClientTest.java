@@ -25,10 +25,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A client that openapi-generator made from {@code openapi.json}, against a real node. */
+@Tag("extended")
 final class GeneratedClientTest {
 
     private static final ApiClient CLIENT = new ApiClient();

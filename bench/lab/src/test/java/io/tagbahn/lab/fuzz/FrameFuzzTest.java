@@ -4,8 +4,10 @@ package io.tagbahn.lab.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class FrameFuzzTest {
 
     private static final int MESSAGES = 3_000;

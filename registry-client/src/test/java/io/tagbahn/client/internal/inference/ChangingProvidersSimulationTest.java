@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Compares a copy with bare ARQ in virtual time, for values that never repeat, while descriptions change in place and the registry
  * fails. Each tag reaches the catalog and the watches at a time of its own. Run other seeds with {@code -Ddescriptions.seed=N}.
  */
+@Tag("extended")
 class ChangingProvidersSimulationTest {
 
     private static final long SEED = Long.getLong("descriptions.seed", 1);
@@ -63,7 +64,6 @@ class ChangingProvidersSimulationTest {
         new History(SEED, isLocal, false).run(3);
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"true, false, 12", "false, false, 12", "true, true, 6", "false, true, 3"})
     void answersAgreeWithArqInLongerAndLargerHistories(boolean isLocal, boolean isAboveLimit, int rounds) {

@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * in virtual time. Run other seeds with {@code -Ddeploys.seed=N} and {@code -Ddeploys.seeds=COUNT}.
  */
 @Tag(Suites.SPLIT)
+@Tag("extended")
 class DeploySimulationTest {
 
     private static final long SECOND = Duration.ofSeconds(1).toNanos();

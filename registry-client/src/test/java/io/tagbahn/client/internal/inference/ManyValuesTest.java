@@ -17,9 +17,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One copy with many values of a selector, in virtual time. */
+@Tag("extended")
 class ManyValuesTest {
 
     private final SimulatedInference client = new SimulatedInference(TestShop.rules(""));

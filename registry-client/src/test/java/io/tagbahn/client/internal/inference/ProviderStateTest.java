@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the selectors of a copy read while hosts change and the registry fails, in virtual time. */
+@Tag("extended")
 class ProviderStateTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -192,7 +193,6 @@ class ProviderStateTest {
         }
     }
 
-    @Tag("slow")
     @Test
     void beyondTheLimitOnlyTheMostRecentlyUsedHostsAreKnownInAnOutage() {
         int providers = StatePublisher.CANDIDATES_MAX + 100;

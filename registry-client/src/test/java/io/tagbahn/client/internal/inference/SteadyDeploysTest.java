@@ -10,9 +10,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tagbahn.semantics.Reasoning;
 import java.time.Duration;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A provider is deployed while another description changes each second, in virtual time. */
+@Tag("extended")
 class SteadyDeploysTest {
 
     private static final int OVERLAP_SECONDS = 5;

@@ -42,6 +42,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A replay of the selected records answers a random query as a replay of all records does. */
+@org.junit.jupiter.api.Tag("extended")
 final class FindableRecordsTest {
 
     private static final String NS = "https://shop.example/ns#";

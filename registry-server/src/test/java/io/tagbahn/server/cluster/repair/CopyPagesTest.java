@@ -23,9 +23,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The work per page of copies is bounded, whatever the data and the recipient. */
+@Tag("extended")
 class CopyPagesTest {
 
     private static final int INSTANCES = 1_000;

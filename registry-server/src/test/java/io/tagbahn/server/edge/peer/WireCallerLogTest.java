@@ -39,6 +39,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+@org.junit.jupiter.api.Tag("extended")
 final class WireCallerLogTest {
 
     private static CallerLogPage page() {

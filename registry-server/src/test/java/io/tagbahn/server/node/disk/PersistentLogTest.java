@@ -121,7 +121,7 @@ class PersistentLogTest {
         assertThat(file()).hasSize(size);
     }
 
-    @Tag("slow")
+    @Tag("extended")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void logThatIsCutOrDamagedAtAnyByteIsWholeOrRefused(boolean crashed) throws IOException {
@@ -162,7 +162,7 @@ class PersistentLogTest {
     }
 
     /** The manifest is written last, so a crash in the middle of a write leaves the earlier one. */
-    @Tag("slow")
+    @Tag("extended")
     @Test
     void crashAtAnyByteOfAnUnacknowledgedWriteNeedsNoOperator() throws IOException {
         reopen(record("a", 1, ""));
