@@ -40,9 +40,8 @@ class OutageTest {
 
     private static RegistryClientConfig config(String... registries) {
         RegistryClientConfig config = TestClients.patient(registries);
-        return config.withCall(config.call().withReadTimeout(Duration.ofSeconds(1)))
-                .withLease(config.lease().withDuration(Duration.ofSeconds(2)))
-                .withConnection(config.connection().withReconnectDelay(Duration.ofMillis(10), Duration.ofMillis(100)));
+        return config.withConnection(
+                config.connection().withReconnectDelay(Duration.ofMillis(10), Duration.ofMillis(100)));
     }
 
     private static boolean isFresh(ServicePeers answer) {
@@ -54,7 +53,9 @@ class OutageTest {
         Node first = TestNodes.start(folder.resolve("node"), TestCluster.FORGETFUL);
         int port = first.address().getPort();
         RegistryClientConfig config = config(TestNodes.address(first));
-        try (RegistryClient service = RegistryClient.connect(config);
+        // The service notices the restart with its next heartbeat, which a short lease brings forward.
+        RegistryClientConfig renewingOften = config.withLease(config.lease().withDuration(Duration.ofSeconds(6)));
+        try (RegistryClient service = RegistryClient.connect(renewingOften);
                 RegistryClient asking = RegistryClient.connect(config);
                 RegistryClient remembering =
                         RegistryClient.connect(config.withKept(config.kept().withRefreshEvery(INTERVAL)))) {
@@ -173,7 +174,7 @@ class OutageTest {
                 RegistryClientConfig config =
                         config("127.0.0.1:" + server.address().getPort());
                 try (RegistryClient client = RegistryClient.connect(config.withCall(config.call()
-                                .withReadTimeout(Duration.ofMillis(200))
+                                .withReadTimeout(Duration.ofSeconds(2))
                                 .withAttemptsMax(1))
                         .withKept(config.kept().withRefreshEvery(INTERVAL)))) {
                     assertThat(client.discover("books")

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster;
 
+import static io.tagbahn.testsupport.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.concurrent.ThreadScheduler;
@@ -53,7 +54,7 @@ class JvmErrorsTest {
             CompletableFuture<Boolean> done = new CompletableFuture<>();
             timer.after(Duration.ZERO, JvmErrorsTest::overflow);
             timer.after(Duration.ofMillis(1), () -> done.complete(true));
-            assertThat(done.get(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(done.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
         }
     }
 }

@@ -240,7 +240,7 @@ class AccessTest extends AccessFixture {
                 node,
                 operator.create(new TokenQuery(List.of(Scope.READ)).setTtlMillis(1_000))
                         .getToken());
-        await().atMost(Duration.ofSeconds(10)).until(() -> !holds(brief));
+        await().until(() -> !holds(brief));
         NewToken made = operator.create(Scope.READ);
         AccessCaller reader = caller(node, made.getToken());
         reader.names();
@@ -289,13 +289,13 @@ class AccessTest extends AccessFixture {
         operator.revoke(made.getInfo().getId());
         Node again = node("b", nodes().address("a"));
         await().until(() -> again.status().ready());
-        await().atMost(Duration.ofSeconds(10)).until(() -> !holds(caller(again, made.getToken())));
+        await().until(() -> !holds(caller(again, made.getToken())));
         assertThat(holds(caller(again, kept.getToken()))).isTrue();
         await().until(() -> listed(operator, made).getUsageKnownSinceMillis()
                 > kept.getInfo().getCreatedMillis());
         // A bootstrap token given to "b" is valid at "a".
         AccessCaller late = caller(a, bootstrap("b"));
-        await().atMost(Duration.ofSeconds(10)).until(() -> holds(late));
+        await().until(() -> holds(late));
     }
 
     private static TokenInfo listed(AccessCaller operator, NewToken token) {
@@ -327,7 +327,7 @@ class AccessTest extends AccessFixture {
         Node node = node("a");
         String first = bootstrap("a");
         AccessCaller operator = caller(node, first);
-        await().atMost(Duration.ofSeconds(10)).until(() -> holds(operator));
+        await().until(() -> holds(operator));
         NewToken made = operator.create(Scope.READ);
         node.close(); // a running node replaces files while they are listed
         try (Stream<Path> files = Files.walk(folder)) {

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -182,7 +181,7 @@ class DnsTest {
 
     /** Waits, because the index of names follows a registration with a short delay. */
     private void awaitSrv(List<String> names, int code, String... records) {
-        await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             for (String name : names) {
                 Answer answer = at.dns().udp(name, Type.SRV);
                 assertThat(answer.code()).as(name).isEqualTo(code);
@@ -515,13 +514,11 @@ class DnsTest {
             for (String id : cluster.ids()) {
                 try (TestingDns each =
                         new TestingDns(cluster.node(id).dnsAddress().orElseThrow())) {
-                    await().atMost(Duration.ofSeconds(20))
-                            .untilAsserted(() -> assertThat(data(each.udp("books.service.tagbahn.", Type.A)))
-                                    .containsExactly("10.0.0.1"));
+                    await().untilAsserted(() -> assertThat(data(each.udp("books.service.tagbahn.", Type.A)))
+                            .containsExactly("10.0.0.1"));
                     // An overloaded node returns temporary failures for a while.
-                    await().atMost(Duration.ofSeconds(20))
-                            .untilAsserted(() -> assertThat(data(each.udp("works.concept.tagbahn.", Type.A)))
-                                    .containsExactly("10.0.0.1"));
+                    await().untilAsserted(() -> assertThat(data(each.udp("works.concept.tagbahn.", Type.A)))
+                            .containsExactly("10.0.0.1"));
                 }
             }
         }

@@ -2,6 +2,7 @@
 package io.tagbahn.server.node;
 
 import static io.tagbahn.server.node.TestingWeb.encoded;
+import static io.tagbahn.testsupport.Timeouts.PATIENCE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -409,7 +410,7 @@ final class HttpApiTest extends HttpApiFixture {
                 + "tagbahn-caller: " + name + "\r\ncontent-length: " + body.length() + "\r\n\r\n";
         int port = node.httpAddress().orElseThrow().getPort();
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.setSoTimeout(10_000);
+            socket.setSoTimeout((int) PATIENCE.toMillis());
             socket.getOutputStream().write(head.getBytes(ISO_8859_1));
             String goOn = "HTTP/1.1 100";
             assertThat(socket.getInputStream().readNBytes(goOn.length())).isEqualTo(goOn.getBytes(ISO_8859_1));

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -79,8 +78,7 @@ final class IncompleteDnsTest {
                 assertThat(partial.additional()).extracting(Record::getTTL).containsExactly(0L);
                 assertThat(dns.udp(PAYMENT, Type.AAAA).code()).isEqualTo(Rcode.NOERROR);
                 // The silent node may have the name in another letter case.
-                await().atMost(Duration.ofSeconds(45))
-                        .until(() -> dns.udpOnce(dns.query(unknown, Type.A)).code() == Rcode.SERVFAIL);
+                await().until(() -> dns.udpOnce(dns.query(unknown, Type.A)).code() == Rcode.SERVFAIL);
             }
         }
     }

@@ -13,7 +13,6 @@ import io.tagbahn.server.node.AccessShop.Reply;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -212,7 +211,7 @@ class NamespaceFallbackTest {
                         .orElseThrow(),
                 task -> new Thread(task).start());
         change.run();
-        await().atMost(Duration.ofSeconds(40)).until(changed::isDone);
+        await().until(changed::isDone);
         return changed.join();
     }
 

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -61,8 +60,7 @@ class NodeLifecycleTest {
 
     /** Netty reports a loop as terminated just before its thread exits. */
     private static void awaitNoThreads() {
-        await().atMost(Duration.ofSeconds(10))
-                .untilAsserted(() -> assertThat(threads()).isEmpty());
+        await().untilAsserted(() -> assertThat(threads()).isEmpty());
     }
 
     @Test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.cluster.replica;
 
+import static io.tagbahn.testsupport.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.NotReady;
@@ -42,16 +43,16 @@ class WriteQueueTest {
         queue.submit(NO_DEADLINE, now -> {
             begun.countDown();
             try {
-                return held.await(30, TimeUnit.SECONDS);
+                return held.await(PATIENCE.toSeconds(), TimeUnit.SECONDS);
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
             }
         });
-        assertThat(begun.await(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(begun.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 
     private static <T> T get(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
+        return stage.toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static Throwable failure(CompletionStage<?> stage) throws Exception {
@@ -70,7 +71,7 @@ class WriteQueueTest {
                 queue.submit(NO_DEADLINE, now -> order.add(1)).toCompletableFuture();
         CompletableFuture<?> second =
                 queue.submit(NO_DEADLINE, now -> order.add(2)).toCompletableFuture();
-        CompletableFuture.allOf(first, second).get(30, TimeUnit.SECONDS);
+        CompletableFuture.allOf(first, second).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
 
         assertThat(order).containsExactly(1, 2);
     }

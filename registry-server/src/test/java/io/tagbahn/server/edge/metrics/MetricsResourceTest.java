@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.metrics;
 
+import static io.tagbahn.testsupport.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -36,7 +37,7 @@ class MetricsResourceTest {
     }
 
     private static String text(CompletionStage<WebResponse> answer) throws Exception {
-        WebResponse response = answer.toCompletableFuture().get(20, TimeUnit.SECONDS);
+        WebResponse response = answer.toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         return StandardCharsets.UTF_8.decode(response.body()).toString();
     }
 
@@ -63,7 +64,7 @@ class MetricsResourceTest {
         CountDownLatch held = new CountDownLatch(1);
         metrics.gauge("tagbahn_tests", "Something that takes its time.", () -> {
             try {
-                return held.await(20, TimeUnit.SECONDS) ? 1 : 0;
+                return held.await(PATIENCE.toSeconds(), TimeUnit.SECONDS) ? 1 : 0;
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return -1;
@@ -79,7 +80,8 @@ class MetricsResourceTest {
                     .hasCauseInstanceOf(Overloaded.class);
             held.countDown();
             for (CompletableFuture<WebResponse> answer : answers) {
-                assertThat(answer.get(20, TimeUnit.SECONDS).status()).isEqualTo(200);
+                assertThat(answer.get(PATIENCE.toSeconds(), TimeUnit.SECONDS).status())
+                        .isEqualTo(200);
             }
         }
     }

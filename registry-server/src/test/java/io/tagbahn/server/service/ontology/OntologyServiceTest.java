@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.service.ontology;
 
+import static io.tagbahn.testsupport.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.model.CallContext;
@@ -112,14 +113,14 @@ class OntologyServiceTest {
     }
 
     private static <T> T get(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
+        return stage.toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static Throwable failure(CompletionStage<?> stage) throws Exception {
         return stage.<Throwable>handle((value, error) -> error == null ? new AssertionError("succeeded") : error)
                 .thenApply(error -> error.getCause() == null ? error : error.getCause())
                 .toCompletableFuture()
-                .get(30, TimeUnit.SECONDS);
+                .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Test
