@@ -68,8 +68,8 @@ final class HttpWarmUp {
         HttpRequest request = HttpRequest.newBuilder(URI.create("https://" + NAME + "/"))
                 .POST(BodyPublishers.ofString(String.valueOf(BODY)))
                 .build();
-        try (ServerSocket server =
-                        tls.getServerSocketFactory().createServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+        try (ServerSocket server = tls.getServerSocketFactory()
+                        .createServerSocket(0, 1, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
                 HttpCaller caller = new HttpCaller(
                         callerOf(server),
                         HttpTransport.create(

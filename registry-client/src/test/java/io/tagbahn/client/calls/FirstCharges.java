@@ -17,9 +17,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
@@ -42,15 +41,14 @@ final class FirstCharges {
         IntFunction<CompletableFuture<HttpResponse<String>>> sender =
                 args.length > 2 ? selecting(args[2], request) : plain(request);
         long classes = ManagementFactory.getClassLoadingMXBean().getTotalLoadedClassCount();
-        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-        List<Future<CompletableFuture<HttpResponse<String>>>> responses = new ArrayList<>();
+        Executor thread = Executors.newSingleThreadExecutor();
+        List<CompletableFuture<HttpResponse<String>>> responses = new ArrayList<>();
         for (int i = 0; i < REQUESTS; i++) {
-            int amount = 100 + i;
-            responses.add(timer.schedule(() -> sender.apply(amount), 20L * i, TimeUnit.MILLISECONDS));
+            Executor later = CompletableFuture.delayedExecutor(20L * i, TimeUnit.MILLISECONDS, thread);
+            responses.add(CompletableFuture.completedFuture(100 + i).thenComposeAsync(sender::apply, later));
         }
         for (var each : responses) {
-            System.out.println(each.get()
-                    .handle((response, error) -> error == null ? response.body() : "lost")
+            System.out.println(each.handle((response, error) -> error == null ? response.body() : "lost")
                     .join());
         }
         System.out.println(ManagementFactory.getClassLoadingMXBean().getTotalLoadedClassCount() - classes);
