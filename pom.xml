@@ -66,6 +66,7 @@
     <gson.version>2.15.0</gson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.23.1</jackson.version>
+    <jackson3.version>3.2.3</jackson3.version>
     <jena.version>5.6.0</jena.version>
     <jmh.version>1.37</jmh.version>
     <json-schema-validator.version>1.5.9</json-schema-validator.version>
@@ -284,6 +285,17 @@
         <version>${jackson.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <!-- The version that fabric8 depends on. From JDK 21 on, Vert.x asks for an older one. -->
+      <dependency>
+        <groupId>tools.jackson.core</groupId>
+        <artifactId>jackson-core</artifactId>
+        <version>${jackson3.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>tools.jackson.core</groupId>
+        <artifactId>jackson-databind</artifactId>
+        <version>${jackson3.version}</version>
       </dependency>
       <!-- Tests validate HTTP responses against the OpenAPI schemas. -->
       <dependency>
