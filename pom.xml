@@ -108,7 +108,7 @@
     <errorprone.alsoExcluded/>
 
     <!-- The number of JVMs that run the test classes of one module at once. Each takes seconds of CPU to warm up. -->
-    <test.forks>3</test.forks>
+    <test.forks>2</test.forks>
     <test.heap>1g</test.heap>
     <!-- Tracking buffers costs CPU, so only the modules in which a leak fails a test turn it on. -->
     <test.leakDetection>disabled</test.leakDetection>
@@ -660,6 +660,8 @@
       <properties>
         <test.groups>extended</test.groups>
         <test.excludedGroups>slow</test.excludedGroups>
+        <!-- These tests wait more, as the slow ones do. -->
+        <test.forks>3</test.forks>
       </properties>
     </profile>
     <!-- Runs only the tests with @Tag("slow") and the further cases of split tests, which the default build leaves out. -->
@@ -668,6 +670,7 @@
       <properties>
         <test.groups>slow | split</test.groups>
         <test.cases>others</test.cases>
+        <test.forks>3</test.forks>
         <test.excludedGroups/>
       </properties>
     </profile>

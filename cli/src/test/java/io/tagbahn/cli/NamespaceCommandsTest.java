@@ -21,10 +21,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The {@code namespace} command, and the other commands in a namespace. Each test uses names of its own. */
+@Tag("extended")
 final class NamespaceCommandsTest {
 
     @TempDir

@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Query commands, and their errors when no node is reachable. */
 @Tag("new-jdk")
+@Tag("extended")
 final class QueryCommandsTest {
 
     @TempDir

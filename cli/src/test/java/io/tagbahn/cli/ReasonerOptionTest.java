@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code discover --reasoner} against a real node, and the examples of docs/reference/matching.md. */
+@Tag("extended")
 final class ReasonerOptionTest {
 
     private static final String OBRAS = "http://example.org/obras#";

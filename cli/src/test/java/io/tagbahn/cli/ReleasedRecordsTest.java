@@ -19,12 +19,14 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A record pattern lists all components in order, so a released record must keep exactly those that it has. Their types are
  * left to japicmp. This test parses the sources, because the integrations are not on its class path.
  */
+@Tag("extended")
 final class ReleasedRecordsTest {
 
     /** Each line has a module, the binary name of a record, and the names of its components. */

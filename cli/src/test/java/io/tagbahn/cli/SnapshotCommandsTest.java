@@ -85,6 +85,7 @@ final class SnapshotCommandsTest {
                 + succeed("snapshot save " + folder.resolve("state.zip")).err();
     }
 
+    @Tag("extended")
     @Test
     void aFullNamespaceIsRestoredAndKeepsItsLimit() {
         succeed("namespace create preview --max-instances 1");
@@ -158,6 +159,7 @@ final class SnapshotCommandsTest {
         assertThat(state()).isEqualTo(saved);
     }
 
+    @Tag("extended")
     @Test
     void aSaveLeavesOutWhatIsDeletedMeanwhile() throws IOException {
         putTaxonomy("payment");

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a node remembers of earlier ontologies. */
+@Tag("extended")
 final class ConceptHistoryTest {
 
     private static final long SEED = Long.getLong("history.seed", 1);

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The work of a query, counted in the steps of its budget, among providers that it does not select. */
+@org.junit.jupiter.api.Tag("extended")
 class PatternOrderTest {
 
     private static final String PREFIX = "PREFIX : <https://shop.example/ns#> ";

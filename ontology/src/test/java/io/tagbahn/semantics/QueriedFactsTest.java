@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A reasoner reads only the facts that a selector needs, and the selector cannot tell. */
+@org.junit.jupiter.api.Tag("extended")
 class QueriedFactsTest {
 
     private static final String NS = "https://shop.example/ns#";

@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -145,6 +146,7 @@ class OutageTest {
     }
 
     /** One refresh fails while the list changes. The new list must appear within two intervals. */
+    @Tag("extended")
     @Test
     void refreshesContinueAfterOneFails() {
         List<Consumer<CompletableFuture<Discovery.discover_result>>> spoilt = List.of(

@@ -41,6 +41,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -127,6 +128,7 @@ class SemanticCopyTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void aReasonerThatAgreesWithTheRegistryReportsOnlyItsQuery() {
         client().ontologies().put(ontology(""));
@@ -201,6 +203,7 @@ class SemanticCopyTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void responseIsProcessedOnceTheExecutorHasCapacity() {
         client().register("books", "10.0.0.1:80", NS + "Book");
@@ -223,6 +226,7 @@ class SemanticCopyTest {
         held.close();
     }
 
+    @Tag("extended")
     @Test
     void copyInfersUnderTheScopeOfTheRegistry(@TempDir Path other) {
         try (Node scoped = TestNodes.start(other, Map.of("ontology.scope", "own-namespace"));

@@ -58,6 +58,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Inference and the cache file of a client whose token chooses its namespace, or may not read its fallback. */
+@Tag("extended")
 class TokenNamespaceTest {
 
     private static final Iri SHOP = new Iri("urn:shop");
@@ -133,7 +134,6 @@ class TokenNamespaceTest {
         }
     }
 
-    @Tag("extended")
     @Test
     void limitedTokenFollowsOnlyTheTagsAndFactsThatItMayRead() {
         InferenceAgreementTest.define(operator, "team", List.of());
@@ -191,7 +191,6 @@ class TokenNamespaceTest {
     }
 
     @Test
-    @Tag("extended")
     void limitedReaderCannotTellHowManyEntriesAreHidden() throws TException {
         InferenceAgreementTest.define(operator, "crowded", List.of());
         RegistryClient crowded = operator.inNamespace("crowded");
@@ -258,7 +257,6 @@ class TokenNamespaceTest {
     }
 
     @Test
-    @Tag("extended")
     void copyServesALimitedTokenUntilItIsRevoked() {
         NewToken token =
                 reader("staging", new TokenLimits(List.of(), List.of(), List.of(), List.of(new Iri("urn:payment"))));
@@ -274,7 +272,6 @@ class TokenNamespaceTest {
         }
     }
 
-    @Tag("extended")
     @Test
     void firstRegistrationWaitsForARevokedTokenToBeReplacedUnlessItIsFixed(@TempDir Path folder) throws IOException {
         TokenRule rule = new TokenRule(Set.of(Scope.REGISTER), List.of("default"), TokenLimits.NONE);

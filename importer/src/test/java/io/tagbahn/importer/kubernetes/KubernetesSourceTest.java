@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Watches a scripted API server through each kind of failure. */
+@Tag("extended")
 final class KubernetesSourceTest extends KubernetesFixture {
 
     @Test

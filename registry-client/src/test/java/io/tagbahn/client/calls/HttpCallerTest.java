@@ -244,6 +244,7 @@ final class HttpCallerTest {
         return silent;
     }
 
+    @Tag("extended")
     @Test
     void timeoutWithoutAConnectionIsNotSentAndLeavesNoInterrupt() throws IOException {
         try (ServerSocket silent = addSilentHost()) {
@@ -379,6 +380,7 @@ final class HttpCallerTest {
         assertThat(crash.get()).isEqualTo('G');
     }
 
+    @Tag("extended")
     @Test
     void cancellingAsAStreamStartsClosesItsConnection() throws Exception {
         Semaphore closed = new Semaphore(0);
@@ -473,6 +475,7 @@ final class HttpCallerTest {
                 .containsExactly(503, 200, 200, 200);
     }
 
+    @Tag("extended")
     @ParameterizedTest
     @ValueSource(ints = {200, 503})
     void timeoutCoversAStalledBody(int status) throws IOException {

@@ -26,9 +26,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks the histories of simulated clusters. {@code -Dcluster.seeds=N} runs N seeds instead of a few, starting after
  * {@code -Dcluster.seed=S}.
  */
+@Tag("extended")
 class HistorySimulationTest {
 
-    /** The default build runs this seed, and the other suites run the rest. */
+    /** Each random scenario runs this seed in every CI run, even if its other seeds are slow. */
     private static final long FIRST_SEED = 1;
 
     private static final int SEEDS = Integer.getInteger("history.seeds", 12);
@@ -44,7 +45,6 @@ class HistorySimulationTest {
         restartsOfTheWholeClusterCauseNoViolation(FIRST_SEED);
     }
 
-    @Tag("extended")
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     void randomFaultsCauseNoViolation(long seed) {
@@ -151,7 +151,6 @@ class HistorySimulationTest {
     }
 
     /** The first seed has one replica, so that no other owner on the current ring can stand in. */
-    @Tag("extended")
     @Seeds(count = 3, always = 3)
     void rollingRestartLeavesLookupsAndQueriesComplete(long seed) {
         HistoryScenario scenario = new HistoryScenario(seed, 1 + Math.floorMod(seed - 1, 3));

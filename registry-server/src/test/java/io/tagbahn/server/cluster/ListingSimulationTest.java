@@ -49,6 +49,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Counts and selections over a simulated cluster equal those over the list of all records. */
+@Tag("extended")
 final class ListingSimulationTest {
 
     private static final int INSTANCES = 600;

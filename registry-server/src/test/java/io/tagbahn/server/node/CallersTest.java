@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The listing of callers and its metrics, on real nodes. */
+@Tag("extended")
 final class CallersTest extends CallerListingFixture {
 
     @Test

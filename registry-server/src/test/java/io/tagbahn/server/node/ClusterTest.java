@@ -211,6 +211,7 @@ class ClusterTest {
         assertThat(cluster.node("c").status().tags()).isPositive();
     }
 
+    @Tag("extended")
     @Test
     void nodeThatLeavesHandsOverTheOnlyCopies() {
         start(1, "a", "b", "c", "d");
@@ -255,6 +256,7 @@ class ClusterTest {
         cluster.ids().forEach(node -> assertAllFoundAt(node, INSTANCES - 2));
     }
 
+    @Tag("extended")
     @Test
     void everyNodeAcceptsAReusedGenerationOnlyWithTheSameData() {
         cluster = SHARED.empty(sharedFolder, 2, "a", "b", "c", "d", "e");
@@ -346,6 +348,7 @@ class ClusterTest {
                 .isInstanceOf(NotFound.class);
     }
 
+    @Tag("extended")
     @Test
     void statusOverrideAppliesOnEveryNode() {
         start(2, "a", "b", "c", "d");
@@ -403,6 +406,7 @@ class ClusterTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void emptyNodesLearnEverythingAgainFromHeartbeats() {
         cluster = new TestingCluster(folder, 2, Map.of("lease.checkpoint", "false"));
@@ -434,6 +438,7 @@ class ClusterTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void unreachableOwnersGiveAnErrorInsteadOfAnEmptyResult() {
         start(1, "a", "b", "c", "d", "e");

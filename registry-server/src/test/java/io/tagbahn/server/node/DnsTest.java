@@ -239,6 +239,7 @@ class DnsTest {
         assertThat(at.dns().udp("unheard-of.concept.tagbahn.", Type.A).code()).isEqualTo(Rcode.NXDOMAIN);
     }
 
+    @Tag("extended")
     @Test
     void instancesThatAreNotUpAreOmittedButTheirNameExists() {
         at.caller().register(instance("i1", "books", "10.0.0.1", 80));
@@ -253,6 +254,7 @@ class DnsTest {
         assertThat(drained.authority()).hasSize(1);
     }
 
+    @Tag("extended")
     @Test
     void emptyNonTerminalsExistWithoutRecords() {
         at.caller().register(instance("i1", "eu.pay", "10.0.0.1", 80));
@@ -382,6 +384,7 @@ class DnsTest {
                 .isEqualTo(query.getHeader().getID());
     }
 
+    @Tag("extended")
     @Test
     void malformedDatagramsDoNotAffectTheServer() {
         long seed = 600;
@@ -442,6 +445,7 @@ class DnsTest {
         assertThat(unanswered).isEmpty();
     }
 
+    @Tag("extended")
     @Test
     void connectionWithAnIncompleteQueryIsClosed() throws IOException {
         byte[] query = TestingDns.framed(at.dns().query("tagbahn.", Type.SOA).toWire());
@@ -505,6 +509,7 @@ class DnsTest {
 
     // ------------------------------------------------------------ several nodes
 
+    @Tag("extended")
     @Test
     void everyNodeAnswersForTheWholeCluster(@TempDir Path folder) {
         Map<String, String> settings = Map.of("dns.listen", "127.0.0.1:0", "dns.concepts", "works=" + OBRA);

@@ -247,6 +247,7 @@ class InferenceTest {
         assertThat(tags(whole("n2", QUESTION))).hasSize(2);
     }
 
+    @Tag("extended")
     @Test
     void concurrentPutsAtTwoNodesConverge() {
         cluster = SHARED.empty(sharedFolder, 1, "n1", "n2", "n3");
@@ -267,6 +268,7 @@ class InferenceTest {
         }
     }
 
+    @Tag("extended")
     @Test
     void lateNodeLoadsOntologiesBeforeItAnswers() {
         start(1, "n1", "n2");
@@ -278,6 +280,7 @@ class InferenceTest {
         assertThat(tags(whole("n3", QUESTION))).hasSize(2);
     }
 
+    @Tag("extended")
     @Test
     void missedChangeIsRepaired() {
         start(1, "n1", "n2", "n3");
@@ -293,6 +296,7 @@ class InferenceTest {
         assertThat(cluster.at("n3").listOntologies()).hasSize(1);
     }
 
+    @Tag("extended")
     @Test
     void ontologiesSurviveARestartAndADamagedOneHarmsNoOther() throws IOException {
         start(1, "n1");

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The catalogue and watches, over Thrift. */
 @Tag("new-jdk")
+@Tag("extended")
 class WatchTest {
 
     private static final String EX = "http://example.org/w#";

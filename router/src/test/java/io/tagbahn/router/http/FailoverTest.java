@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nearness, retries and shutdown. The failing instance is the near one, so that it gets the first attempt. */
+@Tag("extended")
 final class FailoverTest {
 
     private static final RouterConfig HERE = RouterConfig.defaults().withHere(on("here", "zone-1"));

@@ -25,10 +25,12 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Many clients start their TLS handshakes at once, as they do when another router stops. */
+@Tag("extended")
 final class HandshakeBurstTest {
 
     private static final int CLIENTS = 40;

@@ -30,9 +30,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A caller whose values never repeat, in virtual time. */
+@Tag("extended")
 class NewValueCallsTest {
 
     private static final Duration SECOND = Duration.ofSeconds(1);
