@@ -276,6 +276,11 @@ final class HttpCallerTest {
                     public int read() throws IOException {
                         throw new ConnectException("the object store is down");
                     }
+
+                    @Override
+                    public int read(byte[] buffer, int offset, int length) throws IOException {
+                        return read();
+                    }
                 }));
         Files.delete(file);
 

@@ -75,7 +75,7 @@ record RecordingProvider(String name, OutputStream journal, Random random, doubl
                         tls.createSocket(connection, new ByteArrayInputStream(new byte[] {TLS_HANDSHAKE}), true);
                 secured.setEnabledProtocols(
                         new String[] {faultChance > 0 && random.nextBoolean() ? "TLSv1.2" : "TLSv1.3"});
-                secured.setNeedClientAuth(fails() || fails()); // the caller has no certificate
+                secured.setNeedClientAuth(random.nextDouble() < 2 * faultChance); // the caller has no certificate
                 socket = secured;
             }
             DataInputStream in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));

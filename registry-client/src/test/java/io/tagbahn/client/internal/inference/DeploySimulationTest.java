@@ -108,7 +108,7 @@ class DeploySimulationTest {
         Run(long seed) {
             random = new Random(new SplittableRandom(seed).nextLong());
             fleet = new SimulatedFleet(timer, node, new Random(random.nextLong()));
-            use = Use.values()[Math.floorMod(seed, Use.values().length)];
+            use = List.of(Use.values()).get(Math.floorMod(seed, Use.values().length));
             selector = TestShop.selector(WHERE + (random.nextBoolean() ? " LIMIT 1" : ""));
             timeout = Duration.ofSeconds(random.nextInt(4) == 0 ? 1 : 30);
             reasonerMillis = drawLagMillis();
