@@ -51,7 +51,7 @@ class ClientMetricsTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) {
-        node = TestNodes.start(folder);
+        node = TestNodes.startWithStoppedClock(folder);
     }
 
     @AfterAll

@@ -31,7 +31,7 @@ class FailingSourcesTest {
 
     @BeforeAll
     static void startNode(@TempDir Path folder) {
-        node = TestNodes.start(folder);
+        node = TestNodes.startWithStoppedClock(folder);
     }
 
     @AfterAll

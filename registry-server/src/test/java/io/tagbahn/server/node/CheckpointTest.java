@@ -2,6 +2,7 @@
 package io.tagbahn.server.node;
 
 import static io.tagbahn.server.node.TestingCaller.instance;
+import static io.tagbahn.testsupport.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -40,6 +41,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CheckpointTest {
 
     private static final Map<String, String> BRIEF_RECOVERY = Map.of("lease.default", "1s");
+
+    /** A lease that lapses only when a test calls {@link #letLeaseLapse}. */
+    private static final long LAPSING_LEASE_MILLIS = PATIENCE.toMillis();
 
     @TempDir
     private Path folder;
@@ -82,12 +86,16 @@ class CheckpointTest {
         return register(id, "", 3_600_000);
     }
 
-    private long register(String id, String query, int leaseMillis) {
+    private long register(String id, String query, long leaseMillis) {
         TestingWeb.Answer answer = web.put(
                 "/v1/instances/" + id + query,
                 "{'service': 'cards', 'host': '10.0.0.1', 'port': 80, 'leaseMillis': " + leaseMillis + "}");
         assertThat(answer.status()).as(answer.response().body()).isEqualTo(200);
         return answer.json().path("generation").asLong();
+    }
+
+    private void letLeaseLapse() {
+        skippedNanos.addAndGet(Duration.ofMillis(LAPSING_LEASE_MILLIS).toNanos());
     }
 
     private boolean renews(String id, long generation) {
@@ -159,6 +167,7 @@ class CheckpointTest {
     void afterACrashResultsAreMarkedUntilEveryRestoredLeaseIsRenewedOrHasExpired() {
         node.close();
         start(BRIEF_RECOVERY);
+        // The node takes a jump of its clock for a pause, which does not count against a lease restored after a crash.
         register("silent", "", 4_000);
         long renewed = register("renewed");
         long late = register("late-heartbeat");
@@ -337,10 +346,11 @@ class CheckpointTest {
     @Tag("slow")
     @Test
     void clientThatComesEarlyDoesNotEndTheStartupDelay() {
-        register("late", "", 4_000);
+        register("late", "", LAPSING_LEASE_MILLIS);
         node.close();
         start(Map.of("lease.startup-delay", "1h", "lease.default", "1s"));
         register("early");
+        letLeaseLapse();
 
         await().until(() -> mark().equals("EXPIRY_PAUSED") && leftMillis("late") == 0);
         await().during(Duration.ofSeconds(4)).until(() -> ids("").contains("late"));
@@ -512,7 +522,8 @@ class CheckpointTest {
         long generation = send(
                         "PUT",
                         "/v1/instances/cards-1",
-                        "{'service': 'cards', 'host': '10.0.0.1', 'port': 80, 'leaseMillis': 4000}",
+                        "{'service': 'cards', 'host': '10.0.0.1', 'port': 80, 'leaseMillis': " + LAPSING_LEASE_MILLIS
+                                + "}",
                         token)
                 .json()
                 .path("generation")
@@ -525,6 +536,7 @@ class CheckpointTest {
         start(settings);
 
         assertThat(send("GET", "/v1/instances/cards-1", "", root).status()).isEqualTo(200);
+        letLeaseLapse();
         await().until(() -> {
             String heartbeat = "{'leases': [{'instanceId': 'cards-1', 'generation': " + generation + "}]}";
             assertThat(send("POST", "/v1/heartbeats", heartbeat, token).status())

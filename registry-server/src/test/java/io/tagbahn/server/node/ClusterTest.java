@@ -371,10 +371,13 @@ class ClusterTest {
     void expiredLeaseIsGoneFromEveryNode() {
         start(2, "a", "b", "c", "d");
         registerAll();
-        cluster.at("b")
-                .register(new RegisterQuery(instance("short", "short", "10.0.0.1", 80), List.of("brief"))
-                        .setLeaseMillis(1_000));
-        assertThat(cluster.at("c").tagDiscover("brief")).hasSize(1);
+        RegisterQuery brief =
+                new RegisterQuery(instance("short", "short", "10.0.0.1", 80), List.of("brief")).setLeaseMillis(1_000);
+        // On a busy machine, the lease may expire before the lookup.
+        await().untilAsserted(() -> {
+            cluster.at("b").register(brief);
+            assertThat(cluster.at("c").tagDiscover("brief")).hasSize(1);
+        });
 
         for (String node : cluster.ids()) {
             eventually(() -> !cluster.at(node).allNames(1_000).contains("brief"));
