@@ -356,6 +356,22 @@ class CheckpointTest {
         await().during(Duration.ofSeconds(4)).until(() -> ids("").contains("late"));
     }
 
+    @Test
+    void lapsedLeaseSurvivesAnotherRestartDuringTheStartupDelay() {
+        Map<String, String> delayed = Map.of("lease.startup-delay", "1h");
+        register("late", "", LAPSING_LEASE_MILLIS);
+        node.close();
+        start(delayed);
+        letLeaseLapse();
+        await().until(() -> leftMillis("late") == 0);
+
+        node.close();
+        start(delayed);
+
+        await().until(() -> mark().equals("EXPIRY_PAUSED") || ids("").isEmpty());
+        assertThat(ids("")).containsExactly("late");
+    }
+
     @Tag("slow")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * The store's writer thread and its bounded queue. A short write that finds the store idle runs on the submitting
  * thread, which never waits for the lock.
  *
- * <p>The writer ticks the store between writes, and at least every {@link #TICK}.
+ * <p>The writer ticks the store before the first write, between writes, and at least every {@link #TICK}.
  */
 final class WriteQueue implements StoreWriter {
 
@@ -92,7 +92,9 @@ final class WriteQueue implements StoreWriter {
 
     @Override
     public void start() {
-        tickedNanos = ticker.getAsLong();
+        // The store measures interruptions between two ticks, so it must tick once before it holds a lease that can
+        // expire.
+        ticksOn = true;
         started = true;
         thread.start();
     }

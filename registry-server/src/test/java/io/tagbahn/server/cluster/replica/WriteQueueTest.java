@@ -3,6 +3,7 @@ package io.tagbahn.server.cluster.replica;
 
 import static io.tagbahn.testsupport.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
@@ -35,6 +36,12 @@ class WriteQueueTest {
     void close() {
         held.countDown();
         queue.close();
+    }
+
+    /** Starts the writer, and waits until it is idle after its first ticks. */
+    private void startAndSettle() {
+        queue.start();
+        await().until(() -> get(queue.submit(NO_DEADLINE, now -> ticks.compareAndSet(3, 0))));
     }
 
     /** Occupies the writer until the latch opens. */
@@ -74,6 +81,14 @@ class WriteQueueTest {
         CompletableFuture.allOf(first, second).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
 
         assertThat(order).containsExactly(1, 2);
+    }
+
+    @Test
+    void firstTickPrecedesTheFirstWrite() throws Exception {
+        queue.start();
+
+        long ticked = get(queue.submit(NO_DEADLINE, () -> true, now -> ticks.get()));
+        assertThat(ticked).isPositive();
     }
 
     @Test
@@ -130,7 +145,7 @@ class WriteQueueTest {
 
     @Test
     void ticksWhileWorkRemainsAndThenWaits() throws Exception {
-        queue.start();
+        startAndSettle();
         get(queue.submit(NO_DEADLINE, now -> "not yet"));
         assertThat(ticks).hasValue(0);
 
@@ -146,9 +161,10 @@ class WriteQueueTest {
     @Test
     void onlyBriefWritesRunOnTheCallingThread() throws Exception {
         queue.start();
-        Thread brief = get(queue.submit(NO_DEADLINE, () -> true, now -> Thread.currentThread()));
+        // A brief write is queued too while the writer ticks.
+        await().until(() -> get(queue.submit(NO_DEADLINE, () -> true, now -> Thread.currentThread()))
+                .equals(Thread.currentThread()));
         Thread other = get(queue.submit(NO_DEADLINE, () -> false, now -> Thread.currentThread()));
-        assertThat(brief).isSameAs(Thread.currentThread());
         assertThat(other.getName()).isEqualTo("registry-writer");
     }
 
@@ -169,7 +185,7 @@ class WriteQueueTest {
 
     @Test
     void briefWriteRunsAfterADueTickAndNotAfterClose() throws Exception {
-        queue.start();
+        startAndSettle();
         nanos.set(WriteQueue.TICK.toNanos());
         long ticked = get(queue.submit(NO_DEADLINE, () -> true, now -> ticks.get()));
         assertThat(ticked).isPositive();
