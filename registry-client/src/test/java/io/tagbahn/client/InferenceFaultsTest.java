@@ -102,8 +102,9 @@ class InferenceFaultsTest {
     void instancesAreRetainedAfterTheRegistryRestartsEmpty() {
         putPayments(2);
         advertise(0);
-        List<Function<MatchQuery, SemanticAnswer>> ways = List.of(
-                client::semanticDiscover, SemanticIndex.over(client)::discover, SemanticCopy.of(client)::discover);
+        Function<MatchQuery, SemanticAnswer> copy = SemanticCopy.of(client)::discover;
+        List<Function<MatchQuery, SemanticAnswer>> ways =
+                List.of(client::semanticDiscover, SemanticIndex.over(client)::discover, copy);
         ways.forEach(ask -> assertThat(ports(ask.apply(PAYMENT))).containsExactly(1000));
 
         int port = node.address().getPort();
@@ -113,9 +114,11 @@ class InferenceFaultsTest {
 
         for (Function<MatchQuery, SemanticAnswer> ask : ways) {
             await().until(() -> {
-                List<Integer> found = ports(ask.apply(PAYMENT));
-                assertThat(found).contains(1000);
-                return found.contains(1001);
+                SemanticAnswer answer = ask.apply(PAYMENT);
+                assertThat(ports(answer)).contains(1000);
+                // A copy's watch of the new tag may respond before its watch of the lost tag has reconnected.
+                return ports(answer).contains(1001)
+                        && (!ask.equals(copy) || answer.freshness().stale());
             });
             assertThat(ask.apply(PAYMENT).freshness().stale()).isTrue();
         }
