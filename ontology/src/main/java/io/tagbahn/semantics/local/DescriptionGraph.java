@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.jena.atlas.iterator.Iter;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
@@ -59,6 +60,18 @@ public final class DescriptionGraph extends GraphBase implements TripleCounts {
         return graph instanceof DescriptionGraph described
                 ? Iter.concat(stored(described.shared), Iter.flatMap(described.bySubject.values(), List::iterator))
                 : TransitiveGraph.stored(graph).find();
+    }
+
+    /** Replaces the shared triples of a graph with a view of them. A graph without descriptions has only shared triples. */
+    static Graph mapShared(Graph graph, UnaryOperator<Graph> view) {
+        return graph instanceof DescriptionGraph described
+                ? new DescriptionGraph(
+                        view.apply(described.shared),
+                        described.sharedCounts,
+                        described.countsByPredicate,
+                        described.bySubject,
+                        described.byPredicate)
+                : view.apply(graph);
     }
 
     public Graph shared() {

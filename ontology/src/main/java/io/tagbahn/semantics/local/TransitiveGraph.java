@@ -28,9 +28,29 @@ public final class TransitiveGraph extends GraphBase {
     private final Graph edges;
     private final List<Node> predicates;
 
+    /** Runs for each edge that a search follows. */
+    private final Runnable meter;
+
     public TransitiveGraph(Graph edges, List<Node> predicates) {
+        this(edges, predicates, () -> {});
+    }
+
+    private TransitiveGraph(Graph edges, List<Node> predicates, Runnable meter) {
         this.edges = edges;
         this.predicates = predicates;
+        this.meter = meter;
+    }
+
+    /**
+     * Returns a view of a graph that runs the meter for each edge that it follows. A search can follow many edges without
+     * yielding a triple, so its caller cannot measure that work. The meter ends a search by throwing.
+     */
+    public static Graph metered(Graph graph, Runnable meter) {
+        return DescriptionGraph.mapShared(
+                graph,
+                shared -> shared instanceof TransitiveGraph view
+                        ? new TransitiveGraph(view.edges, view.predicates, meter)
+                        : shared);
     }
 
     /** Returns a graph without the triples that only this view adds. */
@@ -53,11 +73,18 @@ public final class TransitiveGraph extends GraphBase {
     }
 
     public Set<Node> above(Node term, Node predicate) {
-        return reachable(term, lower -> edges.find(lower, predicate, Node.ANY).mapWith(Triple::getObject));
+        return reachable(term, lower -> follow(lower, predicate, Node.ANY).mapWith(Triple::getObject));
     }
 
     public Set<Node> below(Node term, Node predicate) {
-        return reachable(term, upper -> edges.find(Node.ANY, predicate, upper).mapWith(Triple::getSubject));
+        return reachable(term, upper -> follow(Node.ANY, predicate, upper).mapWith(Triple::getSubject));
+    }
+
+    private ExtendedIterator<Triple> follow(Node subject, Node predicate, Node object) {
+        return edges.find(subject, predicate, object).mapWith(edge -> {
+            meter.run();
+            return edge;
+        });
     }
 
     /** The stored triples come first, so a test for any match rarely follows an edge. */
@@ -81,7 +108,7 @@ public final class TransitiveGraph extends GraphBase {
         } else if (object.isConcrete()) {
             return Iter.map(below(object, predicate).iterator(), lower -> Triple.create(lower, predicate, object));
         }
-        Set<Node> subjects = edges.find(Node.ANY, predicate, Node.ANY)
+        Set<Node> subjects = follow(Node.ANY, predicate, Node.ANY)
                 .mapWith(Triple::getSubject)
                 .toSet();
         return Iter.flatMap(subjects.iterator(), lower -> closure(lower, predicate, object));

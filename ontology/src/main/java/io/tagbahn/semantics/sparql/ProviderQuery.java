@@ -5,6 +5,7 @@ import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.Diagnostic;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Term;
+import io.tagbahn.semantics.local.TransitiveGraph;
 import io.tagbahn.semantics.local.TripleCounts;
 import io.tagbahn.semantics.rules.PredicateSet;
 import io.tagbahn.text.Suggestions;
@@ -328,13 +329,17 @@ public final class ProviderQuery {
         return Transformer.transform(patterns, expressions, algebra);
     }
 
-    /** A join or a path can read the graph for a long time without producing a row. */
+    /** Charges each search, triple and followed edge, because a query can read the graph for a long time without producing a row. */
     private static Graph metered(Graph graph, Budget budget) {
+        Graph meteredEdges = TransitiveGraph.metered(graph, budget::step);
         return new GraphBase() {
             @Override
             protected ExtendedIterator<Triple> graphBaseFind(Triple pattern) {
                 budget.step();
-                return graph.find(pattern);
+                return meteredEdges.find(pattern).mapWith(triple -> {
+                    budget.step();
+                    return triple;
+                });
             }
         };
     }
