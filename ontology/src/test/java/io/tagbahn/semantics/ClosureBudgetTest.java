@@ -8,7 +8,9 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.semantics.local.DescriptionGraph;
 import io.tagbahn.semantics.local.TransitiveGraph;
 import io.tagbahn.semantics.sparql.Budget;
+import io.tagbahn.semantics.sparql.ProviderIriCheck;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -77,6 +79,41 @@ final class ClosureBudgetTest {
 
         assertThatThrownBy(() -> graph.select(selector("?provider ?p ?provider"), budget))
                 .hasMessageContaining("too slow");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "?provider :uses ?class . ?class rdfs:subClassOf ?upper . ?upper :label ?label",
+                "?provider :uses ?class . ?class :label ?label . ?label rdfs:subClassOf :c399",
+                "?provider :uses ?class . ?class rdfs:subClassOf ?upper . ?upper rdfs:subClassOf :c399",
+                "?provider :uses ?class ; rdfs:subClassOf :c399"
+            })
+    void diagnosticsDoNotReadTheClosure(String where) {
+        addChain();
+        for (int i = 0; i + 2 < CLASSES; i += 2) {
+            edges.add(type(i), ProviderIriCheck.VERSION_OF, type(i + 1));
+            edges.add(term("other"), term("label"), type(i));
+        }
+
+        assertThat(countingGraph().select(selector(where), budget()).iris()).isEmpty();
+        assertThat(reads).isLessThan(READS_MAX);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "?provider rdfs:subClassOf ?any",
+                "?provider rdfs:subClassOf :c399",
+                "?provider rdfs:subClassOf ?provider",
+                ":c0 rdfs:subClassOf ?provider"
+            })
+    void candidatesAreFoundWithoutReadingTheClosure(String where) {
+        addChain();
+
+        assertThat(countingGraph().candidates(selector(where), Collections.emptyIterator(), CLASSES))
+                .hasValueSatisfying(candidates -> assertThat(candidates).hasSize(CLASSES - 1));
+        assertThat(reads).isLessThan(READS_MAX);
     }
 
     private void assertStopsInTime(String where) {

@@ -53,6 +53,12 @@ public final class TransitiveGraph extends GraphBase {
                         : shared);
     }
 
+    /** Returns whether a graph follows the edges of a predicate when it is asked. */
+    public static boolean isTransitive(Graph graph, Node predicate) {
+        Graph shared = graph instanceof DescriptionGraph described ? described.shared() : graph;
+        return shared instanceof TransitiveGraph view && view.predicates.contains(predicate);
+    }
+
     /** Returns a graph without the triples that only this view adds. */
     static Graph stored(Graph graph) {
         return graph instanceof TransitiveGraph view ? view.edges : graph;

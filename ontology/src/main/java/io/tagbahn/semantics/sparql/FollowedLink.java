@@ -3,11 +3,13 @@ package io.tagbahn.semantics.sparql;
 
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.Diagnostic;
+import io.tagbahn.semantics.local.PatternMatches;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.jena.atlas.iterator.Iter;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
@@ -49,15 +51,17 @@ public record FollowedLink(Node link, Node property, Node value) implements Prov
     /** Returns a provider's original IRI to which the link leads, while only the provider's versions have the wanted fact. */
     @Override
     public Optional<Node> missedProvider(Graph graph) {
-        return missedAmong(graph.stream(Node.ANY, link, Node.ANY).map(Triple::getObject), graph);
+        return missedAmong(
+                Iter.asStream(PatternMatches.objects(graph, Node.ANY, link).terms()), graph);
     }
 
     @Override
     public Optional<Node> missedAmong(Stream<Node> targets, Graph graph) {
+        PatternMatches withFact = PatternMatches.subjects(graph, property, value);
         return targets.distinct()
-                .filter(target -> graph.contains(Node.ANY, link, target) && !graph.contains(target, property, value))
+                .filter(target -> graph.contains(Node.ANY, link, target) && !withFact.contains(target))
                 .filter(target -> graph.stream(Node.ANY, VERSION_OF, target)
-                        .anyMatch(version -> graph.contains(version.getSubject(), property, value)))
+                        .anyMatch(version -> withFact.contains(version.getSubject())))
                 .findFirst();
     }
 

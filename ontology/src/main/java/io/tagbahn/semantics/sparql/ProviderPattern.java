@@ -2,6 +2,7 @@
 package io.tagbahn.semantics.sparql;
 
 import io.tagbahn.model.Diagnostic;
+import io.tagbahn.semantics.local.PatternMatches;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -52,32 +53,33 @@ record ProviderPattern(Node link, Node other, boolean isInverse) implements Prov
         return new ProviderPattern(Var.lookup(values, link), value.isConcrete() ? value : Node.ANY, isInverse);
     }
 
-    private Triple applyTo(Node provider) {
-        return isInverse ? Triple.create(other, link, provider) : Triple.create(provider, link, other);
+    private PatternMatches matchesIn(Graph graph) {
+        return isInverse ? PatternMatches.objects(graph, other, link) : PatternMatches.subjects(graph, link, other);
     }
 
     @Override
     public boolean mayApply(Graph graph) {
-        return link.isURI() && graph.contains(applyTo(Node.ANY));
+        return link.isURI()
+                && (isInverse ? graph.contains(other, link, Node.ANY) : graph.contains(Node.ANY, link, other));
     }
 
     @Override
     public Optional<Node> missedProvider(Graph graph) {
         return missedAmong(
                 other.isConcrete()
-                        ? Iter.asStream(graph.find(applyTo(Node.ANY)))
-                                .map(isInverse ? Triple::getObject : Triple::getSubject)
+                        ? Iter.asStream(matchesIn(graph).terms())
                         : graph.stream(Node.ANY, VERSION_OF, Node.ANY).map(Triple::getObject),
                 graph);
     }
 
     @Override
     public Optional<Node> missedAmong(Stream<Node> originals, Graph graph) {
+        PatternMatches matches = matchesIn(graph);
         return originals
                 .filter(original -> graph.contains(Node.ANY, VERSION_OF, original)
-                        && graph.contains(applyTo(original))
+                        && matches.contains(original)
                         && graph.stream(Node.ANY, VERSION_OF, original)
-                                .anyMatch(version -> !graph.contains(applyTo(version.getSubject()))))
+                                .anyMatch(version -> !matches.contains(version.getSubject())))
                 .findFirst();
     }
 

@@ -2,6 +2,8 @@
 package io.tagbahn.semantics.sparql;
 
 import io.tagbahn.annotation.Internal;
+import io.tagbahn.semantics.local.PatternMatches;
+import io.tagbahn.semantics.local.TransitiveGraph;
 import io.tagbahn.semantics.local.TripleCounts;
 import java.util.Collections;
 import java.util.Comparator;
@@ -10,6 +12,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
@@ -133,11 +136,27 @@ public final class RequiredPatterns {
                 patterns,
                 Comparator.comparingLong(pattern -> counts.triples(
                         pattern.getPredicate(), bind(pattern, Node.ANY).getObject())));
-        return graph.find(bind(rarest, Node.ANY))
-                .mapWith(triple -> provider.equals(rarest.getSubject()) ? triple.getSubject() : triple.getObject())
-                .filterKeep(term ->
-                        term.isURI() && patterns.stream().allMatch(pattern -> graph.contains(bind(pattern, term))))
+        List<Predicate<Node>> tests =
+                patterns.stream().map(pattern -> testOf(pattern, graph)).toList();
+        return matchesOf(rarest, graph)
+                .terms()
+                .filterKeep(term -> term.isURI() && tests.stream().allMatch(test -> test.test(term)))
                 .mapWith(Node::getURI);
+    }
+
+    /** Finding the cycles of a hierarchy would take a search for each term, so any term with an edge passes that test. */
+    private Predicate<Node> testOf(Triple pattern, Graph graph) {
+        boolean isLoop = pattern.getSubject().equals(pattern.getObject());
+        return isLoop && !TransitiveGraph.isTransitive(graph, pattern.getPredicate())
+                ? term -> graph.contains(bind(pattern, term))
+                : matchesOf(pattern, graph)::contains;
+    }
+
+    private PatternMatches matchesOf(Triple pattern, Graph graph) {
+        Triple open = bind(pattern, Node.ANY);
+        return provider.equals(pattern.getSubject())
+                ? PatternMatches.subjects(graph, open.getPredicate(), open.getObject())
+                : PatternMatches.objects(graph, open.getSubject(), open.getPredicate());
     }
 
     private Triple bind(Triple pattern, Node value) {
