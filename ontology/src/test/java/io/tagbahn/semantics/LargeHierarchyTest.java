@@ -47,14 +47,12 @@ class LargeHierarchyTest {
                 .hasSizeBetween(classes - 1, classes);
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"rdfs, 80000", "rdfs.rules, 8000", "owl, 8000"})
     void largerTaxonomiesAndOtherReasonersFitTheDefaultLimits(String reasoner, int classes) {
         taxonomyFitsTheDefaultLimits(reasoner, classes, 2);
     }
 
-    @Tag("slow")
     @Test
     void owlReadsDbpediaWithinTheDefaultLimits() {
         FactGraph graph = TestFacts.graphOf(
