@@ -56,17 +56,18 @@ final class ReleasedDataTest {
             "<" + SHOP + "#Book> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <" + SHOP + "#Product>";
 
     /** The version that each release reported for the ontologies that it stored. */
-    private static final Map<String, String> ONTOLOGY_VERSIONS = Map.of(
-            "4b4e41d", "ad17aee64499815c529c5e16f703911c",
-            "37a0be0", "f1a347e19f71de758739effbc1651966",
-            "f1ad5ac", "f6f727bb207ce5f14ed4b9cf174bd652",
-            "46d2cf7b", "4536eef7dce13bc2322693392a4e690e",
-            "d340ca40", "4536eef7dce13bc2322693392a4e690e",
-            "f9fd6a50", "4536eef7dce13bc2322693392a4e690e",
-            "74aad88b", "4536eef7dce13bc2322693392a4e690e",
-            "01d94ea4", "4536eef7dce13bc2322693392a4e690e",
-            "eee2616d", "4536eef7dce13bc2322693392a4e690e",
-            "5b9a6aef", "4536eef7dce13bc2322693392a4e690e");
+    private static final Map<String, String> ONTOLOGY_VERSIONS = Map.ofEntries(
+            Map.entry("4b4e41d", "ad17aee64499815c529c5e16f703911c"),
+            Map.entry("37a0be0", "f1a347e19f71de758739effbc1651966"),
+            Map.entry("f1ad5ac", "f6f727bb207ce5f14ed4b9cf174bd652"),
+            Map.entry("46d2cf7b", "4536eef7dce13bc2322693392a4e690e"),
+            Map.entry("d340ca40", "4536eef7dce13bc2322693392a4e690e"),
+            Map.entry("f9fd6a50", "4536eef7dce13bc2322693392a4e690e"),
+            Map.entry("74aad88b", "4536eef7dce13bc2322693392a4e690e"),
+            Map.entry("01d94ea4", "4536eef7dce13bc2322693392a4e690e"),
+            Map.entry("eee2616d", "4536eef7dce13bc2322693392a4e690e"),
+            Map.entry("5b9a6aef", "4536eef7dce13bc2322693392a4e690e"),
+            Map.entry("522d5a58", "4536eef7dce13bc2322693392a4e690e"));
 
     private final Path fixture;
 
