@@ -85,7 +85,7 @@ final class HttpAttempt<T> implements BodyHandler<T> {
         original.timeout().ifPresent(copy::timeout);
         this.request = copy.method(original.method(), body).build();
         this.followsRedirects = client.followRedirects() != HttpClient.Redirect.NEVER;
-        this.isJdkClient = client.getClass().getModule().equals(HttpClient.class.getModule());
+        this.isJdkClient = HttpTransport.isOfJdk(client);
     }
 
     /** Copies all of a request but its method, body and timeout. */
@@ -107,7 +107,7 @@ final class HttpAttempt<T> implements BodyHandler<T> {
 
     void startTimers(Duration timeout, Duration connectTimeout) {
         Scheduler.Scheduled deadline = context.callTimer().after(timeout, () -> fail(timedOut(timeout)));
-        Scheduler.Scheduled connecting = connectTimeout.compareTo(timeout) >= 0
+        Scheduler.Scheduled connecting = !isJdkClient || connectTimeout.compareTo(timeout) >= 0
                 ? () -> {}
                 : context.pauses().after(context.callTimer(), connectTimeout, () -> {
                     if (requestBody.withdraw()) {
@@ -122,7 +122,7 @@ final class HttpAttempt<T> implements BodyHandler<T> {
 
     private IOException timedOut(Duration limit) {
         String within = " within " + limit.toMillis() + " ms";
-        if (requestBody.withdraw()) {
+        if (isJdkClient && requestBody.withdraw()) {
             return new HttpConnectTimeoutException("no connection" + within);
         }
         wasAwaitingOwnBody = requestBody.isAwaitingSource();
@@ -237,7 +237,8 @@ final class HttpAttempt<T> implements BodyHandler<T> {
     private void fail(Throwable cause) {
         if (!outcome.isDone()) {
             requestBody.close();
-            isUnsent = requestBody.withdraw() || isUnsentByAnotherClient(cause);
+            boolean isUntouched = requestBody.withdraw();
+            isUnsent = isJdkClient ? isUntouched : failedToConnect(cause, isUntouched);
             if (outcome.completeExceptionally(
                     requestBody.failure().<Throwable>map(own -> own).orElse(cause))) {
                 requestBody.abort(cause);
@@ -247,13 +248,13 @@ final class HttpAttempt<T> implements BodyHandler<T> {
         }
     }
 
-    /** A client that wraps the JDK's may ask for the body's length before it connects, which leaves only its exception as proof. */
-    private boolean isUnsentByAnotherClient(Throwable cause) {
-        return !isJdkClient
-                && !followsRedirects
-                && !isRepeatedByJdk()
-                && head == null
-                && requestBody.isUnread()
+    /**
+     * Another client may read the body before it connects, or send one of its own, which leaves only its exception as proof. Once it has the
+     * body, the exception must not come from a second request.
+     */
+    private boolean failedToConnect(Throwable cause, boolean isUntouched) {
+        return head == null
+                && (isUntouched || !(followsRedirects || isRepeatedByJdk() || requestBody.wasReadByJdk()))
                 && ConnectFailures.nothingWasSent(cause);
     }
 

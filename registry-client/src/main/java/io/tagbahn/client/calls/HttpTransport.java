@@ -56,6 +56,11 @@ final class HttpTransport {
         return new HttpTransport(client, Optional.empty());
     }
 
+    /** Returns whether an object is a part of the JDK's HTTP client, whose behaviour is known. */
+    static boolean isOfJdk(Object part) {
+        return part.getClass().getModule().equals(HttpClient.class.getModule());
+    }
+
     HttpClient get() {
         HttpClient open = client;
         if (open == null) {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The body of one attempt's request. It proves whether the request was sent, and keeps a host from receiving a part as if it were the whole.
  *
- * <p>An HTTP client cannot write a request's headers without the length of its body, and the JDK's client asks for that only once it has a
- * connection. So a request is unsent until {@link #contentLength} has returned, and {@link #withdraw} makes that final. Thread-safe.
+ * <p>The JDK's client asks for the length of a body only once it has a connection, and cannot write the headers without it. So its request
+ * is unsent until somebody asks for the length or the body, and {@link #withdraw} makes that final. Thread-safe.
  */
 final class OutgoingBody implements BodyPublisher {
 
@@ -52,7 +52,7 @@ final class OutgoingBody implements BodyPublisher {
         return new CallFailed("cannot read the request's body: " + Causes.describe(cause), cause);
     }
 
-    /** Returns true if the request is unsent, in which case it can no longer be sent. Idempotent. */
+    /** Returns true if nobody has asked for the body or its length, in which case nobody will get them. Idempotent. */
     boolean withdraw() {
         return delivery.compareAndExchange(Delivery.UNSENT, Delivery.WITHDRAWN) != Delivery.SENT;
     }
@@ -67,13 +67,15 @@ final class OutgoingBody implements BodyPublisher {
         Optional.ofNullable(transfer).ifPresent(running -> running.end(cause));
     }
 
-    boolean isUnread() {
-        return transfer == null;
+    /** Returns whether the JDK's client has begun to send this body, as opposed to a wrapper that has read it. */
+    boolean wasReadByJdk() {
+        Transfer running = transfer;
+        return running != null && HttpTransport.isOfJdk(running.client);
     }
 
     /** A stream may be shorter the second time, and only a known length would reveal that. */
     boolean isRepeatable() {
-        return length >= 0 || isUnread();
+        return length >= 0 || transfer == null;
     }
 
     /** Returns whether the client has asked for more than the application has supplied. */
@@ -100,6 +102,12 @@ final class OutgoingBody implements BodyPublisher {
     @Override
     public void subscribe(Flow.Subscriber<? super ByteBuffer> subscriber) {
         Transfer next = new Transfer(subscriber);
+        try {
+            contentLength();
+        } catch (UncheckedIOException e) {
+            next.end(e);
+            return;
+        }
         next.guarded(() -> {
             start(next);
             source.subscribe(next);
@@ -107,7 +115,7 @@ final class OutgoingBody implements BodyPublisher {
     }
 
     private synchronized void start(Transfer next) {
-        if (length < 0 && (isClosed || !isUnread())) {
+        if (length < 0 && (isClosed || transfer != null)) {
             throw new IllegalStateException("a body of unknown length can be sent only once");
         }
         transfer = next;

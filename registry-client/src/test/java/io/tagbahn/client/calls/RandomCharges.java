@@ -16,6 +16,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -29,7 +30,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A caller's process, which sends random POSTs until its input ends. It prints the id, the checksum and the outcome of each. Its arguments are
+ * A caller's process, which sends random POSTs until its input ends, half of them through a {@link WrappingClient}.
+ * It prints the id, the checksum and the outcome of each. Its arguments are
  * the registry and a seed.
  */
 final class RandomCharges {
@@ -42,15 +44,25 @@ final class RandomCharges {
     public static void main(String[] args) throws Exception {
         // Open breakers would keep most requests from meeting a fault.
         CallerConfig config = CallerConfig.unguarded().withRetry(RetryConfig.defaults());
-        HttpCaller caller = HttpCaller.of(
-                Caller.of(TestClients.connect(args[0]), SparqlSelector.parse(TestProviders.CHEAPEST), config));
-        caller.awaitReady(PATIENCE);
+        Caller hosts = Caller.of(TestClients.connect(args[0]), SparqlSelector.parse(TestProviders.CHEAPEST), config);
+        List<HttpCaller> callers = new ArrayList<>();
+        for (WrappingClient.Handling handling : WrappingClient.Handling.values()) {
+            callers.add(HttpCaller.of(
+                    hosts,
+                    new WrappingClient(
+                            handling,
+                            request -> bodyOf(new SplittableRandom(Long.parseLong(
+                                    request.headers().firstValue("Id").orElseThrow()))))));
+        }
+        callers.addAll(Collections.nCopies(callers.size(), HttpCaller.of(hosts)));
+        hosts.awaitReady(PATIENCE);
         System.out.println("ready");
         Future<Integer> end = threads.submit(() -> System.in.read());
         AtomicLong ids = new AtomicLong(Long.parseLong(args[1]) * 1_000_000_000);
         Callable<Integer> loop = () -> {
             while (!end.isDone()) {
-                charge(caller, ids.incrementAndGet());
+                long id = ids.incrementAndGet();
+                charge(callers.get((int) (id % callers.size())), id);
             }
             return 0;
         };
@@ -62,8 +74,7 @@ final class RandomCharges {
 
     private static void charge(HttpCaller caller, long id) throws InterruptedException {
         SplittableRandom random = new SplittableRandom(id);
-        byte[] bytes = new byte[List.of(0, 20, 70_000).get(random.nextInt(3))];
-        random.nextBytes(bytes);
+        byte[] bytes = bodyOf(random);
         HttpRequest request = HttpRequest.newBuilder(URI.create(random.nextBoolean() ? "http://pay/" : "https://pay/"))
                 .header("Id", String.valueOf(id))
                 .header("Last", String.valueOf(random.nextBoolean()))
@@ -87,6 +98,12 @@ final class RandomCharges {
             outcome = isImpatient ? "cancelled" : "hung";
         }
         System.out.println(id + " " + RecordingProvider.checksum(bytes) + " " + outcome);
+    }
+
+    private static byte[] bodyOf(SplittableRandom random) {
+        byte[] bytes = new byte[List.of(0, 20, 70_000).get(random.nextInt(3))];
+        random.nextBytes(bytes);
+        return bytes;
     }
 
     private static HttpResponse<String> sendBlocking(HttpCaller caller, HttpRequest request) {
