@@ -7888,12 +7888,16 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
 const WithdrawnQuery = module.exports.WithdrawnQuery = class {
   constructor(args) {
     this.instanceIds = null;
+    this.ignoreChecks = null;
     this.context = null;
     if (args) {
       if (args.instanceIds !== undefined && args.instanceIds !== null) {
         this.instanceIds = Thrift.copyList(args.instanceIds, [null]);
       } else {
         throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field instanceIds is unset!');
+      }
+      if (args.ignoreChecks !== undefined && args.ignoreChecks !== null) {
+        this.ignoreChecks = args.ignoreChecks;
       }
       if (args.context !== undefined && args.context !== null) {
         this.context = new ttypes.CallContext(args.context);
@@ -7922,6 +7926,13 @@ const WithdrawnQuery = module.exports.WithdrawnQuery = class {
             this.instanceIds.push(elem256);
           }
           input.readListEnd();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 2:
+        if (ftype == Thrift.Type.BOOL) {
+          this.ignoreChecks = input.readBool();
         } else {
           input.skip(ftype);
         }
@@ -7955,6 +7966,11 @@ const WithdrawnQuery = module.exports.WithdrawnQuery = class {
         }
       }
       output.writeListEnd();
+      output.writeFieldEnd();
+    }
+    if (this.ignoreChecks !== null && this.ignoreChecks !== undefined) {
+      output.writeFieldBegin('ignoreChecks', Thrift.Type.BOOL, 2);
+      output.writeBool(this.ignoreChecks);
       output.writeFieldEnd();
     }
     if (this.context !== null && this.context !== undefined) {

@@ -7464,14 +7464,16 @@ class WithdrawnQuery(object):
     """
     Attributes:
      - instanceIds: At most 1000.
+     - ignoreChecks: Leave out the instances that only fail a health check. Nodes before 0.8.0 ignore this field.
      - context
 
     """
     thrift_spec = None
 
 
-    def __init__(self, instanceIds = None, context = None,):
+    def __init__(self, instanceIds = None, ignoreChecks = None, context = None,):
         self.instanceIds = instanceIds
+        self.ignoreChecks = ignoreChecks
         self.context = context
 
     def read(self, iprot):
@@ -7491,6 +7493,11 @@ class WithdrawnQuery(object):
                         _elem356 = iprot.readString().decode('utf-8', errors='replace') if sys.version_info[0] == 2 else iprot.readString()
                         self.instanceIds.append(_elem356)
                     iprot.readListEnd()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 2:
+                if ftype == TType.BOOL:
+                    self.ignoreChecks = iprot.readBool()
                 else:
                     iprot.skip(ftype)
             elif fid == 10:
@@ -7516,6 +7523,10 @@ class WithdrawnQuery(object):
             for iter357 in self.instanceIds:
                 oprot.writeString(iter357.encode('utf-8') if sys.version_info[0] == 2 else iter357)
             oprot.writeListEnd()
+            oprot.writeFieldEnd()
+        if self.ignoreChecks is not None:
+            oprot.writeFieldBegin('ignoreChecks', TType.BOOL, 2)
+            oprot.writeBool(self.ignoreChecks)
             oprot.writeFieldEnd()
         if self.context is not None:
             oprot.writeFieldBegin('context', TType.STRUCT, 10)
@@ -12502,7 +12513,7 @@ all_structs.append(WithdrawnQuery)
 WithdrawnQuery.thrift_spec = (
     None,  # 0
     (1, TType.LIST, 'instanceIds', (TType.STRING, 'UTF8', False), None, ),  # 1
-    None,  # 2
+    (2, TType.BOOL, 'ignoreChecks', None, None, ),  # 2
     None,  # 3
     None,  # 4
     None,  # 5

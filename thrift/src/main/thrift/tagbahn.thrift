@@ -852,6 +852,8 @@ struct ChangeInstancesResult {
 struct WithdrawnQuery {
   /** At most 1000. */
   1: required list<string> instanceIds
+  /** Leave out the instances that only fail a health check. Nodes before 0.8.0 ignore this field. */
+  2: optional bool ignoreChecks
   10: optional CallContext context
 }
 

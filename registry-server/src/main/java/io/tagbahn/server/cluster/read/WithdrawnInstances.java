@@ -25,13 +25,13 @@ public final class WithdrawnInstances {
     /**
      * Asks the homes of the instances. A home that does not respond only makes the result shorter.
      *
-     * @param visible selects the registered instances that the result may name
-     * @param visibleId selects the ids that the result may name although no registration is left to show whose they were
+     * @param visible selects the registered instances that the result may name; nothing shows whose the other ids were
+     * @param ignoresChecks whether to leave out the instances that only fail a health check
      */
     public static CompletionStage<List<InstanceId>> among(
             List<InstanceId> ids,
             Predicate<Change.RecordCopy> visible,
-            Predicate<InstanceId> visibleId,
+            boolean ignoresChecks,
             ClusterView view,
             Replicas peers,
             long deadlineNanos) {
@@ -47,11 +47,18 @@ public final class WithdrawnInstances {
         return RecordBatch.read(ids, view, peers, deadlineNanos).thenCombine(overrides, (batch, done) -> {
             Set<InstanceId> withdrawn = new HashSet<>(batch.deregistered());
             batch.absent().stream().filter(overridden::contains).forEach(withdrawn::add);
-            withdrawn.removeIf(visibleId.negate());
+
             batch.present().stream()
-                    .filter(record -> InstanceHealth.of(record).status() != InstanceStatus.UP && visible.test(record))
+                    .filter(record -> isWithdrawn(record, ignoresChecks) && visible.test(record))
                     .forEach(record -> withdrawn.add(record.id()));
             return ids.stream().filter(withdrawn::contains).toList();
         });
+    }
+
+    /** An instance that has asked to be hidden until its first probe fails no check. */
+    private static boolean isWithdrawn(Change.RecordCopy record, boolean ignoresChecks) {
+        return ignoresChecks && record.verdict().isConfirmedFailure()
+                ? record.instance().status().stricter(record.override().status()) != InstanceStatus.UP
+                : !RecordBatch.isAvailable(record);
     }
 }

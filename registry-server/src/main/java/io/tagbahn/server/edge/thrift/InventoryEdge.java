@@ -68,6 +68,7 @@ final class InventoryEdge {
                 (arguments, call) -> registrations
                         .withdrawn(
                                 arguments.getQuery().getInstanceIds(),
+                                arguments.getQuery().isIgnoreChecks(),
                                 admission.admit(arguments.getQuery().getContext(), call))
                         .thenApply(ids -> ids.stream().map(InstanceId::value).toList()));
         service.method(

@@ -211,12 +211,12 @@ public final class Records {
     }
 
     /** Returns those of the instances that were recently deregistered or whose status is not {@code UP}. */
-    public CompletionStage<List<InstanceId>> withdrawn(List<InstanceId> ids, long deadlineNanos) {
+    public CompletionStage<List<InstanceId>> withdrawn(
+            List<InstanceId> ids, boolean ignoresChecks, long deadlineNanos) {
         List<InstanceId> keys =
                 ids.stream().map(id -> StoreKeys.key(caller.namespace(), id)).toList();
         return cluster()
-                .withdrawn(
-                        keys, isVisible(), key -> guard.visibility(caller).showsId(StoreKeys.plain(key)), deadlineNanos)
+                .withdrawn(keys, isVisible(), ignoresChecks, deadlineNanos)
                 .thenApply(found -> found.stream().map(StoreKeys::plain).toList());
     }
 

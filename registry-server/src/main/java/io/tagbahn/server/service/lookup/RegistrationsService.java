@@ -225,12 +225,14 @@ public final class RegistrationsService {
     /**
      * Returns those of the instances that were recently deregistered or whose status is not {@code UP}.
      *
+     * @param ignoresChecks whether to leave out the instances that only fail a health check
      * @return fails with {@link InvalidArgument}
      */
-    public CompletionStage<List<InstanceId>> withdrawn(List<String> ids, CallContext context) {
+    public CompletionStage<List<InstanceId>> withdrawn(List<String> ids, boolean ignoresChecks, CallContext context) {
         return guard.admit(context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
             checkCount(ids, REGISTRATIONS_PER_PAGE_MAX);
-            return gateway.records().withdrawn(ids.stream().map(InstanceId::new).toList(), deadlineNanos);
+            return gateway.records()
+                    .withdrawn(ids.stream().map(InstanceId::new).toList(), ignoresChecks, deadlineNanos);
         });
     }
 
