@@ -5,16 +5,18 @@ import io.tagbahn.client.Ranking;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
- * Where one call under a selector's limit may go after its failed attempts.
+ * Where one call may go after its failed attempts.
  *
  * @param executors the providers that may have executed the call
- * @param refusers the hosts that were unreachable or have rejected the call, and so no longer hold it back from a backup
+ * @param refusers the hosts that were unreachable, or have rejected the call under a selector's limit. They no longer hold it back from a backup
+ * @param barred the hosts to which the call does not return
  */
-record Failover(Set<String> executors, Set<TrackedHost> refusers) {
+record Failover(Set<String> executors, Set<TrackedHost> refusers, Set<TrackedHost> barred) {
 
-    static final Failover NONE = new Failover(Set.of(), Set.of());
+    static final Failover NONE = new Failover(Set.of(), Set.of(), Set.of());
 
     /** After this many refusals, a call skips the other hosts of the same priority. That bounds the load on an overloaded provider. */
     static final int REFUSALS_MAX = 16;
@@ -24,22 +26,36 @@ record Failover(Set<String> executors, Set<TrackedHost> refusers) {
         if (kind == FailureKind.HOST_FAILED) {
             Set<String> more = new HashSet<>(executors);
             more.add(hosts.ranking().providerOf(chosen.host().instance()));
-            return new Failover(more, refusers);
+            return new Failover(more, refusers, barred);
         }
-        if (hosts.backups().isEmpty()) {
+        if (kind != FailureKind.NOT_SENT && hosts.ranking().limit() == Ranking.NONE.limit()) {
             return this;
         }
         Set<TrackedHost> more = new HashSet<>(refusers);
         more.add(chosen.host());
-        List<TrackedHost> peers = hosts.at(chosen.priority()).members();
+        List<TrackedHost> peers = more.size() < REFUSALS_MAX
+                ? List.of()
+                : hosts.at(chosen.priority()).members();
         if (peers.stream().filter(more::contains).count() >= REFUSALS_MAX) {
             more.addAll(peers);
         }
-        return new Failover(executors, more);
+        return new Failover(executors, more, barred);
+    }
+
+    /** Refusals extend a call only so that it can reach untried hosts, or one that it has to repeat because a limit allows no other. */
+    Failover withoutReturns(List<TrackedHost> tried, Ranking ranking) {
+        boolean isBound = executors.size() >= ranking.limit();
+        return new Failover(
+                executors,
+                refusers,
+                tried.stream()
+                        .filter(host -> !isBound || refusers.contains(host))
+                        .collect(Collectors.toSet()));
     }
 
     /** A call that is idempotent at one provider is not idempotent across two, so the limit also bounds its executors. */
     boolean permits(TrackedHost host, Ranking ranking) {
-        return executors.size() < ranking.limit() || executors.contains(ranking.providerOf(host.instance()));
+        return !barred.contains(host)
+                && (executors.size() < ranking.limit() || executors.contains(ranking.providerOf(host.instance())));
     }
 }

@@ -6,14 +6,15 @@ import io.tagbahn.client.resilience.AdaptiveThrottle;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,12 +43,12 @@ final class GuardedCall<T> {
     private final Executor executor;
     private final boolean hasOwnTimeout;
     private final long deadlineNanos;
-    private final Duration timeout;
+
     private final CompletableFuture<T> result = new CompletableFuture<>();
     /** Completes after the call has released what it holds, because the application's continuations may block. */
     private final CompletableFuture<T> handed = new CompletableFuture<>();
 
-    private final List<TrackedHost> tried = new ArrayList<>(2);
+    private final List<TrackedHost> tried = new CopyOnWriteArrayList<>();
 
     /** Frees the call's place in the bulkhead, or among the calls that wait for a copy. */
     private final AtomicReference<Runnable> slot = new AtomicReference<>(() -> {});
@@ -56,7 +57,7 @@ final class GuardedCall<T> {
     private volatile Optional<AdaptiveThrottle> throttle = Optional.empty();
     private volatile @Nullable FailedAttempts failures;
     /** The destination's roster, once the call has passed the bulkhead. */
-    private HostRoster roster;
+    private volatile HostRoster roster;
 
     /** The hosts from which the last attempt was chosen. */
     private HostSet offered = HostSet.UNKNOWN;
@@ -66,8 +67,8 @@ final class GuardedCall<T> {
     private int declined;
     private int prioritiesCounted;
 
-    private Failover failover = Failover.NONE;
-    /** The refused attempts after which the call has moved on toward the backups. They do not count toward its limit. */
+    private volatile Failover failover = Failover.NONE;
+    /** The refused attempts after which the call has moved on to another host. They do not count toward its limit. */
     private int failovers;
 
     /**
@@ -91,7 +92,7 @@ final class GuardedCall<T> {
         this.timer = relayed == null ? context.callTimer() : relayed.loop();
         this.executor = executor;
         this.hasOwnTimeout = hasOwnTimeout;
-        this.timeout = timeout;
+
         this.deadlineNanos = context.nanos().getAsLong() + timeout.toNanos();
     }
 
@@ -108,7 +109,7 @@ final class GuardedCall<T> {
         });
         if (context.isClosed().getAsBoolean()) {
             reject(CallRejected.Reason.CLOSED, "the caller is closed");
-        } else if (timeout.isNegative() || timeout.isZero()) {
+        } else if (left().isZero()) {
             result.completeExceptionally(new DeadlineExceeded("deadline exceeded before the call started"));
         } else {
             enter(this::awaitHosts);
@@ -225,6 +226,7 @@ final class GuardedCall<T> {
      */
     @SuppressWarnings("ReferenceEquality") // each change makes a new set
     private boolean awaitsNewerHosts(int refusals) {
+
         if (hasCaughtUp
                 || !(roster.isCatchingUp() || roster.hosts() != offered)
                 || !context.catchUpSlots().tryAcquire()) {
@@ -246,7 +248,10 @@ final class GuardedCall<T> {
         }
         refresh(() -> {
             boolean isBehind = roster.isCatchingUp() && !context.isClosed().getAsBoolean();
-            boolean hasHost = roster.hosts().anyMatch(host -> host.isReachable() && !tried.contains(host));
+            boolean hasHost = roster.hosts()
+                    .anyMatch(host -> host.isReachable()
+                            && !tried.contains(host)
+                            && !failover.refusers().contains(host));
             if (isBehind && !hasHost) {
                 timer.after(shorter(CATCH_UP_CHECK, left()), () -> executor.execute(this::checkForNewerHosts));
             } else {
@@ -356,7 +361,7 @@ final class GuardedCall<T> {
             next.start(
                     new CalledHost(host.instance(), share, number, host.distance()),
                     hasOwnTimeout ? null : timer,
-                    () -> hasUntriedHost() && !isLastAttempt());
+                    () -> hasUntriedHost(other -> true) && !isLastAttempt());
         } catch (Error e) {
             result.completeExceptionally(e);
             throw e;
@@ -403,9 +408,11 @@ final class GuardedCall<T> {
         } else {
             int refusers = failover.refusers().size();
             failover = failover.after(kind, chosen, hosts);
-            boolean wasOnlyRetained =
-                    kind == FailureKind.NOT_SENT && made <= Failover.REFUSALS_MAX && roster.mayHaveDeadHosts();
-            retryOrFail(host, failed, wasOnlyRetained || failover.refusers().size() > refusers);
+            boolean isNewRefusal = failover.refusers().size() > refusers;
+            if (made - declined >= context.config().retry().attemptsMax()) {
+                failover = failover.withoutReturns(tried, hosts.ranking());
+            }
+            retryOrFail(host, failed, isNewRefusal);
         }
     }
 
@@ -423,11 +430,12 @@ final class GuardedCall<T> {
         executor.execute(this::next);
     }
 
-    /** @param isNewRefusal whether the host has backups or was only retained, and has refused this call for the first time */
+    /** @param isNewRefusal whether the host has just become one of the {@link Failover#refusers} */
     private void retryOrFail(TrackedHost host, FailedAttempts failed, boolean isNewRefusal) {
         FailureKind kind = failed.kind();
-        boolean elsewhere = hasUntriedHost();
-        // While the best provider is down or overloaded, every call has to get past it, which no budget would allow.
+        boolean elsewhere = hasUntriedHost(other -> true);
+        // While hosts are down, or the best provider is overloaded, every call has to get past them, which no budget
+        // would allow.
         boolean failsOver =
                 isNewRefusal && elsewhere && context.config().retry().attemptsMax() > 1;
         failovers += failsOver ? 1 : 0;
@@ -442,7 +450,7 @@ final class GuardedCall<T> {
                 && awaitsNewerHosts(1)) {
             return;
         }
-        if (isLastAttempt()) {
+        if (isLastAttempt() || (!elsewhere && failover.barred().containsAll(tried))) {
             result.completeExceptionally(failed.toError(destination.target()));
             return;
         }
@@ -457,7 +465,7 @@ final class GuardedCall<T> {
         boolean crowded = kind == FailureKind.REJECTED
                 && throttle.map(each -> each.refusedShare() > 0).orElse(true);
         // A call that reached no host has added no load, and many may be waiting for a host that has just stopped.
-        boolean free = function instanceof ProtocolCall && kind == FailureKind.NOT_SENT && elsewhere;
+        boolean free = kind == FailureKind.NOT_SENT && elsewhere;
         boolean granted = free
                 || failsOver
                 || (crowded
@@ -477,9 +485,10 @@ final class GuardedCall<T> {
         }
     }
 
-    private boolean hasUntriedHost() {
+    private boolean hasUntriedHost(Predicate<TrackedHost> matches) {
         HostSet hosts = roster.hosts();
-        return hosts.anyMatch(host -> !tried.contains(host) && failover.permits(host, hosts.ranking()));
+        return hosts.anyMember(
+                host -> !tried.contains(host) && failover.permits(host, hosts.ranking()) && matches.test(host));
     }
 
     /** Returns whether the attempt that was started last is the last one allowed. */

@@ -77,6 +77,13 @@ record HostSet(boolean known, List<Tier> tiers, Tier all, Tier ejected, List<Hos
                 || backups.stream().anyMatch(backup -> backup.anyMatch(matches));
     }
 
+    /** Like {@link #anyMatch}, but includes the outliers. */
+    boolean anyMember(Predicate<TrackedHost> matches) {
+        return all.choice.items().stream().anyMatch(matches)
+                || ejected.choice.items().stream().anyMatch(matches)
+                || backups.stream().anyMatch(backup -> backup.anyMember(matches));
+    }
+
     /** Returns the last failure of the best host that is failing or refusing calls. */
     Optional<HostFailure> lastFailure() {
         return IntStream.range(0, size())
