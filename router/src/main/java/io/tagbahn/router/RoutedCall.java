@@ -176,6 +176,11 @@ public final class RoutedCall {
         }
 
         @Override
+        public void beforeAttempt(Connecting connection) {
+            call.beforeAttempt(connection);
+        }
+
+        @Override
         public boolean isConnecting() {
             return call.isConnecting();
         }

@@ -23,6 +23,9 @@ final class CallAttempt<T> {
     /** An attempt that fails after this fraction of its timeout counts as timed out, whatever its exception. */
     private static final double TIMED_OUT = 0.95;
 
+    /** An attempt that has run for this long has a connection, unless its protocol knows better. */
+    private static final Duration CONNECTED_AFTER = Duration.ofSeconds(1);
+
     private static final Logger log = LoggerFactory.getLogger(CallAttempt.class);
 
     /** Receives the end of an attempt that was not given up. */
@@ -65,14 +68,27 @@ final class CallAttempt<T> {
      * Runs the function. It rethrows an {@link Error} without telling the listener.
      *
      * @param timer null if the function enforces its own timeout
-     * @param hasAlternative whether another host could take the call after this one
+     * @param hasAlternative whether another host could take the call if this one is slow to connect
      */
     void start(CalledHost host, @Nullable Scheduler timer, BooleanSupplier hasAlternative) {
         if (previous != null) {
             previous.feedback.callMovedOn();
         }
         if (function instanceof ProtocolCall<T> protocol) {
-            protocol.beforeAttempt(hasAlternative);
+            protocol.beforeAttempt(new ProtocolCall.Connecting() {
+                @Override
+                public boolean hasAlternative() {
+                    return hasAlternative.getAsBoolean();
+                }
+
+                @Override
+                public void established() {
+                    feedback.connected(/* isTimed= */ true);
+                }
+            });
+        }
+        if (!feedback.isHostReachable()) {
+            context.timer().after(CONNECTED_AFTER, this::assumeConnection);
         }
         CompletionStage<T> made;
         try {
@@ -104,14 +120,20 @@ final class CallAttempt<T> {
         });
     }
 
+    private void assumeConnection() {
+        if (!(function instanceof ProtocolCall<T> protocol && protocol.isConnecting())) {
+            feedback.connected(/* isTimed= */ false);
+        }
+    }
+
     /** Leaves a proxy enough time to try another host if this one does not respond to the handshake. */
     private Scheduler.Scheduled limitConnecting(BooleanSupplier hasAlternative) {
-        if (!(function instanceof RelayedCall<T> relayed && relayed.isConnecting() && hasAlternative.getAsBoolean())) {
+        if (!(function instanceof RelayedCall<T> relayed && relayed.isConnecting())) {
             return () -> {};
         }
         Duration limit = Duration.ofNanos(Math.min(CONNECT_MAX.toNanos(), timeout.toNanos() / 3));
         return context.pauses().after(relayed.loop(), limit, () -> {
-            if (relayed.isConnecting()) {
+            if (relayed.isConnecting() && hasAlternative.getAsBoolean()) {
                 failed(new NotSent("no connection within " + limit.toMillis() + " ms"));
                 cancel();
             }
@@ -215,7 +237,7 @@ final class CallAttempt<T> {
 
     private boolean isCallersOwnTimeout(Throwable cause, boolean isOver) {
         return (isOver || ConnectFailures.isTimeout(cause))
-                && (feedback.wasCallerPaused()
+                && (feedback.excusesTimeout()
                         || (function instanceof ProtocolCall<T> protocol && protocol.wasAwaitingOwnBody()));
     }
 

@@ -93,7 +93,8 @@ final class GuardedCall<T> {
         this.executor = executor;
         this.hasOwnTimeout = hasOwnTimeout;
 
-        this.deadlineNanos = context.nanos().getAsLong() + timeout.toNanos();
+        this.deadlineNanos =
+                context.nanos().getAsLong() + Limits.usable(timeout).toNanos();
     }
 
     CompletableFuture<T> start() {
@@ -361,7 +362,7 @@ final class GuardedCall<T> {
             next.start(
                     new CalledHost(host.instance(), share, number, host.distance()),
                     hasOwnTimeout ? null : timer,
-                    () -> hasUntriedHost(other -> true) && !isLastAttempt());
+                    () -> hasFasterHost(host, share));
         } catch (Error e) {
             result.completeExceptionally(e);
             throw e;
@@ -489,6 +490,15 @@ final class GuardedCall<T> {
         HostSet hosts = roster.hosts();
         return hosts.anyMember(
                 host -> !tried.contains(host) && failover.permits(host, hosts.ranking()) && matches.test(host));
+    }
+
+    /** Returns whether the call gains by giving up a host that is still connecting. Thread-safe. */
+    private boolean hasFasterHost(TrackedHost slow, Duration attemptTimeout) {
+        boolean isHopeless = slow.connectTime().hasExceeded(attemptTimeout.toNanos());
+        long leftNanos = left().toNanos();
+        return context.config().retry().attemptsMax() > 1
+                && hasUntriedHost(other -> isHopeless
+                        || (other.isReachable() && other.connectTime().fitsIn(leftNanos, slow.connectTime())));
     }
 
     /** Returns whether the attempt that was started last is the last one allowed. */

@@ -15,6 +15,9 @@ final class HostFeedback {
     /** A refusal that takes less time is not the reason why its call runs out of time. */
     private static final Duration DELAY_MIN = Duration.ofMillis(100);
 
+    /** Once a pause has excused a host, a later attempt counts if the caller has run for this long. */
+    private static final Duration RUNNING_MIN = Duration.ofMillis(250);
+
     private final CallerContext context;
     private final HostPicker.Chosen chosen;
     private final TrackedHost host;
@@ -24,6 +27,7 @@ final class HostFeedback {
     private final AtomicBoolean isReleased = new AtomicBoolean();
     private final AtomicBoolean isCallReported = new AtomicBoolean();
     private volatile int inFlight;
+    private volatile boolean isConnected;
     private volatile Outcome outcome = Outcome.NOTHING;
     private volatile long tookNanos;
 
@@ -51,6 +55,29 @@ final class HostFeedback {
         return context.pauses().pausedNanos() - pausedBeforeNanos > elapsedNanos() / 4;
     }
 
+    /** Returns whether a pause explains a timeout. It does not if another host has answered, or if this one stays silent. */
+    boolean excusesTimeout() {
+        long runningNanos = elapsedNanos() - (context.pauses().pausedNanos() - pausedBeforeNanos);
+        return wasCallerPaused()
+                && !hosts.anyMember(other -> other.answeredAfter(sentNanos))
+                && (host.excuse(sentNanos, now()) || runningNanos < RUNNING_MIN.toNanos());
+    }
+
+    /** @param isTimed whether the connection has just been established */
+    void connected(boolean isTimed) {
+        if (!isReleased.get()) {
+            isConnected = true;
+            host.connected();
+            if (isTimed && !wasCallerPaused()) {
+                host.connectTime().connected(elapsedNanos());
+            }
+        }
+    }
+
+    boolean isHostReachable() {
+        return host.isReachable();
+    }
+
     /** Stops counting the attempt as in flight. Returns true only the first time, after which exactly one outcome must be recorded. */
     boolean release() {
         if (!isReleased.compareAndSet(false, true)) {
@@ -65,6 +92,9 @@ final class HostFeedback {
         long now = now();
         outcome = found;
         tookNanos = now - sentNanos;
+        if (found.isFailure() && !isConnected) {
+            host.connectTime().failed(tookNanos);
+        }
         host.record(chosen.permit(), found, inFlight, sentNanos, now, timedOut);
         if (!found.isSuccess()) {
             chosen.probe().ifPresent(probe -> probe.failed(host.prospect()));
@@ -81,7 +111,7 @@ final class HostFeedback {
     void recordAbandoned(boolean wasAwaitingHost) {
         boolean timedOut = wasAwaitingHost
                 && elapsedNanos() >= SILENCE_MIN.toNanos()
-                && !wasCallerPaused()
+                && !excusesTimeout()
                 && !host.respondedAfter(sentNanos)
                 && hasAvailablePeer();
         if (timedOut) {

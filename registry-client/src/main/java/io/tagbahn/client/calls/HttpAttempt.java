@@ -25,6 +25,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
@@ -105,19 +106,32 @@ final class HttpAttempt<T> implements BodyHandler<T> {
         }
     }
 
-    void startTimers(Duration timeout, Duration connectTimeout) {
-        Scheduler.Scheduled deadline = context.callTimer().after(timeout, () -> fail(timedOut(timeout)));
-        Scheduler.Scheduled connecting = !isJdkClient || connectTimeout.compareTo(timeout) >= 0
-                ? () -> {}
-                : context.pauses().after(context.callTimer(), connectTimeout, () -> {
-                    if (requestBody.withdraw()) {
-                        fail(timedOut(connectTimeout));
-                    }
-                });
-        var unused = outcome.whenComplete((value, error) -> {
-            deadline.cancel();
-            connecting.cancel();
-        });
+    void startTimers(Duration timeout, HttpTransport transport, ProtocolCall.Connecting connection) {
+        cancelAtEnd(context.callTimer().after(timeout, () -> fail(timedOut(timeout))));
+        if (isJdkClient) {
+            requestBody.onFirstUse(connection::established);
+            limitConnecting(
+                    transport.connectTimeout(timeout, /* hasAlternative= */ true), timeout, connection::hasAlternative);
+            limitConnecting(transport.connectTimeout(timeout, /* hasAlternative= */ false), timeout, () -> true);
+        }
+    }
+
+    private void limitConnecting(Duration limit, Duration timeout, BooleanSupplier applies) {
+        if (limit.compareTo(timeout) < 0) {
+            cancelAtEnd(context.pauses().after(context.callTimer(), limit, () -> {
+                if (isConnecting() && applies.getAsBoolean() && requestBody.withdraw()) {
+                    fail(timedOut(limit));
+                }
+            }));
+        }
+    }
+
+    private void cancelAtEnd(Scheduler.Scheduled timer) {
+        var unused = outcome.whenComplete((value, error) -> timer.cancel());
+    }
+
+    boolean isConnecting() {
+        return isJdkClient && requestBody.isUntouched();
     }
 
     private IOException timedOut(Duration limit) {
@@ -149,6 +163,21 @@ final class HttpAttempt<T> implements BodyHandler<T> {
             throw e;
         }
         return status();
+    }
+
+    /** Like {@link #send}, for a host name. The JDK would resolve it on the calling thread, where no timeout can end that. */
+    CompletionStage<Integer> sendAndWait(HttpClient client) throws InterruptedException {
+        CompletableFuture<Integer> status = sendAsync(client).toCompletableFuture();
+        try {
+            status.exceptionally(error -> 0).get();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("the wait never fails", e);
+        } catch (InterruptedException e) {
+            wasAwaitingOwnBody = requestBody.isAwaitingSource();
+            fail(e);
+            throw e;
+        }
+        return status;
     }
 
     /** The JDK completes its future in the common pool, which the application may have blocked. So a response does not wait for that future. */
@@ -310,6 +339,11 @@ final class HttpAttempt<T> implements BodyHandler<T> {
     /** Returns whether the attempt has failed, and no byte of its request can have reached the host. */
     boolean isUnsent() {
         return isUnsent;
+    }
+
+    /** Returns whether the attempt has failed because its body could not be read, so that the host got no complete request. */
+    boolean lackedBody() {
+        return head == null && requestBody.failure().isPresent();
     }
 
     /** Returns whether the JDK has tried to repeat the request after its connection broke, and has got no new connection. */

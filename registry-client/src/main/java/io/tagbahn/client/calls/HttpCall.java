@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** One request of an {@link HttpCaller}. It makes an {@link HttpAttempt} for each host that the caller picks, and chooses the response. */
@@ -33,7 +32,7 @@ final class HttpCall<T> implements ProtocolCall<Integer> {
     private final Duration timeout;
     private final long startNanos;
     private boolean isBlocking;
-    private volatile boolean hasAlternative;
+    private volatile @Nullable Connecting connection;
     private volatile boolean wasSentEarlier;
 
     /** Empty if the last attempt has failed before it had a request. */
@@ -58,7 +57,7 @@ final class HttpCall<T> implements ProtocolCall<Integer> {
         this.destination = destination;
         this.request = Objects.requireNonNull(request, "request");
         this.handler = Objects.requireNonNull(handler, "handler");
-        this.timeout = request.timeout().orElse(context.config().timeout());
+        this.timeout = Limits.usable(request.timeout().orElse(context.config().timeout()));
         this.startNanos = context.nanos().getAsLong();
     }
 
@@ -118,7 +117,7 @@ final class HttpCall<T> implements ProtocolCall<Integer> {
         }
     }
 
-    /** Returns the response to the last attempt that was sent, or else the call's failure. An earlier 429 must not hide an unknown outcome. */
+    /** Returns the response to the last attempt that a host may have executed, or else the call's failure. An earlier 429 must not hide an unknown outcome. */
     private CompletableFuture<HttpResponse<T>> end(@Nullable Throwable failure) {
         HttpAttempt<T> answered = null;
         boolean isDecided = failure instanceof CancellationException;
@@ -128,7 +127,7 @@ final class HttpCall<T> implements ProtocolCall<Integer> {
             } else {
                 attempt.discard();
             }
-            isDecided |= !attempt.isUnsent();
+            isDecided |= !attempt.isUnsent() && !attempt.lackedBody();
         }
         return answered == null
                 ? CompletableFuture.failedFuture(Objects.requireNonNull(failure))
@@ -150,8 +149,8 @@ final class HttpCall<T> implements ProtocolCall<Integer> {
     }
 
     @Override
-    public void beforeAttempt(BooleanSupplier hasAnotherHost) {
-        hasAlternative = hasAnotherHost.getAsBoolean();
+    public void beforeAttempt(Connecting next) {
+        connection = next;
         wasSentEarlier = false;
         current = Optional.empty();
     }
@@ -163,8 +162,16 @@ final class HttpCall<T> implements ProtocolCall<Integer> {
         HttpAttempt<T> attempt =
                 new HttpAttempt<>(context, client, request, host.address(), handler, this::isSafeToRepeat);
         add(attempt);
-        attempt.startTimers(host.remaining(), transport.connectTimeout(host.remaining(), hasAlternative));
-        return isBlocking ? attempt.send(client) : attempt.sendAsync(client);
+        attempt.startTimers(host.remaining(), transport, Objects.requireNonNull(connection));
+        if (!isBlocking) {
+            return attempt.sendAsync(client);
+        }
+        return host.address().host().address().isPresent() ? attempt.send(client) : attempt.sendAndWait(client);
+    }
+
+    @Override
+    public boolean isConnecting() {
+        return current.filter(HttpAttempt::isConnecting).isPresent();
     }
 
     @Override

@@ -2,6 +2,8 @@
 package io.tagbahn.client.calls;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /** Validates configuration values. Errors name the key, the allowed range and the value. */
 final class Limits {
@@ -10,6 +12,11 @@ final class Limits {
     static final Duration TIME_MAX = Duration.ofHours(1);
 
     private Limits() {}
+
+    /** Returns the timeout of one call. Beyond a century, its deadline would overflow, and it never ends either way. */
+    static Duration usable(Duration timeout) {
+        return timeout.isNegative() ? Duration.ZERO : Collections.min(List.of(timeout, Duration.ofDays(36_500)));
+    }
 
     static void check(String key, Duration value, Duration min, Duration max) {
         if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {

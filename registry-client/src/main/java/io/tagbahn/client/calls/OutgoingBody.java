@@ -33,6 +33,7 @@ final class OutgoingBody implements BodyPublisher {
     private final BodyPublisher source;
     private final long length;
     private final AtomicReference<Delivery> delivery = new AtomicReference<>(Delivery.UNSENT);
+    private volatile Runnable onFirstUse = () -> {};
     private volatile @Nullable Transfer transfer;
     private volatile @Nullable CallFailed failure;
 
@@ -55,6 +56,15 @@ final class OutgoingBody implements BodyPublisher {
     /** Returns true if nobody has asked for the body or its length, in which case nobody will get them. Idempotent. */
     boolean withdraw() {
         return delivery.compareAndExchange(Delivery.UNSENT, Delivery.WITHDRAWN) != Delivery.SENT;
+    }
+
+    /** Runs an action when somebody first asks for the body or its length. */
+    void onFirstUse(Runnable action) {
+        onFirstUse = action;
+    }
+
+    boolean isUntouched() {
+        return delivery.get() != Delivery.SENT;
     }
 
     /** Keeps the client from starting to read a stream, which makes the result of {@link #isRepeatable} final. */
@@ -92,8 +102,11 @@ final class OutgoingBody implements BodyPublisher {
 
     @Override
     public long contentLength() {
-        if (delivery.compareAndExchange(Delivery.UNSENT, Delivery.SENT) == Delivery.WITHDRAWN) {
+        Delivery before = delivery.compareAndExchange(Delivery.UNSENT, Delivery.SENT);
+        if (before == Delivery.WITHDRAWN) {
             throw new UncheckedIOException(new HttpConnectTimeoutException("no connection in time"));
+        } else if (before == Delivery.UNSENT) {
+            onFirstUse.run();
         }
         return length;
     }

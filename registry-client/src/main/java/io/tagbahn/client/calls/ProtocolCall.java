@@ -4,7 +4,6 @@ package io.tagbahn.client.calls;
 import io.tagbahn.annotation.Internal;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 
 /**
  * A call whose function knows more about its attempts than their exceptions say.
@@ -15,8 +14,21 @@ import java.util.function.BooleanSupplier;
 @Internal
 public interface ProtocolCall<T> extends AsyncHostCall<T> {
 
-    /** Called before each attempt, with a test of whether another host could take the call after it. */
-    default void beforeAttempt(BooleanSupplier hasAlternative) {}
+    /** What an attempt asks and tells about its connection. Thread-safe. */
+    interface Connecting {
+        /** Returns whether another host could probably take the call in the remaining time. */
+        boolean hasAlternative();
+
+        void established();
+    }
+
+    /** Called before each attempt. */
+    default void beforeAttempt(Connecting connection) {}
+
+    /** Returns whether the current attempt is known to have no connection yet. It must then send nothing once it is cancelled. */
+    default boolean isConnecting() {
+        return false;
+    }
 
     /** Returns whether the attempt that has just failed with this exception has certainly found no connection for its request. */
     default boolean gotNoConnection(Throwable cause) {

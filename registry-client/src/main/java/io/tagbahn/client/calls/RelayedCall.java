@@ -35,11 +35,6 @@ public interface RelayedCall<T> extends ProtocolCall<T> {
         return false;
     }
 
-    /** Returns whether the current attempt has no connection yet. Such an attempt must send nothing once it is cancelled. */
-    default boolean isConnecting() {
-        return false;
-    }
-
     /**
      * Returns the outcome of a stream whose attempt has just succeeded without a response. The stage must end as the attempt's would have, or
      * with a {@code TimeoutException}, or with a {@code CancellationException} if the client leaves.

@@ -7,6 +7,7 @@ import io.tagbahn.client.resilience.PeakEwma;
 import io.tagbahn.model.Instance;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A host and this caller's statistics about it. The object lives for as long as the host is listed. */
@@ -30,6 +31,7 @@ final class TrackedHost {
     private final TierLatencies latencies;
     private final long slowStartNanos;
     private final AtomicInteger pending = new AtomicInteger();
+    private final ConnectTime connectTime = new ConnectTime();
 
     private volatile Instance instance;
     private volatile int distance;
@@ -42,7 +44,10 @@ final class TrackedHost {
 
     private volatile long probedNanos;
     private volatile long respondedNanos;
-    /** Whether the breaker's last failure was an abandoned or rejected call, which a healthy host can have too. */
+    private volatile long answeredNanos;
+    /** When a pause first excused a timeout since the last response. */
+    private volatile OptionalLong excusedNanos = OptionalLong.empty();
+    /** Whether the breaker's last failure may say nothing about the next call, as after an abandoned or rejected one. */
     private volatile boolean isFailureDoubtful;
 
     private volatile boolean answered;
@@ -90,6 +95,7 @@ final class TrackedHost {
         this.avoidedUntilNanos = nowNanos;
         this.probedNanos = nowNanos;
         this.respondedNanos = nowNanos;
+        this.answeredNanos = nowNanos;
     }
 
     Instance instance() {
@@ -167,6 +173,18 @@ final class TrackedHost {
     /** Returns false if the last attempt got no connection. Unlike other failures, no request can provoke that. */
     boolean isReachable() {
         return lastOutcome != Outcome.UNREACHABLE;
+    }
+
+    /** Records that an attempt has a connection. Its call may take too long to wait for the breaker. */
+    void connected() {
+        if (!isReachable()) {
+            lastOutcome = Outcome.NOTHING;
+            isFailureDoubtful = true;
+        }
+    }
+
+    ConnectTime connectTime() {
+        return connectTime;
     }
 
     /** Records that a call was diverted because the host is stalled. */
@@ -299,9 +317,13 @@ final class TrackedHost {
             return;
         }
         lastOutcome = outcome;
+        if (outcome.isSuccess()) {
+            answeredNanos = nowNanos;
+        }
         if (!timedOut) {
             quietSinceNanos = nowNanos;
             respondedNanos = nowNanos;
+            excusedNanos = OptionalLong.empty();
             diverted.set(0);
         }
         synchronized (this) {
@@ -343,6 +365,17 @@ final class TrackedHost {
     void recordLostCall(long permit) {
         isFailureDoubtful = true;
         breaker.ifPresent(each -> each.failed(permit));
+    }
+
+    /** Notes a timeout during a pause, and returns whether its attempt began before the first such timeout. */
+    synchronized boolean excuse(long sentNanos, long nowNanos) {
+        long firstNanos = excusedNanos.orElse(nowNanos);
+        excusedNanos = OptionalLong.of(firstNanos);
+        return sentNanos - firstNanos < 0;
+    }
+
+    boolean answeredAfter(long sentNanos) {
+        return answered && answeredNanos - sentNanos > 0;
     }
 
     boolean respondedAfter(long sentNanos) {

@@ -36,7 +36,8 @@ final class FailoverSimulation {
      *
      * @param replicas the hosts of the best provider, of which the first {@code faulty} have the fault
      * @param abandons whether clients cancel their calls after {@code patience}, long before the timeout
-     * @param isSole whether there are no other providers
+     * @param hasOthers whether there are two more providers, which are backups under a limit
+     * @param isSole whether there is a single host, for which each seed keeps its scenario
      */
     record Scenario(
             long seed,
@@ -49,28 +50,43 @@ final class FailoverSimulation {
             Idempotency idempotency,
             int limit,
             Fault fault,
+            boolean hasOthers,
             boolean isSole) {
 
         static Scenario draw(long seed, boolean isSole) {
             RandomGenerator random = new SplittableRandom(seed);
             int replicas = isSole ? 1 : (int) logUniform(random, 1, 31);
             double latency = logUniform(random, 0.001, 30);
+            double rate = logUniform(random, 0.1, 200);
+            int faulty = random.nextBoolean() ? replicas : 1 + random.nextInt(replicas);
+            double patience = Math.max(logUniform(random, isSole ? 1 : 0.2, 30), 2 * latency);
+            // A call that is abandoned within a second says nothing about its host.
+            boolean abandons = random.nextBoolean() && patience >= 1;
             return new Scenario(
                     seed,
-                    logUniform(random, 0.1, 200),
+                    rate,
                     replicas,
-                    random.nextBoolean() ? replicas : 1 + random.nextInt(replicas),
+                    faulty,
                     latency,
-                    Math.max(logUniform(random, 1, 30), 2 * latency),
-                    random.nextBoolean(),
+                    patience,
+                    abandons,
                     List.of(Idempotency.values()).get(random.nextInt(2)),
                     List.of(1, 1, 2, NO_LIMIT, NO_LIMIT).get(random.nextInt(5)),
                     List.of(Fault.values()).get(random.nextInt(Fault.values().length)),
+                    !isSole && random.nextBoolean(),
                     isSole);
         }
 
         private static double logUniform(RandomGenerator random, double min, double max) {
             return min * Math.pow(max / min, random.nextDouble());
+        }
+
+        boolean hasHealthyHost() {
+            return hasOthers || faulty < replicas;
+        }
+
+        double connectTimeout() {
+            return Math.min(0.5, patience / 2);
         }
 
         double slowest() {
@@ -91,11 +107,13 @@ final class FailoverSimulation {
         boolean metClosedBreaker;
 
         boolean isLost;
+        double started;
         double took = Double.POSITIVE_INFINITY;
     }
 
     final List<Call> all = new ArrayList<>();
     final List<Call> duringFault;
+    final List<Call> duringRecovery;
     final List<Call> afterRecovery;
 
     /** The most calls that each faulty host had in flight. */
@@ -133,7 +151,7 @@ final class FailoverSimulation {
         hasFault = true;
         duringFault = run((20 * scenario.replicas() + 700) / scenario.rate() + 3 * scenario.patience() + 10);
         hasFault = false;
-        run(scenario.recoveryTime());
+        duringRecovery = run(scenario.recoveryTime());
         afterRecovery = run(200 / scenario.rate());
         time.pass(seconds(scenario.patience() + 1));
     }
@@ -151,7 +169,7 @@ final class FailoverSimulation {
     }
 
     private void deploy(TestingHosts feed) {
-        List<List<Instance>> providers = IntStream.range(0, scenario.isSole() ? 1 : 3)
+        List<List<Instance>> providers = IntStream.range(0, scenario.hasOthers() ? 3 : 1)
                 .mapToObj(provider -> IntStream.range(0, provider == 0 ? scenario.replicas() : 1)
                         .mapToObj(replica -> TestingHosts.host(100 * provider + replica))
                         .toList())
@@ -181,6 +199,7 @@ final class FailoverSimulation {
     private Call call() {
         Call call = new Call();
         long startNanos = time.getAsLong();
+        call.started = startNanos / 1e9;
         CompletableFuture<String> result = caller.callAsync(
                         scenario.idempotency(), host -> serve(call, host.instance()))
                 .toCompletableFuture();
@@ -211,7 +230,7 @@ final class FailoverSimulation {
         var unused = response.whenComplete((value, error) -> inFlight.merge(host, -1, Integer::sum));
         switch (scenario.fault()) {
             case REFUSE -> failAfter(0.001, response, new NotSent("refused"));
-            case DROP -> failAfter(0.5, response, new NotSent("connect timed out"));
+            case DROP -> failAfter(scenario.connectTimeout(), response, new NotSent("connect timed out"));
             case REJECT -> failAfter(0.001, response, new HostRejected("429"));
             case FAIL -> {
                 call.executors.add(providerOf(host));

@@ -7,6 +7,7 @@ import io.tagbahn.client.calls.FailoverSimulation.Call;
 import io.tagbahn.client.calls.FailoverSimulation.Fault;
 import io.tagbahn.client.calls.FailoverSimulation.Scenario;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -44,7 +45,7 @@ final class FailoverSimulationTest {
 
     static Stream<Scenario> scenarios() {
         return LongStream.iterate(Long.getLong("failover.seed", 1), seed -> seed + 1)
-                .limit(Long.getLong("failover.seeds", 120))
+                .limit(Long.getLong("failover.seeds", 200))
                 .mapToObj(seed -> Scenario.draw(seed, false));
     }
 
@@ -53,13 +54,12 @@ final class FailoverSimulationTest {
     void lossesAndRecoveryStayWithinTheirBounds(Scenario scenario) {
         FailoverSimulation run = new FailoverSimulation(scenario);
 
-        int inFlight = run.peaks.values().stream().mapToInt(Integer::intValue).sum();
-        assertThat(count(run.all, call -> call.isLost && call.metClosedBreaker))
-                .as("losses before the breakers opened in %s", scenario)
-                .isLessThanOrEqualTo(5L * scenario.faulty() + inFlight + (long) (scenario.rate() * scenario.latency()));
-        assertThat(count(run.all, call -> call.isLost && !call.metClosedBreaker))
-                .as("other losses in %s", scenario)
-                .isLessThanOrEqualTo(1 + count(run.duringFault, call -> !call.metClosedBreaker) / 20);
+        assertThat(count(run.all, call -> call.isLost && !isExcused(call, run, scenario)))
+                .as("calls that a host would have taken in %s", scenario)
+                .isZero();
+        if (scenario.hasOthers()) {
+            checkBoundsOfLosses(run, scenario);
+        }
         assertThat(count(
                         run.all,
                         call -> call.executors.size() > scenario.limit() || call.took > scenario.patience() + 1e-6))
@@ -78,6 +78,36 @@ final class FailoverSimulationTest {
                     .as("calls to the recovered hosts in %s", scenario)
                     .isPositive();
         }
+    }
+
+    private static void checkBoundsOfLosses(FailoverSimulation run, Scenario scenario) {
+        int inFlight = run.peaks.values().stream().mapToInt(Integer::intValue).sum();
+        assertThat(count(run.all, call -> call.isLost && call.metClosedBreaker))
+                .as("losses before the breakers opened in %s", scenario)
+                .isLessThanOrEqualTo(5L * scenario.faulty() + inFlight + (long) (scenario.rate() * scenario.latency()));
+        assertThat(count(run.all, call -> call.isLost && !call.metClosedBreaker))
+                .as("other losses in %s", scenario)
+                .isLessThanOrEqualTo(1 + count(run.duringFault, call -> !call.metClosedBreaker) / 20);
+    }
+
+    /** A call may fail if a host may have executed it, if no host would have taken it in time, or at a limit on attempts or probes. */
+    private static boolean isExcused(Call call, FailoverSimulation run, Scenario scenario) {
+        if (!call.executors.isEmpty() || call.took >= scenario.patience() - 1e-6) {
+            return true;
+        }
+        double sinceRecovery = call.started - run.duringRecovery.get(0).started;
+        if (!scenario.hasHealthyHost()) {
+            // The next probe starts after two seconds, and counts as connected after another. Rejections also feed the
+            // throttle.
+            boolean isUnreachable = scenario.fault() == Fault.REFUSE || scenario.fault() == Fault.DROP;
+            return sinceRecovery
+                    < (isUnreachable ? scenario.connectTimeout() + 3 + 1 / scenario.rate() : scenario.recoveryTime());
+        }
+        return (scenario.fault() == Fault.REJECT
+                        && scenario.limit() == FailoverSimulation.NO_LIMIT
+                        && !call.tried.isEmpty())
+                || (Set.copyOf(call.tried).size() > Failover.REFUSALS_MAX
+                        && !(scenario.hasOthers() && scenario.limit() == 1));
     }
 
     @Test

@@ -170,6 +170,18 @@ final class HttpCallerProcessesTest {
                 .hasSizeLessThanOrEqualTo(2 * loadedClasses.size() * FirstCharges.REQUESTS);
     }
 
+    @Test
+    void blockingCallGetsPastAHostWhoseNameIsNeverResolved() throws Exception {
+        // Reading a pipe that nobody writes blocks, as a silent name server does.
+        Path hostsFile = folder.resolve("hosts");
+        assertThat(new ProcessBuilder("mkfifo", hostsFile.toString()).start().waitFor())
+                .isZero();
+        provider(1, 0);
+
+        assertThat(launch(NamedHostCharge.class, hostsFile, ports.get(1)).finish())
+                .containsExactly("backup");
+    }
+
     private Child provider(int index, double faultChance) throws IOException {
         return launch(
                 RecordingProvider.class,

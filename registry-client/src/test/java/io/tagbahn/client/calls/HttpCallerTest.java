@@ -62,6 +62,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests to real servers, of which the first is the nearest. */
@@ -502,6 +503,46 @@ final class HttpCallerTest {
         assertThat(send(caller, request("PUT").PUT(BodyPublishers.ofInputStream(() -> once)), BodyHandlers.ofString())
                         .statusCode())
                 .isEqualTo(429);
+    }
+
+    @Test
+    void rejectionIsReturnedIfABodyOfKnownLengthCannotBeReadAgain() throws IOException {
+        HttpCaller caller = callerOf(responding(429, "busy"), responding(200, ""));
+        InputStream once = new ByteArrayInputStream(new byte[3]);
+        BodyPublisher body = BodyPublishers.fromPublisher(BodyPublishers.ofInputStream(() -> once), 3);
+
+        assertThat(send(caller, request("PUT").PUT(body), BodyHandlers.ofString())
+                        .body())
+                .isEqualTo("busy");
+        assertThat(received).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void wrappedClientRepeatsAPostOnlyAfterAFailureToConnect(WrappingClient.Handling handling) throws IOException {
+        HttpHandler crashing = exchange -> {
+            throw new IOException("crash");
+        };
+        HttpCaller caller = HttpCaller.of(
+                callerOf(crashing, responding(200, "paid")).caller(),
+                new WrappingClient(handling, request -> new byte[1]));
+
+        assertThatThrownBy(() -> send(caller, request("POST"), BodyHandlers.ofString()))
+                .isInstanceOf(CallOutcomeUnknown.class);
+        assertThat(received).hasSize(1);
+
+        servers.get(0).stop(0);
+        assertThat(send(caller, request("POST"), BodyHandlers.ofString()).body())
+                .isEqualTo("paid");
+    }
+
+    @Test
+    void timeoutMayBeAlmostEndless() throws IOException {
+        HttpRequest.Builder request = request("PUT").timeout(Duration.ofMillis(Long.MAX_VALUE / 2));
+
+        assertThat(send(callerOf(responding(429, "busy"), responding(429, "busy")), request, BodyHandlers.ofString())
+                        .body())
+                .isEqualTo("busy");
     }
 
     @Test

@@ -63,6 +63,7 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
     private @Nullable Routed routed;
     private @Nullable CompletableFuture<Attempt> relayed;
     private @Nullable Attempt current;
+    private Runnable onConnected = () -> {};
     /** An error response that the client gets unless another instance does better. */
     private @Nullable Attempt held;
 
@@ -149,6 +150,11 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
     // ------------------------------------------------------------ attempts
 
     @Override
+    public void beforeAttempt(Connecting connection) {
+        onConnected = connection::established;
+    }
+
+    @Override
     public CompletionStage<Attempt> on(CalledHost host) {
         Attempt previous = current;
         timer.cancel();
@@ -163,6 +169,7 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
 
     /** Sends the request on an attempt's connection. */
     void send(Attempt attempt, HttpClientRequest upstream) {
+        onConnected.run();
         RequestHead head = head();
         RequestBody body = routed().body();
         if (held != null && isRanked()) {

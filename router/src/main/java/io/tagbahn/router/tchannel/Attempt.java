@@ -34,6 +34,7 @@ final class Attempt {
 
     private final CallRelay relay;
     private final Instance instance;
+    private final Runnable connectionListener;
     /** Completes with the first frame of the response. */
     private final CompletableFuture<Void> outcome = new CompletableFuture<>();
 
@@ -43,7 +44,8 @@ final class Attempt {
     private int responseCode;
     private boolean streaming;
 
-    Attempt(CallRelay relay, Instance instance) {
+    Attempt(CallRelay relay, Instance instance, Runnable connectionListener) {
+        this.connectionListener = connectionListener;
         this.relay = relay;
         this.instance = instance;
     }
@@ -75,6 +77,7 @@ final class Attempt {
             reject(ErrorCode.DECLINED, instance.id() + " is draining");
         } else {
             connection = connected;
+            connectionListener.run();
             id = connected.attach(this);
             relay.held().forEach(this::send);
             if (isSending()) {

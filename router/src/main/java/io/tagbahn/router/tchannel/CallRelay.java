@@ -45,6 +45,7 @@ final class CallRelay extends IncomingCall implements RelayedCall<Void> {
 
     private @Nullable CompletableFuture<Void> routing;
     private @Nullable Attempt attempt;
+    private Runnable onConnected = () -> {};
     private Frame.@Nullable Failure rejection;
     private boolean replayable = true;
 
@@ -148,8 +149,13 @@ final class CallRelay extends IncomingCall implements RelayedCall<Void> {
     }
 
     @Override
+    public void beforeAttempt(Connecting next) {
+        onConnected = next::established;
+    }
+
+    @Override
     public CompletionStage<Void> on(CalledHost host) {
-        Attempt next = new Attempt(this, host.instance());
+        Attempt next = new Attempt(this, host.instance(), onConnected);
         attempt = next;
         return next.start();
     }
