@@ -11,6 +11,7 @@ import io.tagbahn.text.Causes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
+import java.net.Proxy;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
@@ -36,6 +37,7 @@ final class HttpWarmUp {
 
     private static final Logger log = LoggerFactory.getLogger(HttpWarmUp.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final int CONNECT_MILLIS_MAX = 500;
     private static final String NAME = "tagbahn-warm-up";
 
     /** No header has this character, so it marks the end of a request. */
@@ -56,10 +58,23 @@ final class HttpWarmUp {
         }
         hasRun = true;
         try {
+            requireLoopback();
             sendRequests(ThrowawayTls.newContext());
         } catch (GeneralSecurityException | IOException | RuntimeException e) {
             log.info("cannot warm up the HTTP client, so its first request will take longer: {}", Causes.describe(e));
         }
+    }
+
+    /** A firewall may drop the packets, which would block the application for the whole timeout. */
+    private static void requireLoopback() throws IOException {
+        try (ServerSocket server = new ServerSocket(0, 1, loopback());
+                Socket client = new Socket(Proxy.NO_PROXY)) {
+            client.connect(server.getLocalSocketAddress(), CONNECT_MILLIS_MAX);
+        }
+    }
+
+    private static InetAddress loopback() throws IOException {
+        return InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
     }
 
     private static void sendRequests(SSLContext tls) throws IOException {
@@ -68,8 +83,7 @@ final class HttpWarmUp {
         HttpRequest request = HttpRequest.newBuilder(URI.create("https://" + NAME + "/"))
                 .POST(BodyPublishers.ofString(String.valueOf(BODY)))
                 .build();
-        try (ServerSocket server = tls.getServerSocketFactory()
-                        .createServerSocket(0, 1, InetAddress.getByAddress(new byte[] {127, 0, 0, 1}));
+        try (ServerSocket server = tls.getServerSocketFactory().createServerSocket(0, 1, loopback());
                 HttpCaller caller = new HttpCaller(
                         callerOf(server),
                         HttpTransport.create(
