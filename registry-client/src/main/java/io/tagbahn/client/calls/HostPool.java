@@ -149,7 +149,7 @@ final class HostPool {
         Optional<HostFailure> cause = host.lastFailure();
         if (from == CircuitBreaker.State.CLOSED && cause.isPresent()) {
             log.warn("circuit breaker of {}: {} -> {}; last failure: {}", instance.address(), from, to, cause.get());
-        } else {
+        } else if (from == CircuitBreaker.State.CLOSED || to == CircuitBreaker.State.CLOSED) {
             log.info("circuit breaker of {}: {} -> {}", instance.address(), from, to);
         }
         counters.publishLater(new CallEvent.BreakerChanged(instance, from.name(), to.name()));

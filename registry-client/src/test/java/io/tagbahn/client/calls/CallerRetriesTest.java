@@ -9,6 +9,7 @@ import io.tagbahn.model.Signal;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 
 /** Which failures may be retried. */
@@ -135,6 +137,24 @@ final class CallerRetriesTest extends CallerFixture {
                 call(caller, Idempotency.NOT_IDEMPOTENT, host -> failing(host, new ConnectException("refused")));
         assertThat(failure(answer)).isInstanceOf(NotSent.class);
         assertThat(asked).hasSize(3);
+    }
+
+    @Test
+    void hostThatStaysUnreachableIsLoggedOnce() {
+        Caller caller = callerOf(1, CallerConfig.defaults());
+        List<String> lines = new ArrayList<>();
+        Logger log = Logger.getLogger(HostPool.class.getName());
+        log.setFilter(line -> !lines.add(line.getMessage()));
+        try {
+            for (int i = 0; i < 60; i++) {
+                call(caller, Idempotency.IDEMPOTENT, host -> failing(host, new NotSent("refused")));
+                time.pass(Duration.ofSeconds(1));
+            }
+        } finally {
+            log.setFilter(null);
+        }
+
+        assertThat(lines).singleElement().asString().contains("CLOSED -> OPEN");
     }
 
     @Test
