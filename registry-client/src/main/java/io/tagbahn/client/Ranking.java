@@ -6,7 +6,9 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * What a selector's {@code LIMIT} means for calls, beyond the list of the selected hosts.
@@ -25,6 +27,16 @@ public record Ranking(int limit, Map<InstanceId, String> providers, List<List<In
     /** Returns the provider of a host. The service stands in for it if the host is only retained, or comes from an old cache file. */
     public String providerOf(Instance host) {
         return providers.getOrDefault(host.id(), host.serviceName().value());
+    }
+
+    /** Returns the hosts of a list that are no backups. After an outage, a list also has the best confirmed provider, which is one. */
+    public List<Instance> withoutBackups(List<Instance> hosts) {
+        if (backups.isEmpty()) {
+            return hosts;
+        }
+        Set<InstanceId> ids =
+                backups.stream().flatMap(List::stream).map(Instance::id).collect(Collectors.toSet());
+        return hosts.stream().filter(host -> !ids.contains(host.id())).toList();
     }
 
     /** Returns this ranking with only some of its backups. */

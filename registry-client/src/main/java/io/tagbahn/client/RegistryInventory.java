@@ -145,7 +145,8 @@ public final class RegistryInventory {
      */
     public CompletionStage<List<InstanceId>> withdrawnAsync(List<InstanceId> ids) {
         return runtime.callbacks()
-                .on(runtime.calls().read((node, context) -> node.inventory().withdrawn(ids, context)));
+                .on(runtime.calls()
+                        .read((node, context) -> node.inventory().withdrawn(ids, /* ignoresChecks= */ false, context)));
     }
 
     /**

@@ -255,9 +255,12 @@ public final class SemanticCopy implements AutoCloseable {
         return data;
     }
 
-    boolean isCatchingUp(HostQuery query) {
+    boolean isCatchingUp(HostQuery query, long nanos) {
         return !closed
-                && liveQueries.find(query).filter(LiveQuery::isCatchingUp).isPresent();
+                && liveQueries
+                        .find(query)
+                        .filter(live -> live.isCatchingUp(nanos))
+                        .isPresent();
     }
 
     NewValues newValues() {
@@ -452,7 +455,7 @@ public final class SemanticCopy implements AutoCloseable {
     }
 
     private boolean awaitLoaded(Duration most) throws InterruptedException {
-        long deadlineNanos = runtime.nanos().getAsLong() + most.toNanos();
+        long deadlineNanos = runtime.nanos().getAsLong() + Math.max(0, TimeUnit.NANOSECONDS.convert(most));
         while (true) {
             long leftNanos = deadlineNanos - runtime.nanos().getAsLong();
             try {

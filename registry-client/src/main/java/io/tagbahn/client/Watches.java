@@ -2,7 +2,7 @@
 package io.tagbahn.client;
 
 import io.tagbahn.annotation.Internal;
-import io.tagbahn.client.internal.cache.MissingHosts;
+import io.tagbahn.client.internal.cache.HostRetention;
 import io.tagbahn.client.internal.inference.Lag;
 import io.tagbahn.client.internal.inference.LiveQuery;
 import io.tagbahn.client.internal.inference.RegistryCopy;
@@ -26,16 +26,14 @@ import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
-import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.function.LongPredicate;
 
 /**
  * Starts the watches of a client.
@@ -91,18 +89,22 @@ public final class Watches {
         return start(new WatchedTarget.Query(query), new LookupQuery.Ranked(query), WatchUpdate::query, listener);
     }
 
-    /** Returns a function that asks which of some missing hosts were deregistered or drained. See {@link MissingHosts.Subscription#ask}. */
-    public Consumer<Collection<Instance>> withdrawals(Consumer<Set<InstanceId>> listener) {
-        return runtime.missingHosts()
-                        .subscribe(
-                                /* readsRecords= */ false,
-                                runtime.callbacks(),
-                                report -> listener.accept(report.withdrawn()))::ask;
+    /** Returns an object that decides which missing hosts stay. It runs on the client's callback executor, which must be serial. */
+    public HostRetention retention(
+            HostRetention.Policy policy, Duration gracePeriod, HostRetention.Patience patience, Runnable listener) {
+        return new HostRetention(
+                runtime.polling(),
+                runtime.missingHosts(),
+                runtime.callbacks(),
+                policy,
+                gracePeriod,
+                patience,
+                listener);
     }
 
-    /** Returns whether a newer result is on its way to the watches of a query. */
-    public static boolean isCatchingUp(SemanticCopy copy, HostQuery query) {
-        return copy.isCatchingUp(query);
+    /** Returns whether a result with a change from before this time is on its way to the watches of a query. */
+    public static boolean isCatchingUp(SemanticCopy copy, HostQuery query, long nanos) {
+        return copy.isCatchingUp(query, nanos);
     }
 
     /** Returns whether some value of a selector could still select a host. */
@@ -123,18 +125,21 @@ public final class Watches {
     /**
      * The hosts that a set of values selects.
      *
-     * @param wasCatchingUp whether the copy had changes that it had not read
+     * @param lacksChangeFrom whether the copy may have had an unread change from before a time
      * @param isOutdated whether the copy has changed since
      */
     public record Selection(
-            SemanticAnswer answer, Ranking ranking, boolean wasCatchingUp, BooleanSupplier isOutdated) {}
+            SemanticAnswer answer, Ranking ranking, LongPredicate lacksChangeFrom, BooleanSupplier isOutdated) {}
 
     /**
      * Follows the hosts that any values of a selector could select.
      *
+     * @param gracePeriod how long calls may go to hosts that have vanished
      * @param ready is completed when no value would wait for the registry
      */
-    public static Watch followCandidates(SemanticCopy copy, SparqlSelector selector, CompletableFuture<Void> ready) {
+    public static Watch followCandidates(
+            SemanticCopy copy, SparqlSelector selector, Duration gracePeriod, CompletableFuture<Void> ready) {
+        copy.data().retainFor(gracePeriod);
         return copy.prepare(new RegistryCopy.Preparation(selector, ready));
     }
 
@@ -149,23 +154,27 @@ public final class Watches {
     }
 
     /** Answers a selector from memory, on a thread that must not block. The result is empty if only a watch can answer it. */
-    public static CompletableFuture<Optional<Selection>> selectOnce(SemanticCopy copy, SparqlSelector selector) {
+    public static CompletableFuture<Optional<Selection>> selectOnce(
+            SemanticCopy copy, SparqlSelector selector, Duration gracePeriod, boolean isWaiting) {
         Lag lag = new Lag();
+        long askedNanos = copy.runtime().nanos().getAsLong();
         BooleanSupplier isOutdated = copy.data().watchForChange();
-        CompletableFuture<Optional<LiveQuery.Update>> query = copy.newValues().select(selector, lag);
+        LongPredicate lacksChangeFrom =
+                nanos -> lag.isCatchingUp(nanos) || (askedNanos - nanos < 0 && isOutdated.getAsBoolean());
+        CompletableFuture<Optional<LiveQuery.Update>> query =
+                copy.newValues().selectForCall(selector, gracePeriod, isWaiting, lag);
         return Futures.cancelling(
                 query,
                 query.thenApply(once -> once.map(
-                        found -> new Selection(found.answer(), found.ranking(), lag.isCatchingUp(), isOutdated))));
+                        found -> new Selection(found.answer(), found.ranking(), lacksChangeFrom, isOutdated))));
     }
 
     /**
-     * Watches a query that a copy answers.
+     * Watches a query that a copy answers. The results of a selector include the hosts that the listener should retain.
      *
-     * @param gracePeriod how long the listener retains hosts after an empty result or an outage
+     * @param gracePeriod how long the listener retains hosts that have vanished or were lost
      * @param isInUse whether the record of callers should count the query as asked
-     * @param onRanking called before each result
-     * @param onRejected called after a result, with the hosts that must not be retained because they no longer match
+     * @param beforeResult gets the ranking of each result, and the former hosts that are withdrawn or no longer match
      */
     public Watch watch(
             SemanticCopy copy,
@@ -173,32 +182,12 @@ public final class Watches {
             Duration gracePeriod,
             BooleanSupplier isInUse,
             WatchListener<SemanticAnswer> listener,
-            Consumer<Ranking> onRanking,
-            Consumer<Set<InstanceId>> onRejected) {
+            BiConsumer<Ranking, Set<InstanceId>> beforeResult) {
         WatchListener<LiveQuery.Update> updates = new WatchListener<>() {
-            private Set<InstanceId> selected = Set.of();
-
             @Override
             public void changed(LiveQuery.Update update) {
-                onRanking.accept(update.ranking());
+                beforeResult.accept(update.ranking(), update.rejected());
                 listener.changed(update.answer());
-                if (!update.rejected().isEmpty()) {
-                    onRejected.accept(update.rejected());
-                }
-                if (query instanceof SparqlSelector
-                        && !update.answer().matches().isEmpty()) {
-                    rejectAllBut(update.answer());
-                }
-            }
-
-            /** The copy retains the hosts of a selector itself. A listener that did so too would keep calling a former best provider. */
-            private void rejectAllBut(SemanticAnswer answer) {
-                Set<InstanceId> former = new HashSet<>(selected);
-                selected = answer.instances().stream().map(Instance::id).collect(Collectors.toSet());
-                former.removeAll(selected);
-                if (!former.isEmpty()) {
-                    onRejected.accept(former);
-                }
             }
 
             @Override

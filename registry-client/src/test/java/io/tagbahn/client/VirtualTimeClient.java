@@ -39,6 +39,11 @@ public final class VirtualTimeClient implements AutoCloseable {
     /** @param durations draws how long a run of the reasoner or a query takes */
     public static VirtualTimeClient connect(
             SteppedTimer timer, RegistryNode node, Function<ClientContext.Job, Duration> durations) {
+        return connect(timer, node, TokenSource.NONE, durations);
+    }
+
+    public static VirtualTimeClient connect(
+            SteppedTimer timer, RegistryNode node, TokenSource token, Function<ClientContext.Job, Duration> durations) {
         ClientEnvironment environment = new ClientEnvironment() {
             @Override
             public Scheduler timer(Scheduler real) {
@@ -73,6 +78,7 @@ public final class VirtualTimeClient implements AutoCloseable {
         RegistryClientConfig config = RegistryClientConfig.defaults()
                 .withRegistries(node.address().toString())
                 .withNodes(NodesConfig.defaults().withoutFollowing())
+                .withToken(token)
                 .withFallback(false);
         SharedResources shared = new SharedResources(config, timer, timer, new Random(1), environment);
         return new VirtualTimeClient(config, shared);

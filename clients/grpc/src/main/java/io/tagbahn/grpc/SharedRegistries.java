@@ -36,7 +36,7 @@ final class SharedRegistries {
         return new TagbahnNameResolver.Loan() {
             @Override
             public InstanceWatch watch(CallTarget hosts, InstanceWatch.Listener listener) {
-                return InstanceWatch.trustingEmptyLists(shared.client, hosts, listener);
+                return InstanceWatch.of(shared.client, hosts, listener);
             }
 
             @Override

@@ -211,8 +211,9 @@ final class TagbahnNameResolver extends NameResolver {
         cancelRetry();
         long turn = ++asked;
         offload.execute(() -> {
-            List<Instance> callable =
-                    instances.stream().filter(Instance::canTakeCalls).toList();
+            List<Instance> callable = listing.ranking().withoutBackups(instances).stream()
+                    .filter(Instance::canTakeCalls)
+                    .toList();
             Addresses.Found found = addresses.of(callable);
             List<Addresses.Found> backups = listing.ranking().filter(Instance::canTakeCalls).backups().stream()
                     .map(addresses::of)

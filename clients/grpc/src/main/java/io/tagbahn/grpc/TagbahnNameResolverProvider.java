@@ -152,7 +152,7 @@ public final class TagbahnNameResolverProvider extends NameResolverProvider {
                             + ", but this provider has its own client; remove the address from the target");
         }
         RegistryClient client = given.get();
-        TagbahnNameResolver.Loan loan = (hosts, listener) -> InstanceWatch.trustingEmptyLists(client, hosts, listener);
+        TagbahnNameResolver.Loan loan = (hosts, listener) -> InstanceWatch.of(client, hosts, listener);
         return new TagbahnNameResolver(target, () -> loan, args, called);
     }
 }

@@ -46,6 +46,6 @@ public final class TagbahnSelection {
     }
 
     InstanceWatch watch(InstanceWatch.Listener listener) {
-        return InstanceWatch.trustingEmptyLists(copy, query, listener);
+        return InstanceWatch.of(copy, query, listener);
     }
 }

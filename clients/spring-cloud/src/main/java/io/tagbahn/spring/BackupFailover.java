@@ -16,6 +16,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -133,8 +134,13 @@ final class BackupFailover implements LoadBalancerLifecycle<Object, Object, Serv
         if (!selected.equals(hosts.selected()) || !ranking.equals(hosts.ranking())) {
             Map<Address, Host> byAddress = new HashMap<>();
             List<List<Host>> tiers = new ArrayList<>();
-            tiers.add(selected.stream()
-                    .map(each -> track((TagbahnServiceInstance) each, ranking, byAddress))
+            List<TagbahnServiceInstance> listed =
+                    selected.stream().map(TagbahnServiceInstance.class::cast).toList();
+            Set<Instance> best = Set.copyOf(ranking.withoutBackups(
+                    listed.stream().map(TagbahnServiceInstance::instance).toList()));
+            tiers.add(listed.stream()
+                    .filter(each -> best.contains(each.instance()))
+                    .map(each -> track(each, ranking, byAddress))
                     .toList());
             for (List<Instance> backup : ranking.filter(Instance::canTakeCalls).backups()) {
                 tiers.add(backup.stream()

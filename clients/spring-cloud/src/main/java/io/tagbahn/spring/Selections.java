@@ -61,7 +61,7 @@ final class Selections implements AutoCloseable {
         DeclaredSelection selection = Objects.requireNonNull(byId.get(id));
         SemanticCopy copy = copies.computeIfAbsent(
                 selection.reasonerId(), reasoner -> SemanticCopy.of(registry, selection.reasoning()));
-        return InstanceWatch.trustingEmptyLists(copy, selection.query(), listener);
+        return InstanceWatch.of(copy, selection.query(), listener);
     }
 
     /** Closes the copies. Close the watches first. */

@@ -113,7 +113,7 @@ public final class WatchedServices implements AutoCloseable {
     }
 
     private BiFunction<Demand, InstanceWatch.Listener, InstanceWatch> watcherOf(CallTarget target) {
-        return (demand, listener) -> InstanceWatch.trustingEmptyLists(demand.viewOf(registry), target, listener);
+        return (demand, listener) -> InstanceWatch.of(demand.viewOf(registry), target, listener);
     }
 
     private boolean isAlias(String serviceId) {

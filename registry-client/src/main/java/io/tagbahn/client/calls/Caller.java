@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.client.Ranking;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.SharedCopy;
+import io.tagbahn.client.internal.cache.HostRetention.Policy;
 import io.tagbahn.concurrent.ElasticExecutor;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.ThreadScheduler;
@@ -117,7 +119,8 @@ public final class Caller implements AutoCloseable {
             Function<Throwable, FailureKind> kinds,
             CallListener listener) {
         Objects.requireNonNull(registry, "registry");
-        return of(new RegistryFeed(registry, target), target, config, kinds, listener);
+        Duration gracePeriod = Objects.requireNonNull(config, "config").spread().keepWhenEmpty();
+        return of(new RegistryFeed(registry, target, Policy.CALLS, gracePeriod), target, config, kinds, listener);
     }
 
     /**
@@ -216,7 +219,7 @@ public final class Caller implements AutoCloseable {
                 new HostFeed() {
                     @Override
                     public void start(Sink sink) {
-                        sink.listed(given, true);
+                        sink.listed(HostList.of(given, Ranking.NONE));
                     }
 
                     @Override
@@ -305,7 +308,7 @@ public final class Caller implements AutoCloseable {
         nextSweep = context.timer().after(pause, () -> {
             if (!closed) { // also ends the loop: a closed timer runs tasks immediately
                 List<HostRoster> rosters = rosters().toList();
-                rosters.forEach(HostRoster::sweep);
+
                 context.pool().forgetGone(context.nanos().getAsLong());
                 Stream<List<TrackedHost>> peerGroups = Stream.concat(
                         rosters.stream().flatMap(roster -> roster.peerGroups().stream()), values.sweep().stream());

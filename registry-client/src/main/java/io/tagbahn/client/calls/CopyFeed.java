@@ -4,6 +4,7 @@ package io.tagbahn.client.calls;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.Watch;
 import io.tagbahn.client.Watches;
+import io.tagbahn.client.internal.cache.HostRetention.Policy;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Instance;
 import io.tagbahn.semantics.HostQuery;
@@ -36,7 +37,7 @@ final class CopyFeed implements HostFeed {
         if (query instanceof SparqlSelector selector) {
             this.warningLog = new TermWarningLog(selector.terms());
             this.warm = ready.thenCompose(done -> Watches.warmUp(copy, selector));
-            this.candidates = Optional.of(Watches.followCandidates(copy, selector, ready));
+            this.candidates = Optional.of(Watches.followCandidates(copy, selector, gracePeriod, ready));
         } else {
             this.warningLog = new TermWarningLog(Set.of());
             this.candidates = Optional.empty();
@@ -45,15 +46,16 @@ final class CopyFeed implements HostFeed {
         }
         this.own = query instanceof SparqlSelector selector && !selector.isComplete()
                 ? Optional.empty()
-                : Optional.of(new RegistryFeed(copy, query, gracePeriod, () -> true, warningLog));
+                : Optional.of(new RegistryFeed(copy, query, Policy.CALLS, gracePeriod, () -> true, warningLog));
     }
 
     @Override
-    public CompletableFuture<Optional<Watches.Selection>> selectOnce(SparqlSelector selector, boolean isRetry) {
-        if (!isRetry && !Watches.isFirstUse(copy, selector)) {
+    public CompletableFuture<Optional<Watches.Selection>> selectOnce(SparqlSelector selector, Destination.Use use) {
+        if (use == Destination.Use.FIRST && !Watches.isFirstUse(copy, selector)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        CompletableFuture<Optional<Watches.Selection>> query = Watches.selectOnce(copy, selector);
+        CompletableFuture<Optional<Watches.Selection>> query =
+                Watches.selectOnce(copy, selector, gracePeriod, use == Destination.Use.WAIT);
         return Futures.cancelling(query, query.thenApply(once -> {
             once.ifPresent(found -> warningLog.report(
                     new CallTarget.Selected(selector), found.answer().diagnostics()));
@@ -67,8 +69,8 @@ final class CopyFeed implements HostFeed {
     }
 
     @Override
-    public boolean isCatchingUp() {
-        return own.filter(HostFeed::isCatchingUp).isPresent();
+    public boolean isCatchingUp(long nanos) {
+        return own.filter(feed -> feed.isCatchingUp(nanos)).isPresent();
     }
 
     @Override
@@ -78,7 +80,7 @@ final class CopyFeed implements HostFeed {
 
     @Override
     public HostFeed forSelector(SparqlSelector selector, BooleanSupplier isInUse) {
-        return new RegistryFeed(copy, selector, gracePeriod, isInUse, warningLog);
+        return new RegistryFeed(copy, selector, Policy.CALLS, gracePeriod, isInUse, warningLog);
     }
 
     @Override

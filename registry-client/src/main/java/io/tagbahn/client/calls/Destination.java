@@ -8,6 +8,14 @@ import java.util.concurrent.CompletableFuture;
 /** Where a call goes: to the caller's own target, or to the hosts that the values of the call select. */
 interface Destination {
 
+    /** Why a call asks for hosts. */
+    enum Use {
+        FIRST,
+        RETRY,
+        /** The call has found no host, and waits for the copy. */
+        WAIT
+    }
+
     CallTarget target();
 
     /**
@@ -23,7 +31,7 @@ interface Destination {
     default void callEnded() {}
 
     /** Returns the hosts for a further attempt, in a new future that never fails. */
-    default CompletableFuture<HostRoster> rosterForRetry(HostRoster used) {
+    default CompletableFuture<HostRoster> rosterForRetry(HostRoster used, Use use) {
         return CompletableFuture.completedFuture(used);
     }
 }

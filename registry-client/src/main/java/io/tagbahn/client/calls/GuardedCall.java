@@ -62,6 +62,9 @@ final class GuardedCall<T> {
     /** The hosts from which the last attempt was chosen. */
     private HostSet offered = HostSet.UNKNOWN;
 
+    /** The call waits only for the changes from before this time. */
+    private long lackedHostNanos;
+
     private boolean hasCaughtUp;
     private int made;
     private int declined;
@@ -189,12 +192,12 @@ final class GuardedCall<T> {
 
     private void retry() {
         hasCaughtUp = false;
-        refresh(this::next);
+        refresh(Destination.Use.RETRY, this::next);
     }
 
-    private void refresh(Runnable step) {
+    private void refresh(Destination.Use use, Runnable step) {
         HostRoster used = roster;
-        CompletableFuture<HostRoster> current = destination.rosterForRetry(used);
+        CompletableFuture<HostRoster> current = destination.rosterForRetry(used, use);
         continueWith(current, step, () -> current.complete(used));
     }
 
@@ -227,9 +230,9 @@ final class GuardedCall<T> {
      */
     @SuppressWarnings("ReferenceEquality") // each change makes a new set
     private boolean awaitsNewerHosts(int refusals) {
-
+        lackedHostNanos = context.nanos().getAsLong();
         if (hasCaughtUp
-                || !(roster.isCatchingUp() || roster.hosts() != offered)
+                || !(roster.isCatchingUp(lackedHostNanos) || roster.hosts() != offered)
                 || !context.catchUpSlots().tryAcquire()) {
             return false;
         }
@@ -247,8 +250,9 @@ final class GuardedCall<T> {
                     "no host of " + destination.target() + " is available, and the client is still reading changes"));
             return;
         }
-        refresh(() -> {
-            boolean isBehind = roster.isCatchingUp() && !context.isClosed().getAsBoolean();
+        refresh(Destination.Use.WAIT, () -> {
+            boolean isBehind =
+                    roster.isCatchingUp(lackedHostNanos) && !context.isClosed().getAsBoolean();
             boolean hasHost = roster.hosts()
                     .anyMatch(host -> host.isReachable()
                             && !tried.contains(host)

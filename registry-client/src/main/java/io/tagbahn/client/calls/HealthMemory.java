@@ -41,10 +41,8 @@ final class HealthMemory {
     synchronized HostRoster rosterOf(Watches.Selection selection) {
         long nowNanos = context.nanos().getAsLong();
         HostRoster roster = new HostRoster(context.config(), context.nanos(), unreported, context.pool());
-        roster.catchUpWhile(
-                () -> selection.wasCatchingUp() || selection.isOutdated().getAsBoolean());
-        roster.ranking(selection.ranking());
-        roster.listed(selection.answer().instances(), /* complete= */ true);
+        roster.catchUpWhile(selection.lacksChangeFrom());
+        roster.listed(HostList.of(selection.answer().instances(), selection.ranking()));
         for (List<TrackedHost> peers : roster.peerGroups()) {
             for (TrackedHost host : peers) {
                 if (selectedNanos.putIfAbsent(host, OptionalLong.empty()) == null) {

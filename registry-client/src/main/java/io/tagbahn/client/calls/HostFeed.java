@@ -1,19 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
-import io.tagbahn.client.Ranking;
 import io.tagbahn.client.Watches;
 import io.tagbahn.model.Instance;
-import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
-import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
@@ -23,39 +17,13 @@ interface HostFeed extends AutoCloseable {
     /** Receives host lists. */
     @FunctionalInterface
     interface Sink {
-        /** @param complete false if some hosts may be missing */
-        void listed(Collection<Instance> instances, boolean complete);
-
-        /** Like {@link #listed}, for instances that are ranked by a query, best first. */
-        default void ranked(List<RankedInstance> instances, boolean complete) {
-            listed(instances.stream().map(RankedInstance::instance).toList(), complete);
-        }
-
-        /** Called before each list from a copy. The ranking takes effect together with that list. */
-        default void ranking(Ranking ranking) {}
-
-        /** Called with hosts that are missing from the list because they were deregistered, drained or rejected by inference, not lost. */
-        default void withdrawn(Set<InstanceId> ids) {}
-
-        /** Returns the hosts that are kept although the last list lacks them. */
-        default List<Instance> retained() {
-            return List.of();
-        }
-
-        /** Called before each list of a query, with the registry's warnings about its terms. */
-        default void warned(List<String> warnings) {}
+        void listed(HostList list);
 
         /** Called when a request to the registry fails. */
         default void unavailable(RegistryException why) {}
 
         /** Called when the registry client has been closed, so that no list will follow. */
         default void ended(RegistryException why) {}
-
-        /** Called when the registry responds again. */
-        default void recovered() {}
-
-        /** Called before the first list from a registry that has restarted. */
-        default void restarted() {}
     }
 
     /** @throws InvalidArgument if {@link #forSelector} cannot follow the selector */
@@ -68,9 +36,9 @@ interface HostFeed extends AutoCloseable {
     /**
      * Selects the hosts for the values of one call, without following them. The result is empty if they need {@link #forSelector}.
      *
-     * @param isRetry whether the same call has asked before, which is no further use of the values
+     * @param use any but the first is no further use of the values
      */
-    default CompletableFuture<Optional<Watches.Selection>> selectOnce(SparqlSelector selector, boolean isRetry) {
+    default CompletableFuture<Optional<Watches.Selection>> selectOnce(SparqlSelector selector, Destination.Use use) {
         return CompletableFuture.completedFuture(Optional.empty());
     }
 
@@ -79,8 +47,8 @@ interface HostFeed extends AutoCloseable {
         return false;
     }
 
-    /** Returns whether a copy has heard of changes that have not reached the sink yet. */
-    default boolean isCatchingUp() {
+    /** Returns whether a copy had heard of changes by this time that have not reached the sink yet. */
+    default boolean isCatchingUp(long nanos) {
         return false;
     }
 

@@ -3,40 +3,33 @@ package io.tagbahn.client.calls;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.Ranking;
+import io.tagbahn.client.internal.cache.InstanceChanges;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.NotFound;
-import io.tagbahn.model.NotReady;
-import io.tagbahn.model.OutcomeUnknown;
-import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unauthorized;
-import io.tagbahn.model.Unreachable;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Owns the list of known hosts and decides which of them take calls. A host keeps its statistics for as long as it is
+ * Tracks the hosts of a feed, and groups them for the picker. A host keeps its statistics for as long as it is
  * listed, so a list change does not reset the others.
  */
 class HostRoster implements HostFeed.Sink {
@@ -47,13 +40,13 @@ class HostRoster implements HostFeed.Sink {
     private static final Logger log = LoggerFactory.getLogger(HostRoster.class);
 
     private final Locality here;
-    private final CallerConfig config;
+
     private final LongSupplier nanos;
     private final CallerCounters counters;
     private final HostPool pool;
     private final CompletableFuture<HostRoster> first = new CompletableFuture<>();
-    private volatile BooleanSupplier isCatchingUp = () -> false;
-    private volatile boolean isComplete = true;
+    private volatile LongPredicate isCatchingUp = atNanos -> false;
+
     private volatile HostSet hosts = HostSet.UNKNOWN;
     private volatile Optional<RegistryException> lastFailure = Optional.empty();
 
@@ -67,58 +60,37 @@ class HostRoster implements HostFeed.Sink {
     private List<Instance> applied = List.of();
 
     @GuardedBy("this")
-    private Collection<Instance> newest = List.of();
-
-    @GuardedBy("this")
     private boolean isClosed;
 
     @GuardedBy("this")
     private Ranking ranking = Ranking.NONE;
 
     @GuardedBy("this")
-    private Ranking nextRanking = Ranking.NONE;
-
-    @GuardedBy("this")
     private List<List<TrackedHost>> backups = List.of();
 
     @GuardedBy("this")
-    private Optional<Long> emptyAtNanos = Optional.empty();
+    private boolean hasOnlyRetained;
 
-    /** The number of prefer terms that each host met in the newest ranked list. */
+    /** How strongly the newest list prefers each host. */
     @GuardedBy("this")
     private Map<InstanceId, Integer> preferred = Map.of();
 
-    @GuardedBy("this")
-    private final RecoveryWindow recovery;
-    /** The newest complete list, if it arrived too soon after an outage to remove hosts. */
-    @GuardedBy("this")
-    private Optional<List<Instance>> deferred = Optional.empty();
-
-    HostRoster(CallerConfig config, LongSupplier nanos, CallerCounters counters) {
-        this(config, nanos, counters, new HostPool(config, nanos, counters));
-    }
-
     HostRoster(CallerConfig config, LongSupplier nanos, CallerCounters counters, HostPool pool) {
         this.here = config.spread().here();
-        this.config = config;
+
         this.nanos = nanos;
         this.counters = counters;
-        this.recovery = new RecoveryWindow(config.spread().keepWhenEmpty());
+
         this.pool = pool;
     }
 
-    void catchUpWhile(BooleanSupplier hasUnreadChanges) {
+    void catchUpWhile(LongPredicate hasUnreadChanges) {
         isCatchingUp = hasUnreadChanges;
     }
 
-    /** Returns whether newer hosts may be on their way. Read it before {@link #hosts}. */
-    boolean isCatchingUp() {
-        return isCatchingUp.getAsBoolean();
-    }
-
-    /** Returns whether some hosts may be listed only because the registry may have lost them. */
-    boolean mayHaveDeadHosts() {
-        return !isComplete || !retained().isEmpty();
+    /** Returns whether hosts that had changed by this time may be on their way. Read it before {@link #hosts}. */
+    boolean isCatchingUp(long atNanos) {
+        return isCatchingUp.test(atNanos);
     }
 
     HostSet hosts() {
@@ -147,9 +119,6 @@ class HostRoster implements HostFeed.Sink {
     @Override
     public void unavailable(RegistryException why) {
         lastFailure = Optional.of(why);
-        if (why instanceof Unreachable || why instanceof OutcomeUnknown || why instanceof NotReady) {
-            outage();
-        }
     }
 
     /** Returns the feed's last error, which explains why the first list is missing. */
@@ -157,47 +126,31 @@ class HostRoster implements HostFeed.Sink {
         return lastFailure;
     }
 
-    /** Sets the ranking that takes effect with the next list. */
+    /** Applies a list. Calls keep waiting for the first one while it is empty and incomplete. */
     @Override
-    public synchronized void ranking(Ranking next) {
-        nextRanking = next;
-    }
-
-    /**
-     * Applies a list from the registry. An incomplete list only adds hosts. An empty list takes effect only after
-     * {@code keepWhenEmpty}, because a restarted registry is more likely than all instances ending at once.
-     */
-    @Override
-    public synchronized void listed(Collection<Instance> instances, boolean complete) {
-        long now = nanos.getAsLong();
-        newest = instances;
-        isComplete = complete;
-        recovery.recordResponse(now);
-        boolean hasNewRanking = applyRanking(now);
-        boolean keeps = !tracked.isEmpty() && !config.spread().keepWhenEmpty().isZero();
-        if (instances.isEmpty() && (!complete || keeps)) {
-            if (complete && emptyAtNanos.isEmpty()) {
-                emptyAtNanos = Optional.of(now);
-                counters.publishLater(new CallEvent.HostsKept(tracked.size()));
-            }
-            if (hasNewRanking && hosts.known()) {
-                publish();
-            }
+    public synchronized void listed(HostList next) {
+        if (isClosed || (next.hosts().isEmpty() && !next.isComplete() && !hosts.known())) {
             return;
         }
-        emptyAtNanos = Optional.empty();
-        boolean recovering = recovery.isActive(now);
-        deferred = complete && recovering ? Optional.of(List.copyOf(instances)) : Optional.empty();
-        replace(instances, complete && !recovering, now);
+        long now = nanos.getAsLong();
+        boolean hadOnlyRetained = hasOnlyRetained;
+        hasOnlyRetained = next.retained() > 0 && next.retained() == next.hosts().size();
+        if (hasOnlyRetained && !hadOnlyRetained && next.isComplete()) {
+            counters.publishLater(new CallEvent.HostsKept(next.retained()));
+        }
+        if (!preferred.equals(next.preferred())) {
+            preferred = next.preferred();
+            applied = List.of(); // any host may be in another tier now
+        }
+        if (!ranking.equals(next.ranking())) {
+            applyRanking(next.ranking(), now);
+        }
+        replace(List.copyOf(ranking.withoutBackups(next.hosts())), now);
     }
 
-    /** Returns whether the ranking has changed. Backups need no grace period here, because the copy gives them one. */
     @GuardedBy("this")
-    private boolean applyRanking(long now) {
-        if (isClosed || nextRanking.equals(ranking)) {
-            return false;
-        }
-        ranking = nextRanking;
+    private void applyRanking(Ranking next, long now) {
+        ranking = next;
         List<List<TrackedHost>> former = backups;
         backups = ranking.filter(Instance::canTakeCalls).backups().stream()
                 .map(tier -> tier.stream()
@@ -206,33 +159,6 @@ class HostRoster implements HostFeed.Sink {
                         .toList())
                 .toList();
         former.forEach(tier -> tier.forEach(host -> pool.release(host, now)));
-        return true;
-    }
-
-    /** Like {@link #listed}. Hosts that meet more prefer terms, or have a higher score, come before nearer ones. */
-    @Override
-    public synchronized void ranked(List<RankedInstance> instances, boolean complete) {
-        if (!instances.isEmpty()) {
-            preferred = preferredById(instances);
-            applied = List.of(); // any host may be in another tier now
-        }
-        listed(instances.stream().map(RankedInstance::instance).toList(), complete);
-    }
-
-    /** Returns how strongly each instance is preferred: the number of lower scores, or else of prefer terms met. */
-    static Map<InstanceId, Integer> preferredById(List<RankedInstance> instances) {
-        double[] scores = instances.stream()
-                .flatMapToDouble(each -> each.score().stream())
-                .distinct()
-                .sorted()
-                .toArray();
-        return instances.stream()
-                .collect(Collectors.toMap(
-                        each -> each.instance().id(),
-                        each -> each.score().isPresent()
-                                ? Arrays.binarySearch(scores, each.score().getAsDouble())
-                                : each.preferred(),
-                        Math::max));
     }
 
     /** Returns a host's tier: lower for a more strongly preferred host, and then for a nearer host. */
@@ -240,58 +166,14 @@ class HostRoster implements HostFeed.Sink {
         return here.distanceTo(instance.locality()) - HostSet.TIERS * preferred.getOrDefault(instance.id(), 0);
     }
 
-    /**
-     * Records that the registry is unreachable. It may come back knowing only the instances that have registered again.
-     * So that the first of them does not get all calls, lists remove no hosts for a while.
-     */
-    synchronized void outage() {
-        recovery.recordFailure(nanos.getAsLong());
-    }
-
-    /** Like {@link #outage}, for a registry that is known to have restarted. */
-    @Override
-    public synchronized void restarted() {
-        recovery.recordRestart(nanos.getAsLong());
-    }
-
-    @Override
-    public synchronized List<Instance> retained() {
-        if (tracked.size() <= newest.size()) {
-            return List.of();
-        }
-        Set<InstanceId> listed = newest.stream().map(Instance::id).collect(Collectors.toSet());
-        return tracked.values().stream()
-                .map(TrackedHost::instance)
-                .filter(instance -> !listed.contains(instance.id()))
-                .toList();
-    }
-
-    @Override
-    public synchronized void withdrawn(Set<InstanceId> ids) {
-        List<Instance> kept = tracked.values().stream()
-                .map(TrackedHost::instance)
-                .filter(instance -> !ids.contains(instance.id()))
-                .toList();
-        if (kept.size() < tracked.size()) {
-            deferred = deferred.map(listed -> listed.stream()
-                    .filter(instance -> !ids.contains(instance.id()))
-                    .toList());
-            replace(kept, true, nanos.getAsLong());
-        }
-    }
-
     @GuardedBy("this")
-    private void replace(Collection<Instance> instances, boolean complete, long now) {
-        if (isClosed) {
-            return;
-        }
-        List<Instance> list = List.copyOf(instances);
+    private void replace(List<Instance> list, long now) {
         Optional<InstanceChanges> changes =
-                complete && list.size() <= HOSTS_MAX ? InstanceChanges.between(applied, list) : Optional.empty();
+                list.size() <= HOSTS_MAX ? InstanceChanges.between(applied, list) : Optional.empty();
         int before = tracked.size();
-        int added = changes.isPresent() ? apply(changes.get(), now) : rebuild(list, complete, now);
+        int added = changes.isPresent() ? apply(changes.get(), now) : rebuild(list, now);
         int removed = before - (tracked.size() - added);
-        applied = complete && tracked.size() == list.size() ? list : List.of();
+        applied = tracked.size() == list.size() ? list : List.of();
         if (added > 0 || removed > 0) {
             counters.publishLater(new CallEvent.HostsChanged(tracked.size(), added, removed));
         }
@@ -328,7 +210,7 @@ class HostRoster implements HostFeed.Sink {
 
     /** Goes through a whole list, and returns the number of new hosts. */
     @GuardedBy("this")
-    private int rebuild(List<Instance> instances, boolean complete, long now) {
+    private int rebuild(List<Instance> instances, long now) {
         Map<InstanceId, TrackedHost> next = new LinkedHashMap<>();
         int added = 0;
         for (Instance instance : instances) {
@@ -346,15 +228,6 @@ class HostRoster implements HostFeed.Sink {
             }
             host.update(instance, here.distanceTo(instance.locality()));
             next.put(instance.id(), host);
-        }
-        if (!complete
-                && !Origins.differ(
-                        tracked.values().stream()
-                                .limit(1)
-                                .map(TrackedHost::instance)
-                                .toList(),
-                        instances)) {
-            tracked.forEach(next::putIfAbsent);
         }
         tracked.forEach((id, host) -> {
             if (!host.equals(next.get(id))) {
@@ -375,20 +248,6 @@ class HostRoster implements HostFeed.Sink {
     private static boolean isAt(TrackedHost host, Instance instance) {
         return host.instance().address().equals(instance.address())
                 && host.instance().namespace().equals(instance.namespace());
-    }
-
-    /** Periodic maintenance: removes hosts whose grace period is over. */
-    synchronized void sweep() {
-        long now = nanos.getAsLong();
-        Duration keep = config.spread().keepWhenEmpty();
-        if (deferred.isPresent() && !recovery.isActive(now)) {
-            replace(deferred.get(), true, now);
-            deferred = Optional.empty();
-        }
-        if (emptyAtNanos.isPresent() && now - emptyAtNanos.get() >= keep.toNanos() && !recovery.isActive(now)) {
-            emptyAtNanos = Optional.empty();
-            replace(List.of(), true, now);
-        }
     }
 
     /** Returns the groups of hosts that share calls, and so can be compared. */

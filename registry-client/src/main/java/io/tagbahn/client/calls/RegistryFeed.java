@@ -8,13 +8,17 @@ import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.Watch;
 import io.tagbahn.client.WatchListener;
 import io.tagbahn.client.Watches;
+import io.tagbahn.client.internal.cache.HostRetention;
+import io.tagbahn.client.internal.cache.HostRetention.Policy;
 import io.tagbahn.concurrent.SerialExecutor;
 import io.tagbahn.model.Degradable;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
-import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.NotFound;
+import io.tagbahn.model.QueryResult;
+import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.model.Unauthorized;
@@ -22,8 +26,10 @@ import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
-import java.util.Collection;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -31,7 +37,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -39,15 +44,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Feeds host lists from a registry watch, so that calls need no lookup of their own. The sink's events arrive one at a time,
+ * Feeds host lists from a registry watch, so that calls need no lookup of their own. The lists include the hosts that {@link
+ * HostRetention} keeps. The sink's events arrive one at a time,
  * on threads that the application's listeners and executor cannot hold up. The sink must therefore run no application code.
  */
 final class RegistryFeed implements HostFeed {
 
     private static final Logger log = LoggerFactory.getLogger(RegistryFeed.class);
 
-    /** @param gracePeriod how long the sink retains hosts after an empty list or an outage */
-    private record CopySource(SemanticCopy copy, HostQuery query, Duration gracePeriod, BooleanSupplier isInUse) {}
+    /** How long a registered host may be missing from a list before it counts as no longer matching. */
+    private static final Duration UNLISTED_MAX = Duration.ofMillis(500);
+    /** The same for a host that has vanished and returned, and whose watch may be behind. */
+    private static final Duration RETURNING_MAX = Duration.ofSeconds(5);
+
+    private record CopySource(SemanticCopy copy, HostQuery query, BooleanSupplier isInUse) {}
 
     private final RegistryClient registry;
     private final CallTarget target;
@@ -60,41 +70,66 @@ final class RegistryFeed implements HostFeed {
     /** The feeds of one caller share it. */
     private final TermWarningLog warningLog;
 
+    private final Duration gracePeriod;
+    private final HostRetention retention;
+
+    private volatile Sink sink = list -> {};
+    private volatile Optional<HostList> delivered = Optional.empty();
+    private volatile Optional<RegistryException> error = Optional.empty();
+    private volatile List<String> termWarnings = List.of();
     private volatile boolean received;
+    private volatile boolean isClosed;
     private @Nullable Watch watch;
-    private volatile Runnable askAboutRetained = () -> {};
     private @Nullable ServiceFilter filter;
 
-    RegistryFeed(RegistryClient registry, CallTarget target) {
-        this(registry, target, Optional.empty(), new TermWarningLog());
+    /** The registry's last list. Only the events of the feed use this field and the next ones. */
+    private HostList listed = HostList.of(List.of(), Ranking.NONE);
+
+    private Ranking ranking = Ranking.NONE;
+    private Set<InstanceId> rejected = Set.of();
+    /** Also has the hosts that are retained, which keep their rank. */
+    private final Map<InstanceId, RankedInstance> ranks = new HashMap<>();
+
+    RegistryFeed(RegistryClient registry, CallTarget target, Policy policy, Duration gracePeriod) {
+        this(registry, target, Optional.empty(), policy, gracePeriod, new TermWarningLog());
         if (this.target instanceof CallTarget.Selected) {
             throw new InvalidArgument(
                     "target", "the registry cannot run a SPARQL selector; pass a SemanticCopy and the selector");
         }
     }
 
-    RegistryFeed(SemanticCopy copy, HostQuery query, Duration gracePeriod) {
-        this(copy, query, gracePeriod, () -> true, new TermWarningLog());
+    RegistryFeed(SemanticCopy copy, HostQuery query, Policy policy, Duration gracePeriod) {
+        this(copy, query, policy, gracePeriod, () -> true, new TermWarningLog());
     }
 
     RegistryFeed(
             SemanticCopy copy,
             HostQuery query,
+            Policy policy,
             Duration gracePeriod,
             BooleanSupplier isInUse,
             TermWarningLog warningLog) {
         this(
                 Watches.clientOf(copy),
                 targetOf(query),
-                Optional.of(new CopySource(copy, query, gracePeriod, isInUse)),
+                Optional.of(new CopySource(copy, query, isInUse)),
+                policy,
+                gracePeriod,
                 warningLog);
         Watches.requireRunnable(copy, query);
     }
 
     private RegistryFeed(
-            RegistryClient registry, CallTarget target, Optional<CopySource> source, TermWarningLog warningLog) {
+            RegistryClient registry,
+            CallTarget target,
+            Optional<CopySource> source,
+            Policy policy,
+            Duration gracePeriod,
+            TermWarningLog warningLog) {
         this.warningLog = warningLog;
         this.source = source;
+        this.gracePeriod =
+                policy == Policy.TRUSTING_WATCH && target instanceof CallTarget.Selected ? Duration.ZERO : gracePeriod;
         RegistryClient serial = registry.withCallbackExecutor(new SerialExecutor(Runnable::run));
         if (target instanceof CallTarget.Namespaced namespaced) {
             this.registry = serial.inNamespace(namespaced.namespace());
@@ -103,6 +138,8 @@ final class RegistryFeed implements HostFeed {
             this.registry = serial;
             this.target = target;
         }
+        this.retention =
+                Watches.raw(this.registry).retention(policy, gracePeriod, this::patienceWith, this::deliverChanges);
     }
 
     static CallTarget targetOf(HostQuery query) {
@@ -111,47 +148,65 @@ final class RegistryFeed implements HostFeed {
                 : new CallTarget.Meant((MatchQuery) query);
     }
 
-    /** Runs a task after a delay, but not concurrently with an event of the sink. */
-    void after(Duration delay, Runnable task) {
-        registry.schedule(delay, task);
-    }
-
     @Override
-    public synchronized void start(Sink sink) {
-        Consumer<Collection<Instance>> withdrawals = Watches.raw(registry).withdrawals(ids -> dropWithdrawn(sink, ids));
-        askAboutRetained = () -> withdrawals.accept(sink.retained());
+    public synchronized void start(Sink receiver) {
+        sink = receiver;
         if (source.isPresent()) {
-            watch = inferred(source.get(), sink);
+            watch = inferred(source.get());
         } else if (target instanceof CallTarget.Named named) {
-            filter = new ServiceFilter(registry, named.name(), (instances, complete) -> {
-                sink.listed(instances, complete);
-                askAboutRetained.run();
-            });
-            watch = tags(List.of(named.name().toString()), sink, filter::listed);
+            filter = new ServiceFilter(registry, named.name(), this::listed);
+            watch = tags(List.of(named.name().toString()), filter::listed);
         } else if (target instanceof CallTarget.Tagged tagged) {
-            watch = tags(tagged.tags(), sink, (peers, complete) -> sink.listed(instancesOf(peers), complete));
+            watch = tags(tagged.tags(), (peers, complete) -> listed(instancesOf(peers), complete));
         } else if (target instanceof CallTarget.Meant meant) {
-            watch = semantic(meant.query(), sink);
+            watch = Watches.raw(registry)
+                    .watch(
+                            meant.query(),
+                            Optional.empty(),
+                            listener(this::answered, () -> registry.semanticDiscoverAsync(meant.query())));
         } else if (target instanceof CallTarget.Queried queried) {
-            watch = query(queried.query(), sink);
+            watch = Watches.raw(registry)
+                    .watch(queried.query(), listener(this::ranked, () -> registry.queryAsync(queried.query())));
         }
     }
 
-    /** A sink retains hosts in case the registry has merely lost them, which does not apply to those that were deregistered or drained. */
-    private void dropWithdrawn(Sink sink, Set<InstanceId> withdrawn) {
-        sink.withdrawn(sink.retained().stream()
-                .map(Instance::id)
-                .filter(withdrawn::contains)
-                .collect(Collectors.toSet()));
-        if (!Watches.raw(registry).isClosed()) {
-            askAboutRetained.run();
+    /** A host cannot lose its name, and a copy reports the hosts that no longer match. */
+    private Duration patienceWith(ListedInstance record, boolean hasReturned) {
+        if (source.isPresent() || target instanceof CallTarget.Named) {
+            return Limits.TIME_MAX;
         }
+        return hasReturned ? RETURNING_MAX : UNLISTED_MAX;
     }
 
     @Override
-    public boolean isCatchingUp() {
-        return source.filter(from -> Watches.isCatchingUp(from.copy(), from.query()))
+    public boolean isCatchingUp(long nanos) {
+        return source.filter(from -> Watches.isCatchingUp(from.copy(), from.query(), nanos))
                 .isPresent();
+    }
+
+    /** Returns the newest error from the registry, unless it has responded since. */
+    Optional<RegistryException> error() {
+        return error;
+    }
+
+    /** Returns the registry's current warnings about the terms of the target. */
+    List<String> termWarnings() {
+        return termWarnings;
+    }
+
+    /** Returns the list that the sink got last. */
+    Optional<HostList> delivered() {
+        return delivered;
+    }
+
+    boolean isStale() {
+        return isClosed
+                || error.isPresent()
+                || delivered.filter(list -> list.retained() > 0).isPresent();
+    }
+
+    boolean mayBeIncomplete() {
+        return isStale() || delivered.filter(HostList::isComplete).isEmpty();
     }
 
     /** Returns each instance once. One tag lists no instance twice, which saves a pass over a long list. */
@@ -165,99 +220,128 @@ final class RegistryFeed implements HostFeed {
         return answer.matches().size() == 1 ? answer.matches().get(0).instances() : answer.instances();
     }
 
-    private Watch tags(List<String> tags, Sink sink, BiConsumer<TagPeers, Boolean> deliver) {
-        return Watches.raw(registry).watch(tags, listener(sink, deliver, () -> registry.tagDiscoverAsync(tags)));
+    private Watch tags(List<String> tags, BiConsumer<TagPeers, Boolean> deliver) {
+        return Watches.raw(registry).watch(tags, listener(deliver, () -> registry.tagDiscoverAsync(tags)));
     }
 
-    private Watch semantic(MatchQuery query, Sink sink) {
-        return Watches.raw(registry)
-                .watch(query, Optional.empty(), semanticListener(sink, () -> registry.semanticDiscoverAsync(query)));
-    }
-
-    private Watch inferred(CopySource from, Sink sink) {
+    private Watch inferred(CopySource from) {
         // A copy falls back on the cache by itself.
-        WatchListener<SemanticAnswer> listener = semanticListener(sink, CompletableFuture::new);
+        WatchListener<SemanticAnswer> listener = listener(this::answered, CompletableFuture::new);
         return Watches.raw(registry)
-                .watch(
-                        from.copy(),
-                        from.query(),
-                        from.gracePeriod(),
-                        from.isInUse(),
-                        listener,
-                        sink::ranking,
-                        sink::withdrawn);
+                .watch(from.copy(), from.query(), gracePeriod, from.isInUse(), listener, (next, ids) -> {
+                    ranking = next;
+                    rejected = ids;
+                });
     }
 
-    private WatchListener<SemanticAnswer> semanticListener(
-            Sink sink, Supplier<CompletionStage<SemanticAnswer>> fallback) {
-        BiConsumer<SemanticAnswer, Boolean> deliver = (answer, complete) -> {
-            report(answer.diagnostics(), sink);
-            sink.listed(instancesOf(answer), complete);
-        };
-        return listener(sink, deliver, fallback);
+    private void answered(SemanticAnswer answer, boolean complete) {
+        termWarnings = warningLog.report(target, answer.diagnostics());
+        List<Instance> hosts = instancesOf(answer);
+        if (target instanceof CallTarget.Selected) {
+            retention.trust(hosts); // the copy has asked it already, for all values
+            deliver(new HostList(
+                    hosts, complete, complete && answer.freshness().stale() ? hosts.size() : 0, ranking, Map.of()));
+        } else {
+            listed(hosts, complete);
+        }
     }
 
-    private Watch query(InstanceQuery query, Sink sink) {
-        return Watches.raw(registry)
-                .watch(
-                        query,
-                        listener(
-                                sink,
-                                (result, complete) -> {
-                                    report(result.diagnostics(), sink);
-                                    sink.ranked(result.instances(), complete);
-                                },
-                                () -> registry.queryAsync(query)));
+    private void ranked(QueryResult result, boolean complete) {
+        termWarnings = warningLog.report(target, result.diagnostics());
+        result.instances().forEach(each -> ranks.put(each.instance().id(), each));
+        listed(result.instances().stream().map(RankedInstance::instance).toList(), complete);
     }
 
-    private void report(List<String> diagnostics, Sink sink) {
-        sink.warned(warningLog.report(target, diagnostics));
+    private void listed(List<Instance> hosts, boolean complete) {
+        retention.listed(hosts, complete);
+        retention.reject(rejected);
+        deliver(new HostList(hosts, complete, 0, Ranking.NONE, Map.of()));
+    }
+
+    private void deliver(HostList next) {
+        listed = next;
+        error = Optional.empty();
+        publish(retention.hosts());
+    }
+
+    private void deliverChanges() {
+        List<Instance> hosts = retention.hosts();
+        if (isClosed) {
+            retention.trust(hosts);
+        } else if (delivered.filter(list -> !list.hosts().equals(hosts)).isPresent()) {
+            publish(hosts);
+        }
+    }
+
+    private void publish(List<Instance> hosts) {
+        int retained = listed.retained() + hosts.size() - listed.hosts().size();
+        HostList list = new HostList(hosts, listed.isComplete(), retained, listed.ranking(), preferences(hosts));
+        delivered = Optional.of(list);
+        sink.listed(list);
+    }
+
+    /** Returns how strongly a query prefers each host: the number of lower scores, or else of prefer terms met. */
+    private Map<InstanceId, Integer> preferences(List<Instance> hosts) {
+        if (!ranks.isEmpty()) {
+            ranks.keySet().retainAll(hosts.stream().map(Instance::id).collect(Collectors.toSet()));
+        }
+        double[] scores = ranks.values().stream()
+                .flatMapToDouble(each -> each.score().stream())
+                .distinct()
+                .sorted()
+                .toArray();
+        return ranks.values().stream()
+                .collect(Collectors.toMap(
+                        each -> each.instance().id(),
+                        each -> each.score().isPresent()
+                                ? Arrays.binarySearch(scores, each.score().getAsDouble())
+                                : each.preferred()));
     }
 
     /** @param deliver passes a result, and whether it is complete, to the sink */
     private <A extends Degradable> WatchListener<A> listener(
-            Sink sink, BiConsumer<A, Boolean> deliver, Supplier<CompletionStage<A>> fallback) {
+            BiConsumer<A, Boolean> deliver, Supplier<CompletionStage<A>> fallback) {
         return new WatchListener<>() {
             @Override
             public void changed(A answer) {
                 received = true;
                 failureLog.answered();
                 deliver.accept(answer, !answer.mayBeIncomplete());
-                askAboutRetained.run();
             }
 
             @Override
             public void recovered() {
-                sink.recovered();
+                error = Optional.empty();
             }
 
             @Override
             public void restarted() {
-                sink.restarted();
+                retention.restarted();
             }
 
             @Override
-            public void failed(RegistryException error) {
+            public void failed(RegistryException why) {
                 if (Watches.raw(registry).isClosed()) {
-                    sink.ended(error);
+                    error = Optional.of(why);
+                    sink.ended(why);
                     return;
                 }
                 // Warn: unlike an outage, this does not end by itself, and the retained list would hide it.
-                if ((error instanceof Unauthorized || error instanceof NotFound || error instanceof InvalidArgument)
+                if ((why instanceof Unauthorized || why instanceof NotFound || why instanceof InvalidArgument)
                         && failureLog.refused(registry.ticker().getAsLong())) {
                     log.warn(
                             "{} watch the hosts of {}: {}",
-                            error instanceof Unauthorized ? "not authorized to" : "cannot",
+                            why instanceof Unauthorized ? "not authorized to" : "cannot",
                             target,
-                            error.getMessage());
+                            why.getMessage());
                 } else {
-                    log.debug("cannot watch the hosts of {}: {}", target, error.getMessage());
+                    log.debug("cannot watch the hosts of {}: {}", target, why.getMessage());
                 }
-                if (received && error instanceof NotFound) {
-                    sink.ranking(Ranking.NONE);
-                    sink.listed(List.of(), true); // the namespace has been deleted, and its instances with it
+                if (received && why instanceof NotFound) {
+                    retention.notFound();
+                    deliver(HostList.of(List.of(), Ranking.NONE));
                 }
-                sink.unavailable(error);
+                unavailable(why);
                 if (received) {
                     return; // keep the last list
                 }
@@ -265,11 +349,17 @@ final class RegistryFeed implements HostFeed {
                 fallback.get().thenAccept(answer -> {
                     if (!received) {
                         deliver.accept(answer, false);
-                        sink.unavailable(error); // a list would otherwise mean that the registry has responded
+                        unavailable(why); // a list would otherwise mean that the registry has responded
                     }
                 });
             }
         };
+    }
+
+    private void unavailable(RegistryException why) {
+        retention.failed();
+        error = Optional.of(why);
+        sink.unavailable(why);
     }
 
     @Override
@@ -281,6 +371,6 @@ final class RegistryFeed implements HostFeed {
         if (filter != null) {
             filter.close();
         }
-        askAboutRetained = () -> {};
+        isClosed = true;
     }
 }

@@ -5,29 +5,25 @@ import io.tagbahn.annotation.Internal;
 import io.tagbahn.client.Ranking;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticCopy;
+import io.tagbahn.client.internal.cache.HostRetention.Policy;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Instance;
-import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
-import io.tagbahn.model.RankedInstance;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.HostQuery;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A {@link Caller} for proxies, which serve many targets and clients. It has no thread of its own, and differs in three
+ * A {@link Caller} for proxies, which serve many targets and clients. It has no thread of its own, and differs in two
  * ways:
  *
  * <ul>
- *   <li>The last host is removed as soon as it deregisters, as with {@link InstanceWatch#trustingEmptyLists}.
  *   <li>Calls fail with {@link NoHosts} without waiting if the first request to the registry has failed.
  *   <li>Calls are not throttled, and a rejected call is retried only if another host is left to try.
  * </ul>
@@ -41,12 +37,13 @@ public final class Relay implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(Relay.class);
 
-    private final Feed feed;
+    private final RegistryFeed feed;
     private final Caller caller;
 
-    private Relay(Feed feed, Caller caller) {
+    private Relay(
+            RegistryFeed feed, CallTarget target, CallerConfig config, Predicate<Instance> usable, Scheduler timer) {
         this.feed = feed;
-        this.caller = caller;
+        this.caller = Caller.sharing(timer, new UsableHosts(feed, usable), target, config);
     }
 
     /**
@@ -62,21 +59,20 @@ public final class Relay implements AutoCloseable {
             CallerConfig config,
             Predicate<Instance> usable,
             Scheduler timer) {
-        Feed feed = new Feed(listener -> InstanceWatch.trustingEmptyLists(registry, target, listener), usable);
-        return start(feed, target, config, timer);
+        return new Relay(
+                new RegistryFeed(registry, target, Policy.CALLS, config.spread().keepWhenEmpty()),
+                target,
+                config,
+                usable,
+                timer);
     }
 
     /** Starts watching the hosts that a copy selects. */
     public static Relay of(
             SemanticCopy copy, HostQuery query, CallerConfig config, Predicate<Instance> usable, Scheduler timer) {
-        Feed feed = new Feed(listener -> InstanceWatch.trustingEmptyLists(copy, query, listener), usable);
-        return start(feed, RegistryFeed.targetOf(query), config, timer);
-    }
-
-    private static Relay start(Feed feed, CallTarget target, CallerConfig config, Scheduler timer) {
-        // The feed already retains hosts after an outage.
-        CallerConfig trusting = config.withSpread(config.spread().withKeepWhenEmpty(Duration.ZERO));
-        return new Relay(feed, Caller.sharing(timer, feed, target, trusting));
+        RegistryFeed feed =
+                new RegistryFeed(copy, query, Policy.CALLS, config.spread().keepWhenEmpty());
+        return new Relay(feed, RegistryFeed.targetOf(query), config, usable, timer);
     }
 
     /**
@@ -97,22 +93,22 @@ public final class Relay implements AutoCloseable {
 
     /** Returns whether the registry has returned a host list. */
     public boolean isListed() {
-        return feed.listed;
+        return feed.delivered().isPresent();
     }
 
     /** See {@link InstanceWatch#mayBeIncomplete}. */
     public boolean mayBeIncomplete() {
-        return feed.watch.map(InstanceWatch::mayBeIncomplete).orElse(true);
+        return feed.mayBeIncomplete();
     }
 
     /** Returns the newest error from the registry, unless it has returned a list since. */
     public Optional<RegistryException> registryError() {
-        return feed.watch.flatMap(InstanceWatch::error);
+        return feed.error();
     }
 
     /** Returns the registry's warnings about terms of the target that are deprecated, mean nothing, or have lost their concept. */
     public List<String> termWarnings() {
-        return feed.watch.map(InstanceWatch::termWarnings).orElse(List.of());
+        return feed.termWarnings();
     }
 
     /** Returns a snapshot of the counters. */
@@ -126,55 +122,22 @@ public final class Relay implements AutoCloseable {
         caller.close();
     }
 
-    private static final class Feed implements HostFeed {
-        private final Function<InstanceWatch.Listener, InstanceWatch> watcher;
-        private final Predicate<Instance> usable;
-        private volatile Map<InstanceId, Integer> preferred = Map.of();
-        private volatile boolean listed;
-        private volatile boolean started;
-        private volatile Optional<InstanceWatch> watch = Optional.empty();
-
-        Feed(Function<InstanceWatch.Listener, InstanceWatch> watcher, Predicate<Instance> usable) {
-            this.watcher = watcher;
-            this.usable = usable;
-        }
-
+    private record UsableHosts(RegistryFeed feed, Predicate<Instance> usable) implements HostFeed {
         @Override
         public void start(Sink sink) {
-            watch = Optional.of(watcher.apply(new InstanceWatch.RelayListener() {
+            feed.start(new Sink() {
                 @Override
-                public boolean ranked(List<RankedInstance> instances) {
-                    Map<InstanceId, Integer> before = preferred;
-                    preferred = HostRoster.preferredById(instances);
-                    return !preferred.equals(before);
+                public void listed(HostList list) {
+                    sink.listed(list.usable(UsableHosts.this::isUsable));
                 }
 
                 @Override
-                public void ranking(Ranking ranking) {
-                    sink.ranking(ranking.filter(Feed.this::isUsable));
-                }
-
-                @Override
-                public void changed(List<Instance> instances) {
-                    sink.ranked(
-                            instances.stream()
-                                    .filter(Feed.this::isUsable)
-                                    .map(each ->
-                                            new RankedInstance(each, List.of(), preferred.getOrDefault(each.id(), 0)))
-                                    .toList(),
-                            true);
-                    listed = true;
-                    started = true;
-                }
-
-                @Override
-                public void failed(RegistryException why) {
-                    if (!started) {
-                        started = true;
-                        sink.listed(List.of(), true);
+                public void unavailable(RegistryException why) {
+                    if (feed.delivered().isEmpty()) {
+                        sink.listed(HostList.of(List.of(), Ranking.NONE));
                     }
                 }
-            }));
+            });
         }
 
         /** An exception for one instance must not keep the list of the others from being updated. */
@@ -188,13 +151,13 @@ public final class Relay implements AutoCloseable {
         }
 
         @Override
-        public boolean isCatchingUp() {
-            return watch.filter(InstanceWatch::isCatchingUp).isPresent();
+        public boolean isCatchingUp(long nanos) {
+            return feed.isCatchingUp(nanos);
         }
 
         @Override
         public void close() {
-            watch.ifPresent(InstanceWatch::close);
+            feed.close();
         }
     }
 }

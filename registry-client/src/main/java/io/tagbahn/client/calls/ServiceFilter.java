@@ -5,6 +5,7 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.Watch;
 import io.tagbahn.client.WatchListener;
 import io.tagbahn.client.Watches;
+import io.tagbahn.client.internal.cache.InstanceChanges;
 import io.tagbahn.model.Availability;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceQuery;
@@ -15,6 +16,7 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.TagPeers;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,14 +29,17 @@ final class ServiceFilter implements AutoCloseable {
 
     private final RegistryClient registry;
     private final ServiceName name;
-    private final HostFeed.Sink sink;
+    private final BiConsumer<List<Instance>, Boolean> sink;
     private volatile @Nullable ServiceQuery query;
     private volatile boolean closed;
     /** The service's instances in the last result, which need not be checked again. */
     private volatile List<Instance> previous = List.of();
 
-    /** @param registry must run its callbacks one at a time */
-    ServiceFilter(RegistryClient registry, ServiceName name, HostFeed.Sink sink) {
+    /**
+     * @param registry must run its callbacks one at a time
+     * @param sink gets the instances, and whether they are complete
+     */
+    ServiceFilter(RegistryClient registry, ServiceName name, BiConsumer<List<Instance>, Boolean> sink) {
         this.registry = registry;
         this.name = name;
         this.sink = sink;
@@ -55,7 +60,7 @@ final class ServiceFilter implements AutoCloseable {
             startQuery();
         } else {
             stopQuery();
-            sink.listed(own, complete);
+            sink.accept(own, complete);
         }
     }
 
@@ -104,7 +109,7 @@ final class ServiceFilter implements AutoCloseable {
         public void changed(QueryResult result) {
             answered = true;
             if (query == this) {
-                sink.listed(
+                sink.accept(
                         result.instances().stream()
                                 .map(RankedInstance::instance)
                                 .toList(),
@@ -116,7 +121,7 @@ final class ServiceFilter implements AutoCloseable {
         @Override
         public void failed(RegistryException error) {
             if (query == this && (!answered || error instanceof InvalidArgument)) {
-                sink.listed(previous, true);
+                sink.accept(previous, true);
             }
         }
 

@@ -3,12 +3,10 @@ package io.tagbahn.client.calls;
 
 import io.tagbahn.client.Watches;
 import io.tagbahn.client.resilience.Displacement;
-import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -140,12 +138,12 @@ final class ValueRosters {
 
         @Override
         public CompletableFuture<HostRoster> rosterUntil(long deadlineNanos) {
-            return select(/* isRetry= */ false)
+            return select(Use.FIRST)
                     .thenCompose(once -> once.map(HostRoster::first).orElseGet(() -> follow(selector, deadlineNanos)));
         }
 
-        private CompletableFuture<Optional<HostRoster>> select(boolean isRetry) {
-            CompletableFuture<Optional<Watches.Selection>> selected = source.selectOnce(selector, isRetry);
+        private CompletableFuture<Optional<HostRoster>> select(Use use) {
+            CompletableFuture<Optional<Watches.Selection>> selected = source.selectOnce(selector, use);
             query = selected;
             return selected.thenApply(once -> {
                 once.ifPresent(found -> isOutdated = found.isOutdated());
@@ -159,14 +157,14 @@ final class ValueRosters {
         }
 
         @Override
-        public CompletableFuture<HostRoster> rosterForRetry(HostRoster used) {
+        public CompletableFuture<HostRoster> rosterForRetry(HostRoster used, Use use) {
             Followed followed = bySelector.get(selector);
             if (followed != null && followed.roster.hosts().known()) {
                 return CompletableFuture.completedFuture(followed.roster);
             }
             return !isOutdated.getAsBoolean()
                     ? CompletableFuture.completedFuture(used)
-                    : select(/* isRetry= */ true).handle((once, error) -> error == null ? once.orElse(used) : used);
+                    : select(use).handle((once, error) -> error == null ? once.orElse(used) : used);
         }
 
         @Override
@@ -210,8 +208,10 @@ final class ValueRosters {
         }
 
         @Override
-        public CompletableFuture<HostRoster> rosterForRetry(HostRoster used) {
-            return isDropped ? new Unfollowed(selector).rosterForRetry(used) : CompletableFuture.completedFuture(used);
+        public CompletableFuture<HostRoster> rosterForRetry(HostRoster used, Use use) {
+            return isDropped
+                    ? new Unfollowed(selector).rosterForRetry(used, use)
+                    : CompletableFuture.completedFuture(used);
         }
 
         void start() {
@@ -227,8 +227,8 @@ final class ValueRosters {
             }
 
             @Override
-            public synchronized void listed(Collection<Instance> instances, boolean complete) {
-                super.listed(instances, complete || !hosts().known());
+            public void listed(HostList list) {
+                super.listed(hosts().known() ? list : list.usable(host -> true));
             }
 
             /** Calls that wait for hosts fill the bulkhead, so they wait for the registry only while no other call can succeed. */

@@ -41,15 +41,6 @@ final class CallerHostsTest extends CallerFixture {
     }
 
     @Test
-    void incompleteListRemovesNoHost() {
-        Caller caller = callerOf(3, CallerConfig.defaults());
-        list.list(List.of(TestingHosts.host(7)), false);
-        assertThat(caller.hosts()).hasSize(4);
-        list.list(List.of(TestingHosts.host(7)), true);
-        assertThat(caller.hosts()).hasSize(1);
-    }
-
-    @Test
     void emptyIncompleteListIsIgnored() {
         Caller caller = caller(CallerConfig.defaults());
         list.list(List.of(), false);
@@ -62,20 +53,6 @@ final class CallerHostsTest extends CallerFixture {
     }
 
     @Test
-    void emptyListIsAcceptedOnlyAfterTheGracePeriod() {
-        Caller caller = callerOf(3, CallerConfig.defaults());
-        list.list(List.of());
-        time.pass(Duration.ofSeconds(29));
-        assertThat(caller.hosts()).hasSize(3);
-        list.list(TestingHosts.hosts(3));
-        time.pass(Duration.ofSeconds(29));
-        assertThat(caller.hosts()).hasSize(3);
-        list.list(List.of());
-        time.pass(Duration.ofSeconds(31));
-        assertThat(caller.hosts()).isEmpty();
-    }
-
-    @Test
     void hostThatIsGoneGetsNoMoreCalls() {
         Caller caller = callerOf(3, CallerConfig.defaults());
         list.list(TestingHosts.hosts(2));
@@ -85,25 +62,6 @@ final class CallerHostsTest extends CallerFixture {
         }
         asked.forEach(each -> called.add(each.instance()));
         assertThat(called).containsExactlyInAnyOrderElementsOf(TestingHosts.hosts(2));
-    }
-
-    @Test
-    void emptyRestartedRegistryRemovesNoHostDuringTheGracePeriod() {
-        Caller caller = callerOf(3, CallerConfig.defaults());
-        for (int second = 0; second < 60; second++) {
-            list.unreachable();
-            time.pass(Duration.ofSeconds(1));
-            assertThat(call(caller, Idempotency.IDEMPOTENT, this::answering)).isCompletedWithValue("page");
-        }
-        list.list(List.of());
-        assertThat(call(caller, Idempotency.IDEMPOTENT, this::answering)).isCompletedWithValue("page");
-        list.list(List.of(TestingHosts.host(7)));
-        time.pass(Duration.ofSeconds(28));
-        assertThat(caller.hosts()).hasSize(4);
-        time.pass(Duration.ofSeconds(3));
-        assertThat(caller.hosts()).extracting(HostView::instance).containsExactly(TestingHosts.host(7));
-        list.list(TestingHosts.hosts(1));
-        assertThat(caller.hosts()).as("the outage is long over").hasSize(1);
     }
 
     @Test

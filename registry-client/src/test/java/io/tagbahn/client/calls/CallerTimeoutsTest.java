@@ -3,12 +3,22 @@ package io.tagbahn.client.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.client.Ranking;
+import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.model.Instance;
 import java.net.http.HttpClient;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class CallerTimeoutsTest extends CallerFixture {
 
@@ -24,6 +34,92 @@ final class CallerTimeoutsTest extends CallerFixture {
         time.pass(Duration.ofSeconds(1));
 
         assertThat(caller.counters().breakersOpened()).isEqualTo(opened);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void frequentPausesDoNotExcuseAHangingHost(boolean isOtherABackup) {
+        Caller caller = caller(CallerConfig.defaults());
+        List<Instance> hosts = TestingHosts.hosts(2);
+        if (isOtherABackup) {
+            list.rank(new Ranking(1, Map.of(), List.of(hosts.subList(1, 2))));
+        }
+        list.list(hosts);
+        make(caller, Idempotency.NOT_IDEMPOTENT, this::answering);
+        for (int i = 0; i < 150; i++) {
+            caller.callAsync(
+                    Idempotency.NOT_IDEMPOTENT,
+                    host -> host.instance().equals(hosts.get(0)) ? hanging(host) : answering(host));
+            time.pass(Duration.ofMillis(250));
+            time.freeze(Duration.ofMillis(200));
+        }
+
+        assertThat(caller.counters().outcomeUnknown()).isBetween(1L, 15L);
+    }
+
+    /** A proxy's call that needs a new connection for each attempt. */
+    private final class Handshakes implements RelayedCall<String> {
+        private final Function<Instance, Duration> times;
+        private Runnable onConnected = () -> {};
+        private CompletableFuture<String> response = new CompletableFuture<>();
+
+        Handshakes(Function<Instance, Duration> times) {
+            this.times = times;
+        }
+
+        @Override
+        public void beforeAttempt(Connecting connection) {
+            onConnected = connection::established;
+        }
+
+        @Override
+        public CompletionStage<String> on(CalledHost host) {
+            CompletableFuture<String> next = new CompletableFuture<>();
+            Runnable connected = onConnected;
+            response = next;
+            time.after(times.apply(host.instance()), () -> {
+                connected.run();
+                next.complete("page");
+            });
+            return next;
+        }
+
+        @Override
+        public boolean isConnecting() {
+            return !response.isDone();
+        }
+
+        @Override
+        public boolean mayRetry(FailureKind kind) {
+            return kind == FailureKind.NOT_SENT;
+        }
+
+        @Override
+        public Scheduler loop() {
+            return time;
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"450, 350, 350, 0", "1000, 60000, 1, 0", "200, 60000, 1, 1", "450, 60000, 250, 1", "1000, 800, 800, 2"})
+    void neitherSlowHandshakesNorDroppedPacketsKeepCallsFailing(
+            int timeoutMillis, int bestMillis, int backupMillis, int lostMax) {
+        Caller caller = caller(CallerConfig.defaults());
+        List<Instance> hosts = TestingHosts.hosts(2);
+        list.rank(new Ranking(1, Map.of(), List.of(hosts.subList(1, 2))));
+        list.list(hosts);
+        List<CompletableFuture<String>> calls = new ArrayList<>();
+        for (int i = 0; i < 50; i++) {
+            Handshakes call =
+                    new Handshakes(host -> Duration.ofMillis(host.equals(hosts.get(0)) ? bestMillis : backupMillis));
+            calls.add(caller.callAsync(Duration.ofMillis(timeoutMillis), Idempotency.IDEMPOTENT, call)
+                    .toCompletableFuture());
+            time.pass(Duration.ofMillis(timeoutMillis + 1));
+        }
+
+        assertThat(calls)
+                .filteredOn(CompletableFuture::isCompletedExceptionally)
+                .hasSizeLessThanOrEqualTo(lostMax);
     }
 
     @Test

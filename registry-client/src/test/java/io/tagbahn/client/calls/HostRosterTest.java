@@ -3,6 +3,8 @@ package io.tagbahn.client.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.client.Ranking;
+import io.tagbahn.client.internal.cache.InstanceChanges;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Locality;
@@ -39,7 +41,8 @@ class HostRosterTest {
     private HostRoster roster(List<CallEvent> events) {
         CallerConfig config =
                 CallerConfig.defaults().withSpread(SpreadConfig.defaults().near(zone(0)));
-        return new HostRoster(config, time, new CallerCounters(events::add, Runnable::run));
+        CallerCounters counters = new CallerCounters(events::add, Runnable::run);
+        return new HostRoster(config, time, counters, new HostPool(config, time, counters));
     }
 
     private void change(List<Instance> removed) {
@@ -82,13 +85,12 @@ class HostRosterTest {
             List<Instance> before = List.copyOf(instances);
             IntStream.range(0, random.nextInt(4)).forEach(i -> change(removed));
             smallChanges += InstanceChanges.between(before, instances).isPresent() ? 1 : 0;
-            boolean complete = random.nextInt(10) > 0;
-            roster.listed(instances, complete);
-            expected.listed(
+            roster.listed(HostList.of(instances, Ranking.NONE));
+            expected.listed(HostList.of(
                     instances.stream()
                             .map(each -> each.withWeight(each.weight()))
                             .toList(),
-                    complete);
+                    Ranking.NONE));
             assertThat(groups(roster)).as("seed %d, step %d", seed, step).isEqualTo(groups(expected));
             time.pass(Duration.ofMillis(500));
         }

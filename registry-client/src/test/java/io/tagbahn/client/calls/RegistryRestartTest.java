@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.TestClients;
+import io.tagbahn.client.internal.cache.HostRetention;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -55,7 +56,7 @@ final class RegistryRestartTest {
             awaitInstances(watch, caller, IDS);
             node.close();
             await().until(() -> !failuresNanos.isEmpty()
-                    && failuresNanos.getLast() - failuresNanos.getFirst() > 1.5 * RecoveryWindow.OUTAGE_MIN.toNanos());
+                    && failuresNanos.getLast() - failuresNanos.getFirst() > 1.5 * HostRetention.OUTAGE_MIN.toNanos());
             node = start(port);
             // The client may still be in the backoff before its next connection attempt.
             await().ignoreException(Unreachable.class)

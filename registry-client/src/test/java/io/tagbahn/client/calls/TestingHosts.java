@@ -7,10 +7,10 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.ServiceName;
-import io.tagbahn.model.Unreachable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -21,6 +21,7 @@ final class TestingHosts implements HostFeed {
     static final CallTarget BOOKS = CallTarget.named("books");
 
     private final List<Sink> sinks = new ArrayList<>();
+    private Ranking ranking = Ranking.NONE;
 
     static Instance host(int number) {
         return Instance.of(new ServiceName("books"), HostPort.parse("10.0.0." + number % 250 + ":" + (8000 + number)))
@@ -49,15 +50,12 @@ final class TestingHosts implements HostFeed {
     }
 
     void list(Collection<Instance> instances, boolean complete) {
-        sinks.forEach(sink -> sink.listed(instances, complete));
+        sinks.forEach(sink -> sink.listed(new HostList(List.copyOf(instances), complete, 0, ranking, Map.of())));
     }
 
-    void rank(Ranking ranking) {
-        sinks.forEach(sink -> sink.ranking(ranking));
-    }
-
-    void unreachable() {
-        sinks.forEach(sink -> sink.unavailable(new Unreachable("refused")));
+    /** Sets the ranking of the next lists. */
+    void rank(Ranking next) {
+        ranking = next;
     }
 
     @Override

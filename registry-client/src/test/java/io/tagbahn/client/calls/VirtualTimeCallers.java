@@ -4,6 +4,7 @@ package io.tagbahn.client.calls;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.SteppedTimer;
+import io.tagbahn.client.internal.cache.HostRetention;
 import io.tagbahn.semantics.HostQuery;
 import java.util.Random;
 
@@ -15,7 +16,14 @@ public final class VirtualTimeCallers {
     private VirtualTimeCallers() {}
 
     public static Caller of(SteppedTimer timer, RegistryClient registry, CallTarget target) {
-        return start(timer, new RegistryFeed(registry, target), target);
+        return start(
+                timer,
+                new RegistryFeed(
+                        registry,
+                        target,
+                        HostRetention.Policy.CALLS,
+                        CONFIG.spread().keepWhenEmpty()),
+                target);
     }
 
     public static Caller of(SteppedTimer timer, SemanticCopy copy, HostQuery query) {

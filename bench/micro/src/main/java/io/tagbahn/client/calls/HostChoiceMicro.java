@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.client.Ranking;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -41,9 +42,10 @@ public class HostChoiceMicro {
     private final Caller caller = Caller.of(instances, CallTarget.named("works"), config);
 
     private static HostRoster listed(CallerConfig config, List<Instance> instances) {
+        CallerCounters counters = new CallerCounters(CallListener.NONE, Runnable::run);
         HostRoster roster =
-                new HostRoster(config, System::nanoTime, new CallerCounters(CallListener.NONE, Runnable::run));
-        roster.listed(instances, true);
+                new HostRoster(config, System::nanoTime, counters, new HostPool(config, System::nanoTime, counters));
+        roster.listed(HostList.of(instances, Ranking.NONE));
         return roster;
     }
 

@@ -25,9 +25,10 @@ import java.util.function.UnaryOperator;
  * instant. Its record has all tags of one version, so it tells whether the host has really stopped matching.
  *
  * @param available the hosts that lookups would return
+ * @param hidden the hosts that are registered, but whose status is not {@code UP}
  * @param unknown the hosts whose records could not be read
  */
-public record HostRecords(Map<InstanceId, ListedInstance> available, Set<InstanceId> unknown) {
+public record HostRecords(Map<InstanceId, ListedInstance> available, Set<InstanceId> hidden, Set<InstanceId> unknown) {
 
     /** The most ids that a node accepts in one call. */
     private static final int IDS_PER_CALL = 100;
@@ -35,7 +36,7 @@ public record HostRecords(Map<InstanceId, ListedInstance> available, Set<Instanc
     /** @param scope adapts the context of each call */
     public static CompletableFuture<HostRecords> read(
             RegistryCalls calls, UnaryOperator<CallContext> scope, List<InstanceId> ids) {
-        HostRecords records = new HostRecords(new LinkedHashMap<>(), new HashSet<>());
+        HostRecords records = new HostRecords(new LinkedHashMap<>(), new HashSet<>(), new HashSet<>());
         return inParts(
                         ids,
                         IDS_PER_CALL,
@@ -70,6 +71,8 @@ public record HostRecords(Map<InstanceId, ListedInstance> available, Set<Instanc
             unknown.remove(id);
             if (host.instance().status() == InstanceStatus.UP && asked.contains(id)) {
                 available.put(id, host);
+            } else {
+                hidden.add(id);
             }
         }
     }

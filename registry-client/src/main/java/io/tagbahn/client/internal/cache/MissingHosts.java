@@ -46,30 +46,46 @@ public final class MissingHosts {
         UNKNOWN,
         /** The host is registered, so its tags have changed. */
         AVAILABLE,
-        /** The registry does not offer the host, but may merely have lost it. */
-        VANISHED,
-        /** The host was deregistered or drained. */
-        WITHDRAWN
+        /** The registry has no record of the host, whose lease may have expired or which it may have lost. */
+        ABSENT,
+        /** The host fails a health check. */
+        FAILING,
+        /** The host has deregistered, or its status was set. Without its record, a host that fails a check counts as such too. */
+        WITHDRAWN;
+
+        public boolean hasVanished() {
+            return this == ABSENT || this == FAILING;
+        }
     }
 
-    /** The outcome of one read, which may also cover the hosts of other subscriptions. */
+    /**
+     * The outcome of one read, which may also cover the hosts of other subscriptions.
+     *
+     * @param knowsWithdrawals false if the registry has not said which hosts are withdrawn
+     */
     public record Report(
             Namespace namespace,
             long askedNanos,
             Set<InstanceId> asked,
             HostRecords records,
-            Set<InstanceId> withdrawn) {
-
+            Set<InstanceId> withdrawn,
+            boolean knowsWithdrawals) {
         /** @param changedNanos an earlier read says nothing about the host */
+        boolean covers(InstanceId id, long changedNanos) {
+            return askedNanos - changedNanos >= 0 && asked.contains(id);
+        }
+
         public Finding about(InstanceId id, long changedNanos) {
-            if (askedNanos - changedNanos < 0 || !asked.contains(id)) {
+            if (!covers(id, changedNanos)) {
                 return Finding.UNKNOWN;
             } else if (withdrawn.contains(id)) {
                 return Finding.WITHDRAWN;
             } else if (records.available().containsKey(id)) {
                 return Finding.AVAILABLE;
+            } else if (records.hidden().contains(id)) {
+                return Finding.FAILING;
             }
-            return records.unknown().contains(id) ? Finding.UNKNOWN : Finding.VANISHED;
+            return records.unknown().contains(id) ? Finding.UNKNOWN : Finding.ABSENT;
         }
     }
 
@@ -185,29 +201,30 @@ public final class MissingHosts {
         /** Never fails. If the registry cannot tell, the hosts stay until their grace period ends. */
         private CompletionStage<Report> fetch(Set<InstanceId> ids) {
             long askedNanos = now();
-            HostRecords unread = new HostRecords(Map.of(), ids);
+            HostRecords unread = new HostRecords(Map.of(), Set.of(), ids);
             CompletableFuture<HostRecords> read = key.readsRecords()
                     ? HostRecords.read(polling.calls(), this::scope, List.copyOf(ids))
                             .exceptionally(error -> unread)
                     : CompletableFuture.completedFuture(unread);
-            return read.thenCompose(records -> withdrawnAmong(ids.stream()
-                            .filter(id -> !records.available().containsKey(id))
-                            .toList())
-                    .thenApply(withdrawn -> new Report(key.namespace(), askedNanos, ids, records, withdrawn)));
+            return read.thenCompose(records -> addWithdrawn(askedNanos, ids, records));
         }
 
-        private CompletableFuture<Set<InstanceId>> withdrawnAmong(List<InstanceId> ids) {
+        private CompletableFuture<Report> addWithdrawn(long askedNanos, Set<InstanceId> asked, HostRecords records) {
+            boolean isRefused = now() - refusedUntilNanos < 0;
+            List<InstanceId> ids = asked.stream()
+                    .filter(id -> !isRefused && !records.available().containsKey(id))
+                    .toList();
             Set<InstanceId> withdrawn = new HashSet<>();
             Function<List<InstanceId>, CompletableFuture<Void>> call = part -> polling.calls()
-                    .refresh((node, context) -> node.inventory().withdrawn(part, scope(context)))
+                    .refresh((node, context) -> node.inventory().withdrawn(part, key.readsRecords(), scope(context)))
                     .thenAccept(withdrawn::addAll);
-            return HostRecords.inParts(
-                            now() - refusedUntilNanos < 0 ? List.of() : ids, RegistryInventory.WITHDRAWN_IDS_MAX, call)
+            return HostRecords.inParts(ids, RegistryInventory.WITHDRAWN_IDS_MAX, call)
                     .handle((done, error) -> {
                         if (error != null && isRefusal(Failures.of(error))) {
                             refusedUntilNanos = now() + REFUSED_PAUSE.toNanos();
                         }
-                        return withdrawn;
+                        return new Report(
+                                key.namespace(), askedNanos, asked, records, withdrawn, !isRefused && error == null);
                     });
         }
 

@@ -118,8 +118,8 @@ final class ConceptHosts {
         return absences.values().removeIf(absence -> {
             InstanceId id = absence.instance().id();
             Finding finding = report.about(id, absence.sinceNanos());
-            if (finding == Finding.VANISHED || finding == Finding.WITHDRAWN) {
-                departures.computeIfAbsent(absence, first -> order.add(absence.sinceNanos()));
+            if (finding.hasVanished() || finding == Finding.WITHDRAWN) {
+                departures.computeIfAbsent(absence, first -> order.add(absence.sinceNanos(), hasReplica(absence)));
             }
             boolean isUndecided = finding != Finding.AVAILABLE
                     || tags.hasUnreadFacts(
@@ -129,6 +129,12 @@ final class ConceptHosts {
                     || (tags.runs().backlog().isPresent() && tags.runs().ended() - absence.runs() < UNDECIDED_RUNS_MAX);
             return !matching.contains(id) && !(mayWait && isUndecided);
         });
+    }
+
+    private boolean hasReplica(Absence absence) {
+        SemanticMatch rest = byMatch.get(absence.match());
+        return rest != null
+                && rest.instances().stream().anyMatch(other -> DeployOrder.isReplica(other, absence.instance()));
     }
 
     /** Drops the hosts that have gone and are no longer held, and returns whether there were any. */

@@ -2,6 +2,7 @@
 package io.tagbahn.client.internal.inference;
 
 import io.tagbahn.client.internal.transport.PollingContext;
+import io.tagbahn.model.Instance;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.OptionalLong;
@@ -20,8 +21,10 @@ final class DeployOrder {
     /** A host that the registry no longer offers. */
     final class Departure {
         private final long leftNanos;
-        private CompletableFuture<Void> received = nextBarrier();
+        private CompletableFuture<Void> received = CompletableFuture.completedFuture(null);
         private OptionalLong receivedNanos = OptionalLong.empty();
+        /** Whether the graph may have lost its description before that of a successor has arrived. */
+        private boolean mayLeaveGap;
 
         private Departure(long leftNanos) {
             this.leftNanos = leftNanos;
@@ -60,11 +63,19 @@ final class DeployOrder {
         this.listener = listener;
     }
 
-    Departure add(long leftNanos) {
+    /** @param hasReplica whether other hosts take its calls, so that it need not wait for a successor */
+    Departure add(long leftNanos, boolean hasReplica) {
         Departure departure = new Departure(leftNanos);
-        pending.add(departure);
-        polling.after(HOLD_MAX.minusNanos(polling.nanos().getAsLong() - leftNanos), listener);
+        if (!hasReplica) {
+            departure.received = nextBarrier();
+            pending.add(departure);
+            polling.after(HOLD_MAX.minusNanos(polling.nanos().getAsLong() - leftNanos), listener);
+        }
         return departure;
+    }
+
+    static boolean isReplica(Instance other, Instance host) {
+        return other.canTakeCalls() && other.serviceName().equals(host.serviceName());
     }
 
     /** Call it if a successor may have been replaced too, before the copy has seen its hosts. */
@@ -73,6 +84,12 @@ final class DeployOrder {
             departure.received = nextBarrier();
             departure.receivedNanos = OptionalLong.empty();
         }
+    }
+
+    /** Call it if a new provider has turned out to have no host. */
+    void successorMissed() {
+        pending.forEach(departure -> departure.mayLeaveGap |= departure.hasReceivedAll());
+        renewBarriers();
     }
 
     private CompletableFuture<Void> nextBarrier() {
@@ -88,6 +105,9 @@ final class DeployOrder {
 
     void noteLag(Lag lag) {
         pending.forEach(departure -> lag.lacksChange(departure.leftNanos));
+        pending.stream()
+                .filter(departure -> departure.mayLeaveGap)
+                .forEach(departure -> lag.isStaleSince(departure.leftNanos));
     }
 
     boolean isSettled() {

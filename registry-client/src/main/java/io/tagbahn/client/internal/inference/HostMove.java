@@ -101,8 +101,8 @@ final class HostMove {
         }
     }
 
-    void depart(DeployOrder order) {
-        departure = departure.or(() -> Optional.of(order.add(changedNanos)));
+    void depart(DeployOrder order, boolean hasReplica) {
+        departure = Optional.of(order.add(changedNanos, hasReplica));
     }
 
     Optional<DeployOrder.Departure> departure() {
@@ -111,7 +111,7 @@ final class HostMove {
 
     /** Returns whether the host stays only because the registry may have lost it. */
     boolean isRetained() {
-        return finding == Finding.VANISHED && departure.isEmpty();
+        return finding == Finding.ABSENT && departure.isEmpty();
     }
 
     private void addVersion(Instance recorded, Version version) {
@@ -207,6 +207,11 @@ final class HostMove {
 
     Finding finding() {
         return finding;
+    }
+
+    /** Returns when the host last left a tag. */
+    long changedNanos() {
+        return changedNanos;
     }
 
     /** Returns since when the state has lacked a change of the host. */

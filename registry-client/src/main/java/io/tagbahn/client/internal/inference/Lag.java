@@ -23,26 +23,24 @@ public final class Lag {
 
     private OptionalLong sinceNanos = OptionalLong.empty();
     private boolean isStale;
-    private boolean hasUnreadChange;
+    private OptionalLong unreadSinceNanos = OptionalLong.empty();
     private Optional<InvalidArgument> failure = Optional.empty();
     private Optional<RegistryException> registryFailure = Optional.empty();
     private volatile List<Consulted> consulted = List.of();
 
     /** Notes that the answer lacks a change of which the client learned at this time. */
     void lacksChange(long learnedNanos) {
-        hasUnreadChange = true;
-        ageFrom(learnedNanos);
+        unreadSinceNanos = earlier(unreadSinceNanos, learnedNanos);
+        sinceNanos = earlier(sinceNanos, learnedNanos);
     }
 
-    private void ageFrom(long learnedNanos) {
-        if (sinceNanos.isEmpty() || learnedNanos - sinceNanos.getAsLong() < 0) {
-            sinceNanos = OptionalLong.of(learnedNanos);
-        }
+    private static OptionalLong earlier(OptionalLong known, long nanos) {
+        return known.isPresent() && known.getAsLong() - nanos <= 0 ? known : OptionalLong.of(nanos);
     }
 
     /** Notes that the registry has not confirmed the answer since this time, which makes it stale at once. */
     void isStaleSince(long confirmedNanos) {
-        ageFrom(confirmedNanos);
+        sinceNanos = earlier(sinceNanos, confirmedNanos);
         isStale = true;
     }
 
@@ -59,8 +57,8 @@ public final class Lag {
 
     /** Adds the marks of another lag. */
     void add(Lag other) {
-        other.sinceNanos.ifPresent(this::ageFrom);
-        hasUnreadChange |= other.hasUnreadChange;
+        other.sinceNanos.ifPresent(nanos -> sinceNanos = earlier(sinceNanos, nanos));
+        other.unreadSinceNanos.ifPresent(this::lacksChange);
         isStale |= other.isStale;
         failure = failure.or(() -> other.failure);
         other.registryFailure.ifPresent(this::registryFailed);
@@ -69,7 +67,7 @@ public final class Lag {
     boolean marksLike(Lag other) {
         return sinceNanos.equals(other.sinceNanos)
                 && isStale == other.isStale
-                && hasUnreadChange == other.hasUnreadChange
+                && unreadSinceNanos.equals(other.unreadSinceNanos)
                 && failure.equals(other.failure)
                 && registryFailure.equals(other.registryFailure);
     }
@@ -90,9 +88,12 @@ public final class Lag {
         return sinceNanos.isPresent() && sinceNanos.getAsLong() - nanos <= 0;
     }
 
-    /** Returns whether a newer answer is on its way, so that a call without a host should wait. */
-    public boolean isCatchingUp() {
-        return hasUnreadChange && registryFailure.isEmpty() && failure.isEmpty();
+    /** Returns whether an answer with a change from before this time is on its way. Later changes may never end. */
+    public boolean isCatchingUp(long nanos) {
+        return unreadSinceNanos.isPresent()
+                && unreadSinceNanos.getAsLong() - nanos <= 0
+                && registryFailure.isEmpty()
+                && failure.isEmpty();
     }
 
     /** Notes the last search in a namespace. */

@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BinaryOperator;
+import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,9 +44,13 @@ public final class LiveQuery {
     private static final Logger log = LoggerFactory.getLogger(LiveQuery.class);
 
     /** @param rejected former hosts that were withdrawn or no longer match, and so get no grace period */
-    public record Update(SemanticAnswer answer, Ranking ranking, Set<InstanceId> rejected) {}
+    public record Update(SemanticAnswer answer, Ranking ranking, Set<InstanceId> rejected) {
+        boolean lacksHost() {
+            return answer.matches().stream().noneMatch(SemanticAnswers::canTakeCalls);
+        }
+    }
 
-    /** @param gracePeriod how long the follower retains hosts after an empty result or an outage */
+    /** @param gracePeriod how long the follower retains hosts that have vanished or were lost */
     public record Follower(WatchDelivery<Update> delivery, Duration gracePeriod) {}
 
     private enum State {
@@ -64,6 +69,7 @@ public final class LiveQuery {
     private final LookupQuery.Semantic cacheKey;
     private final FollowedResult<SemanticAnswer> followed;
     private final RetainedHosts retained;
+    private final Optional<LastResort> lastResort;
     private final DiscoveryCache outages;
 
     private final CoalescingTask refreshTask;
@@ -78,7 +84,10 @@ public final class LiveQuery {
     private volatile OptionalLong leftNanos = OptionalLong.empty();
 
     private volatile Lag lag = new Lag();
-    private volatile boolean isCatchingUp;
+    private volatile LongPredicate isCatchingUp = nanos -> false;
+    /** When the last refresh began that has ended. */
+    private volatile long refreshedNanos;
+
     private volatile Optional<Selected> selected = Optional.empty();
 
     private Optional<List<String>> providers = Optional.empty();
@@ -115,7 +124,11 @@ public final class LiveQuery {
         this.cacheKey = lookup;
         this.followed = new FollowedResult<>(runtime, lookup, outages, refreshTask::request);
         this.retained = new RetainedHosts(runtime, query, data, thread, refreshTask::request);
+        this.lastResort = query instanceof SparqlSelector selector
+                ? Optional.of(new LastResort(selector, lookup, data, runtime.polling(), refreshTask::request))
+                : Optional.empty();
         this.usedNanos = runtime.nanos().getAsLong();
+        this.refreshedNanos = usedNanos;
     }
 
     public HostQuery query() {
@@ -154,6 +167,7 @@ public final class LiveQuery {
      * because the follower would then retain hosts that have departed.
      */
     public void addFollower(Follower follower) {
+        data.retainFor(follower.gracePeriod());
         followers.put(follower, false);
         refreshSoon();
     }
@@ -181,10 +195,10 @@ public final class LiveQuery {
         return !followers.isEmpty();
     }
 
-    /** Returns whether a newer result is on its way to the followers. */
-    public boolean isCatchingUp() {
-        return refreshTask.isPending()
-                || isCatchingUp
+    /** Returns whether a result with a change from before this time is on its way to the followers. */
+    public boolean isCatchingUp(long nanos) {
+        return (refreshTask.isPending() && refreshedNanos - nanos <= 0)
+                || isCatchingUp.test(nanos)
                 || followers.keySet().stream()
                         .anyMatch(follower -> follower.delivery().isPending());
     }
@@ -196,6 +210,7 @@ public final class LiveQuery {
 
     /** Recomputes the result, or keeps the previous one while data is loading. A failure affects only this query. */
     private void refresh() {
+        long beganNanos = runtime.nanos().getAsLong();
         try {
             Lag next = new Lag();
             Optional<Inferred> answer = data.answer(query(), next);
@@ -213,13 +228,17 @@ public final class LiveQuery {
                     : OptionalLong.of(waitingSinceNanos.orElseGet(runtime.nanos()));
             waitingSinceNanos.ifPresent(next::lacksChange);
             lag = next;
-            isCatchingUp = next.isCatchingUp();
+            Lag ofCalls = new Lag();
+            ofCalls.add(next);
+            lastResort.ifPresent(hosts -> hosts.rankingSinceNanos().ifPresent(ofCalls::lacksChange));
+            isCatchingUp = ofCalls::isCatchingUp;
         } catch (RuntimeException e) {
             log.debug("cannot update the result of a semantic query", e);
-            isCatchingUp = false;
+            isCatchingUp = nanos -> false;
             Selected.after(e).ifPresent(this::report);
             fail(Failures.of(e), /* hasNewResult= */ false);
         }
+        refreshedNanos = beganNanos;
         if (state != State.LOADING) {
             loaded.complete(null);
         }
@@ -246,10 +265,12 @@ public final class LiveQuery {
             ranking = SavedRankings.load(
                     runtime, cacheKey, selector, followed.result().orElseThrow());
         }
+        updateLastResort();
         followers.replaceAll((follower, isCurrent) -> {
             follower.delivery()
                     .deliver(
-                            state == State.SERVING || hasNewResult ? update() : Optional.empty(), Optional.of(failure));
+                            state == State.SERVING || hasNewResult ? updateFor(follower) : Optional.empty(),
+                            Optional.of(failure));
             return false;
         });
     }
@@ -271,11 +292,11 @@ public final class LiveQuery {
         boolean hasNewResult = query instanceof SparqlSelector selector
                 ? applySelection(selector, found, fresh)
                 : followed.answered(fresh, rejected);
-        boolean hasChanged = hasNewResult || !rejectedBefore.containsAll(rejected);
+        boolean hasChanged = updateLastResort() || hasNewResult || !rejectedBefore.containsAll(rejected);
         state = State.SERVING;
         followers.replaceAll((follower, isCurrent) -> {
             if (hasChanged || !isCurrent) {
-                follower.delivery().deliver(update(), Optional.empty());
+                follower.delivery().deliver(updateFor(follower), Optional.empty());
             }
             return true;
         });
@@ -311,7 +332,10 @@ public final class LiveQuery {
                 && runtime.nanos().getAsLong() - failedNanos.getAsLong() < gracePeriod.toNanos();
         boolean mayLackHosts =
                 (query instanceof MatchQuery || hasSavedHosts) && (isRecovering || (hasFollowers() && followsFailure));
-        if (mayLackHosts || (hasFollowers() && fresh.matches().isEmpty())) {
+        if (mayLackHosts
+                || (query instanceof MatchQuery
+                        && hasFollowers()
+                        && fresh.matches().isEmpty())) {
             followed.result().ifPresent(earlier -> retained.retain(earlier, gracePeriod));
         } else {
             retained.clear();
@@ -319,8 +343,19 @@ public final class LiveQuery {
         return retained.update(fresh, examined, isRecovering);
     }
 
+    private boolean updateLastResort() {
+        return hasFollowers()
+                && lastResort.flatMap(hosts -> update().map(hosts::update)).orElse(false);
+    }
+
     private Optional<Update> update() {
         return followed.result().map(answer -> new Update(answer, ranking, rejected));
+    }
+
+    private Optional<Update> updateFor(Follower follower) {
+        return update().map(present -> lastResort
+                .map(hosts -> hosts.orElse(present, follower.gracePeriod()))
+                .orElse(present));
     }
 
     public void close() {

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The part of a {@link SemanticCopy} for one namespace: its tags, and the instances of those that a query matches. Confined
@@ -34,6 +35,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     private final Consumer<HostQuery> listener;
     private final Runnable statusListener;
     private final AtomicLong graphChanges;
+    private final Supplier<Duration> gracePeriod;
     private final HostWatches watches;
     private final ReadBarrier barrier;
     private final CoalescingTask graphRelease;
@@ -50,7 +52,13 @@ final class NamespaceCopy implements NamespaceTags.Listener {
      * @param statusListener called if the failure of the catalog or the state of the selectors may have changed
      * @param graphChanges counts the runs of the reasoner that replace a graph
      */
-    NamespaceCopy(NamespaceTags tags, Consumer<HostQuery> listener, Runnable statusListener, AtomicLong graphChanges) {
+    NamespaceCopy(
+            NamespaceTags tags,
+            Consumer<HostQuery> listener,
+            Runnable statusListener,
+            AtomicLong graphChanges,
+            Supplier<Duration> gracePeriod) {
+        this.gracePeriod = gracePeriod;
         this.graphChanges = graphChanges;
         this.tags = tags;
         this.listener = listener;
@@ -141,7 +149,8 @@ final class NamespaceCopy implements NamespaceTags.Listener {
 
     private StatePublisher startStates() {
         if (states.isEmpty()) {
-            states = Optional.of(new StatePublisher(tags, watches, barrier, selectors.values(), this::stateChanged));
+            states = Optional.of(
+                    new StatePublisher(tags, watches, barrier, selectors.values(), gracePeriod, this::stateChanged));
         }
         return states.get();
     }
@@ -159,6 +168,11 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     /** Returns the state that the selectors read, if there is one. Thread-safe. */
     Optional<ProviderState> state() {
         return states.flatMap(StatePublisher::state);
+    }
+
+    /** Thread-safe. */
+    Optional<VanishedProviders> vanished() {
+        return states.map(StatePublisher::vanished);
     }
 
     /** Follows the hosts that any values of a selector could select, until {@link #releaseCandidates}. */
@@ -241,11 +255,14 @@ final class NamespaceCopy implements NamespaceTags.Listener {
         selections.keySet().forEach(listener);
     }
 
-    /** Returns whether the state of the selectors has a host. Thread-safe. */
+    /** Returns whether the state of the selectors has a host, or remembers that it has vanished. Thread-safe. */
     boolean lists(Instance host) {
         return states.flatMap(known -> known.changes().watches().find(host.id()))
-                .filter(found -> found.address().equals(host.address()))
-                .isPresent();
+                        .filter(found -> found.address().equals(host.address()))
+                        .isPresent()
+                || vanished().stream()
+                        .flatMap(known -> known.within(gracePeriod.get()))
+                        .anyMatch(host.id()::equals);
     }
 
     void close() {

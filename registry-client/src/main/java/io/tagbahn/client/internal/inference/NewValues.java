@@ -58,7 +58,29 @@ public final class NewValues {
 
     /** Returns the marked answer and its ranking. Fails only with {@link InvalidArgument}, if the query does. Cancelling it skips the query. */
     public CompletableFuture<Optional<LiveQuery.Update>> select(SparqlSelector selector, Lag lag) {
-        CompletableFuture<Optional<Inferred>> query = data.selectOnce(selector, Urgency.AWAITED, lag);
+        return select(selector, Urgency.AWAITED, lag);
+    }
+
+    /**
+     * Like {@link #select(SparqlSelector, Lag)}, but selects among the vanished hosts if no other qualifies.
+     *
+     * @param isWaiting whether the call has found no host before, and so must not delay those that have had no answer
+     */
+    public CompletableFuture<Optional<LiveQuery.Update>> selectForCall(
+            SparqlSelector selector, Duration gracePeriod, boolean isWaiting, Lag lag) {
+        Urgency urgency = isWaiting ? Urgency.REFRESH : Urgency.AWAITED;
+        CompletableFuture<Optional<LiveQuery.Update>> query = select(selector, urgency, lag);
+        return Futures.cancelling(
+                query,
+                query.thenCompose(
+                        found -> found.filter(LiveQuery.Update::lacksHost).isEmpty()
+                                ? CompletableFuture.completedFuture(found)
+                                : data.selectVanished(selector, gracePeriod, urgency)
+                                        .thenApply(vanished -> vanished.or(() -> found))));
+    }
+
+    private CompletableFuture<Optional<LiveQuery.Update>> select(SparqlSelector selector, Urgency urgency, Lag lag) {
+        CompletableFuture<Optional<Inferred>> query = data.selectOnce(selector, urgency, lag);
         CompletableFuture<Optional<LiveQuery.Update>> update = query.exceptionally(error -> {
                     if (Failures.isInvalidRequest(Failures.of(error))) {
                         throw Failures.of(error);

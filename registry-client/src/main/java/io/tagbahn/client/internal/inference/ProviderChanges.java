@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -64,7 +65,7 @@ final class ProviderChanges {
     void hostsChanged(HostWatches.Hosts found, boolean isFirst) {
         found.failure().ifPresent(outages::recordFailure);
         if (isFirst && found.instances().isEmpty()) {
-            order.renewBarriers();
+            order.successorMissed();
         }
         listener.run();
     }
@@ -118,8 +119,8 @@ final class ProviderChanges {
         return passed;
     }
 
-    /** Passes on the removals that no host needs any longer, and notes the hosts that have gone. */
-    void releaseRemovals(TagIndex latest) {
+    /** Passes on the removals that no host needs any longer, and reports the hosts that have gone. */
+    void releaseRemovals(TagIndex latest, Consumer<HostMove> onDeparture) {
         long nowNanos = nanos.getAsLong();
         Optional<RegistryException> failure = tags.entries().failure();
         isInGracePeriod = failure.map(outages::recordFailure).orElseGet(outages::isInGracePeriod);
@@ -131,15 +132,26 @@ final class ProviderChanges {
                     || (move.hasArrived() && !awaited.contains(move))) {
                 move.noteProgress(nowNanos); // the copy is behind, and not the host
             }
-            if (move.finding() == Finding.WITHDRAWN
-                    || ((move.finding() == Finding.VANISHED || move.isStalled(nowNanos)) && !mayBeLost(move))) {
-                move.depart(order);
+            if (move.departure().isEmpty() && hasGone(move, nowNanos)) {
+                move.depart(order, move.claimedTags().allMatch(tag -> hasReplica(move.instance(), tag)));
+                onDeparture.accept(move);
             }
         }
         Map<String, List<HostMove>> bySubject = movesBy(HostMove::subjects);
         awaited.clear();
         retainsFactsSinceNanos = OptionalLong.empty();
         tags.remove(removals.release(removal -> mustWait(removal, bySubject.getOrDefault(removal.subject, List.of()))));
+    }
+
+    private boolean hasGone(HostMove move, long nowNanos) {
+        return move.finding() == Finding.WITHDRAWN
+                || move.finding() == Finding.FAILING
+                || ((move.finding() == Finding.ABSENT || move.isStalled(nowNanos)) && !mayBeLost(move));
+    }
+
+    private boolean hasReplica(Instance host, String tag) {
+        return watches.listed(tag).found().instances().stream()
+                .anyMatch(other -> !moves.containsKey(other.id()) && DeployOrder.isReplica(other, host));
     }
 
     /** A watch may first list the hosts after the removal. A single fact that has its replacement concerns no host. */

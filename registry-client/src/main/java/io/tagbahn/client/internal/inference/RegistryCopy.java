@@ -11,6 +11,7 @@ import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.client.internal.watches.LatestResponse;
 import io.tagbahn.client.internal.watches.Poll;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegistryException;
@@ -19,17 +20,23 @@ import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -66,6 +73,8 @@ public final class RegistryCopy {
     private final SelectionLog selectionLog;
     private final AtomicLong graphChanges = new AtomicLong();
     private final AtomicLong stateChanges = new AtomicLong();
+    /** The longest time for which a caller has retained vanished hosts. */
+    private final AtomicReference<Duration> gracePeriod = new AtomicReference<>(Duration.ZERO);
 
     /** Since when the tags or the ontologies have been unreadable. */
     private volatile OptionalLong failingSinceNanos = OptionalLong.empty();
@@ -97,7 +106,8 @@ public final class RegistryCopy {
                     logInputFailures();
                     completePreparations();
                 },
-                graphChanges);
+                graphChanges,
+                this::gracePeriod);
         this.ontologies = new Poll<>(runtime.polling(), POLL_EVERY, source::current, thread, () -> {
             logInputFailures();
             tags.applyOntologies();
@@ -224,6 +234,40 @@ public final class RegistryCopy {
         });
     }
 
+    /** Remembers the hosts that vanish for at least this long. Thread-safe. */
+    public void retainFor(Duration time) {
+        gracePeriod.accumulateAndGet(time, BinaryOperator.maxBy(Comparator.naturalOrder()));
+    }
+
+    Duration gracePeriod() {
+        return Objects.requireNonNull(gracePeriod.get());
+    }
+
+    /** Returns the hosts of selectors that have vanished within a time. Thread-safe. */
+    Set<InstanceId> vanishedWithin(Duration time) {
+        return copies().flatMap(copy -> copy.vanished().stream())
+                .flatMap(known -> known.within(time))
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the vanished hosts that a selector would choose, from the first namespace that has any. It never fails. Thread-safe. */
+    CompletableFuture<Optional<LiveQuery.Update>> selectVanished(
+            SparqlSelector selector, Duration time, Urgency urgency) {
+        CompletableFuture<Optional<Inferred>> first = CompletableFuture.completedFuture(Optional.empty());
+        for (VanishedProviders next : Stream.concat(
+                        Stream.of(own),
+                        fallbackNames().stream().flatMap(name -> Stream.ofNullable(fallbacks.get(name))))
+                .flatMap(copy -> copy.vanished().stream())
+                .toList()) {
+            first = first.thenCompose(found -> found.isPresent()
+                    ? CompletableFuture.completedFuture(found)
+                    : next.select(selector, time, urgency));
+        }
+        return first.exceptionally(error -> Optional.empty())
+                .thenApply(found -> found.map(hosts -> new LiveQuery.Update(
+                        hosts.answer(), hosts.ranking().orElseThrow().forCalls(selector), Set.of())));
+    }
+
     private boolean needsFallback(Inferred found) {
         return runtime.config().fallback() && Fallbacks.continues(found);
     }
@@ -307,7 +351,9 @@ public final class RegistryCopy {
             logFallbackFailure(name);
             completePreparations();
         };
-        NamespaceCopy copy = new NamespaceCopy(tags.inNamespace(name), listener, statusListener, graphChanges).start();
+        NamespaceCopy copy = new NamespaceCopy(
+                        tags.inNamespace(name), listener, statusListener, graphChanges, this::gracePeriod)
+                .start();
         preparations.forEach(prepared -> copy.followCandidates(prepared.selector()));
         return copy;
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import io.tagbahn.client.internal.cache.MissingHosts.Finding;
 import io.tagbahn.client.internal.inference.ProviderState.Hosts;
 import io.tagbahn.client.internal.inference.ProviderState.Status;
 import io.tagbahn.client.internal.transport.CoalescingTask;
@@ -16,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -96,6 +98,8 @@ final class StatePublisher {
     private final CoalescingTask tickTask;
     private final ProviderChanges changes;
     private final ProviderWatches watches;
+    private final VanishedProviders vanished;
+    private final Supplier<Duration> gracePeriod;
 
     /** By their text. */
     private final Map<String, Query> queries = new HashMap<>();
@@ -107,13 +111,19 @@ final class StatePublisher {
     private boolean isTickScheduled;
     private volatile Optional<ProviderState> state = Optional.empty();
 
-    /** @param listener called after the state or the status of the namespace has changed */
+    /**
+     * @param gracePeriod the longest time for which a caller retains a vanished host
+     * @param listener called after the state or the status of the namespace has changed
+     */
     StatePublisher(
             NamespaceTags tags,
             HostWatches hostWatches,
             ReadBarrier barrier,
             Collection<FollowedSelector> followed,
+            Supplier<Duration> gracePeriod,
             Runnable listener) {
+        this.gracePeriod = gracePeriod;
+        this.vanished = new VanishedProviders(tags, listener);
         this.followed = followed;
         this.tags = tags;
         this.listener = listener;
@@ -126,6 +136,10 @@ final class StatePublisher {
     /** Returns the state, or empty until there is a graph. Thread-safe. */
     Optional<ProviderState> state() {
         return state;
+    }
+
+    VanishedProviders vanished() {
+        return vanished;
     }
 
     ProviderChanges changes() {
@@ -194,7 +208,7 @@ final class StatePublisher {
         // Values that are used once do not tell the reasoner that their query is in use.
         queries.values().forEach(query -> tags.runs().request(query.selector().predicates()));
         boolean wasSettled = changes.isSettled();
-        changes.releaseRemovals(tags.latestIndex());
+        changes.releaseRemovals(tags.latestIndex(), this::departed);
         advance();
         Stage stage = current;
         changes.moveHosts(stage == null ? tags.indexOfGraph() : stage.index, tags.latestIndex());
@@ -206,6 +220,14 @@ final class StatePublisher {
         if (!wasSettled) {
             isEvictionDue = true;
             scheduleTick();
+        }
+    }
+
+    private void departed(HostMove move) {
+        if (move.finding() == Finding.WITHDRAWN) {
+            vanished.remove(move.instance().id());
+        } else {
+            state.ifPresent(before -> vanished.add(move, before, gracePeriod.get()));
         }
     }
 

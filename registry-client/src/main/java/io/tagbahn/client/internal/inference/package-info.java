@@ -40,8 +40,9 @@
  *
  * <p>If a description's hosts are not watched, its removal waits 500 ms for a replacement, and a query waits two seconds for the next graph.
  *
- * <p>A caller keeps its last hosts for {@code keepWhenEmpty}, unless they were withdrawn or no longer match. It forgets a host's health three
- * seconds after that host has left. A call without a reachable host checks every 20 ms whether the copy has caught up, until its own timeout.
+ * <p>A host that has replicas leaves without that hold. One that has vanished enters {@code VanishedProviders}, among which calls select if no
+ * other host qualifies. A caller forgets a host's health three seconds after the copy has forgotten the host. A call without a reachable host
+ * checks every 20 ms whether the copy has read the earlier changes, until its own timeout.
  *
  * <h2>Threads</h2>
  *

@@ -29,7 +29,7 @@ public interface InventoryNode {
 
     CompletionStage<InstancesPage> find(List<InstanceId> ids, CallContext context);
 
-    CompletionStage<List<InstanceId>> withdrawn(List<InstanceId> ids, CallContext context);
+    CompletionStage<List<InstanceId>> withdrawn(List<InstanceId> ids, boolean ignoresChecks, CallContext context);
 
     CompletionStage<Page<List<ListedOverride>>> overrides(
             Optional<ServiceName> service, Optional<String> cursor, CallContext context);

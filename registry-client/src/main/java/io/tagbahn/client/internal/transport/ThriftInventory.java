@@ -69,9 +69,11 @@ record ThriftInventory(ThriftNode node) implements InventoryNode {
     }
 
     @Override
-    public CompletionStage<List<InstanceId>> withdrawn(List<InstanceId> ids, CallContext context) {
+    public CompletionStage<List<InstanceId>> withdrawn(
+            List<InstanceId> ids, boolean ignoresChecks, CallContext context) {
         WithdrawnQuery query = new WithdrawnQuery(
                         ids.stream().map(InstanceId::value).toList())
+                .setIgnoreChecks(ignoresChecks)
                 .setContext(WireContext.toWire(context));
         return node.call(
                 "findWithdrawn",

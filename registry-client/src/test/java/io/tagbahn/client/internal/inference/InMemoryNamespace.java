@@ -40,6 +40,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -91,6 +92,11 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
     /** The ports of the hosts that were deregistered, as opposed to lost. */
     final Set<Integer> withdrawn = new HashSet<>();
 
+    /** The ports of the hosts that are hidden only because they fail a health check. */
+    private final Set<Integer> failing = new HashSet<>();
+
+    int withdrawnReads;
+
     private final Map<String, Map<Integer, Instance>> inCatalog = new HashMap<>();
     private final Map<String, Map<Integer, Instance>> postings = new HashMap<>();
 
@@ -115,6 +121,7 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
 
     void register(Instance instance, String... tags) {
         int port = instance.port();
+        failing.remove(port);
         List<String> spellings =
                 Stream.of(tags).map(tag -> Tag.parse(tag).spelling()).toList();
         ListedInstance host = new ListedInstance(instance, spellings, false, Optional.empty());
@@ -122,7 +129,17 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
         spread(port, host);
     }
 
+    /** Hides a host until it registers again. */
+    void failCheck(int port) {
+        ListedInstance host = Objects.requireNonNull(records.get(port));
+        register(
+                host.instance().withStatus(InstanceStatus.OUT_OF_SERVICE),
+                host.tags().toArray(String[]::new));
+        failing.add(port);
+    }
+
     void remove(int port) {
+        failing.remove(port);
         spread(port, records.remove(port));
     }
 
@@ -255,14 +272,24 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
                 records.values().stream()
                         .filter(host ->
                                 !lacksRecords && ids.contains(host.instance().id()))
+                        .map(host -> new ListedInstance(
+                                host.instance(),
+                                host.tags().stream()
+                                        .filter(tag ->
+                                                tag.contains(context.token().orElse("")))
+                                        .toList(),
+                                false,
+                                Optional.empty()))
                         .toList(),
                 Optional.empty(),
                 DegradedReason.assumed(lacksRecords)));
     }
 
     @Override
-    public CompletionStage<List<InstanceId>> withdrawn(List<InstanceId> ids, CallContext context) {
-        return respond(() -> withdrawn.stream()
+    public CompletionStage<List<InstanceId>> withdrawn(
+            List<InstanceId> ids, boolean ignoresChecks, CallContext context) {
+        withdrawnReads++;
+        return respond(() -> Stream.concat(withdrawn.stream(), failing.stream().filter(port -> !ignoresChecks))
                 .map(port -> SimulatedClient.instance("pay", port).id())
                 .filter(ids::contains)
                 .toList());

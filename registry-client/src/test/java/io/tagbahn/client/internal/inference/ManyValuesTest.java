@@ -41,13 +41,15 @@ class ManyValuesTest {
         client.timer.run(Duration.ofSeconds(10));
 
         assertThat(client.node.recordReads).isBetween(10, 60);
+        assertThat(updates.values())
+                .allMatch(update -> TestShop.ports(update.get().answer()).equals(List.of(1)));
 
         client.node.register(1, offer("acme", 999));
         client.timer.run(Duration.ofSeconds(3));
         assertThat(updates.values())
                 .map(AtomicReference::get)
                 .hasSize(50)
-                .allMatch(update -> update.rejected().size() == 1);
+                .allMatch(update -> update.answer().matches().isEmpty());
     }
 
     @Test

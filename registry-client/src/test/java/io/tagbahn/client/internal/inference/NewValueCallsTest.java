@@ -143,6 +143,28 @@ class NewValueCallsTest {
     }
 
     @Test
+    void hostsThatHaveReplicasLeaveWithoutAWaitForASuccessor() {
+        IntStream.range(10, 20).forEach(port -> node.register(port, TestShop.offer("acme", 1)));
+        timer.run(SECOND);
+        IntStream.range(10, 20).forEach(this::deregister);
+        node.catalogLag = () -> Duration.ofSeconds(5);
+        timer.run(Duration.ofMillis(300));
+
+        assertThat(call(0, PATIENCE, Duration.ofMillis(10))).isCompletedExceptionally();
+        assertThat(List.of(call(), call(), call())).allMatch(call -> call.join().port() == 1);
+    }
+
+    @Test
+    void vanishedHostGetsNoCallAfterItsGracePeriod() {
+        List.of(1, 2).forEach(node::remove);
+        timer.run(Duration.ofSeconds(29));
+        assertThat(call()).isCompletedWithValueMatching(host -> host.port() == 1);
+        assertThat(call(0, SECOND, SECOND)).isCompletedExceptionally();
+
+        assertThat(call()).isCompletedExceptionally();
+    }
+
+    @Test
     void callDoesNotWaitWhileTheRegistryIsDown() {
         node.rejection = Optional.of(new Unreachable("refused"));
         timer.run(Duration.ofSeconds(5));

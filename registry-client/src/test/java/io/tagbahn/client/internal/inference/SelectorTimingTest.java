@@ -78,7 +78,8 @@ class SelectorTimingTest {
     void graphIsKeptOnlyWhileThereIsASelector() {
         Supplier<Boolean> hasGraph = () -> client.await(
                 CompletableFuture.supplyAsync(() -> client.tags.runs().graph().isPresent(), client.tags.thread()));
-        NamespaceCopy copy = new NamespaceCopy(client.tags, query -> {}, () -> {}, new AtomicLong()).start();
+        NamespaceCopy copy =
+                new NamespaceCopy(client.tags, query -> {}, () -> {}, new AtomicLong(), () -> Duration.ZERO).start();
         client.await(client.tags.loaded());
         assertThat(hasGraph.get()).isFalse();
 

@@ -8,9 +8,11 @@ import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Unreachable;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -50,6 +52,8 @@ final class SimulatedFleet {
         final long fromNanos;
         long untilNanos = Long.MAX_VALUE;
         boolean hasCrashed;
+        /** Until when the registry has last hidden the process, although it was serving. */
+        long hiddenUntilNanos;
 
         Life(int port, Offer offer, long fromNanos) {
             this.port = port;
@@ -67,6 +71,9 @@ final class SimulatedFleet {
     private final SteppedTimer timer;
     private final InMemoryNamespace node;
     private final Random random;
+    /** Within this time, the client has read a change. */
+    Duration settling = Duration.ZERO;
+
     private int ports;
     private int versions;
 
@@ -89,7 +96,7 @@ final class SimulatedFleet {
     void change() {
         Life life = running().get(random.nextInt(running().size()));
         Offer offer = life.offer;
-        switch (random.nextInt(8)) {
+        switch (random.nextInt(11)) {
             case 0 -> split(offer);
             case 1 -> merge(offer);
             case 2 -> rollBack(life);
@@ -98,12 +105,15 @@ final class SimulatedFleet {
                 pause(5_000);
                 start(life.port, random.nextBoolean() ? offer : nextVersion(offer));
             }
-            case 4 -> crashAndRepair(life);
+            case 4 -> crashAndRepair(someOf(offer));
             case 5 -> {
                 start(++ports, offer);
                 pause(1_000);
                 leave(life);
             }
+            case 6 -> hide(running(), node::failCheck);
+            case 7 -> hide(random.nextBoolean() ? running() : someOf(offer), node::remove);
+            case 8 -> crashAndRepair(List.of(life));
             default -> replace(List.of(offer), List.of(nextVersion(offer)));
         }
         pause(4_000);
@@ -137,13 +147,57 @@ final class SimulatedFleet {
         leave(successor);
     }
 
-    private void crashAndRepair(Life life) {
-        end(life, "crashes");
-        life.hasCrashed = true;
+    /** Returns at least one of the replicas of an offer. */
+    private List<Life> someOf(Offer offer) {
+        List<Life> replicas =
+                running().stream().filter(life -> life.offer.equals(offer)).toList();
+        return replicas.subList(0, 1 + random.nextInt(replicas.size()));
+    }
+
+    private void crashAndRepair(List<Life> lives) {
+        for (Life life : lives) {
+            end(life, "crashes");
+            life.hasCrashed = true;
+        }
         pause(3_000);
-        node.remove(life.port);
+        lives.forEach(life -> node.remove(life.port));
         pause(8_000);
-        start(life.port, life.offer);
+        lives.forEach(life -> start(life.port, life.offer));
+    }
+
+    /** Hosts keep serving, but fail a wrong check or lose their leases, one after another. One of them may then leave for good. */
+    private void hide(List<Life> lives, IntConsumer how) {
+        timer.run(settling);
+        for (Life life : lives) {
+            log.add(timer.getAsLong() / 1_000_000 + " " + life.port + " is hidden");
+            life.hiddenUntilNanos = Long.MAX_VALUE;
+            how.accept(life.port);
+            pause(1 + 4_000 / lives.size());
+        }
+        pause(6_000);
+        Life last = lives.get(lives.size() - 1);
+        if (random.nextBoolean()) {
+            end(last, "deregisters");
+            node.withdrawn.add(last.port);
+            node.remove(last.port);
+        }
+        pause(6_000);
+        for (Life life : lives) {
+            life.hiddenUntilNanos = timer.getAsLong();
+            if (life.covers(timer.getAsLong())) {
+                node.register(life.port, life.offer.tags());
+            } else {
+                start(++ports, life.offer);
+            }
+        }
+    }
+
+    /** Changes the description of a service that no query selects. */
+    void changeUnrelated(int step) {
+        node.register(
+                "stock",
+                60_000 + step % 10,
+                TestShop.describe(":depot" + step % 10 + " a :warehouse ; :fee " + step + " ."));
     }
 
     private void replace(List<Offer> former, List<Offer> successors) {
@@ -159,8 +213,10 @@ final class SimulatedFleet {
         history.forEach(life -> node.remove(life.port));
         timer.run(Duration.ofSeconds(8));
         node.rejection = Optional.empty();
-        for (Life life : running()) {
-            pause(3_000);
+        List<Life> lives = new ArrayList<>(running());
+        Collections.shuffle(lives, random);
+        for (Life life : lives) {
+            pause(Math.min(3_000, 1 + 15_000 / lives.size()));
             node.register(life.port, life.offer.tags());
         }
     }
@@ -174,7 +230,9 @@ final class SimulatedFleet {
     }
 
     private void deploy(Offer offer) {
-        for (int hosts = random.nextInt(4) == 0 ? 3 : 1; hosts > 0; hosts--) {
+        for (int hosts = random.nextInt(4) == 0 ? 2 + random.nextInt(random.nextBoolean() ? 2 : 19) : 1;
+                hosts > 0;
+                hosts--) {
             start(++ports, offer);
         }
     }

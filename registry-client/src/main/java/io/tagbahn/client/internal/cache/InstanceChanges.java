@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.client.calls;
+package io.tagbahn.client.internal.cache;
 
 import io.tagbahn.model.Instance;
 import java.util.ArrayList;
@@ -12,16 +12,16 @@ import java.util.Optional;
  * <p>A watch repeats the objects of unchanged instances. The lists are therefore compared by reference, which is many times
  * faster than reading every instance.
  */
-record InstanceChanges(List<Instance> removed, List<Instance> added) {
+public record InstanceChanges(List<Instance> removed, List<Instance> added) {
 
     /** Beyond this number of changes, processing the whole list is about as fast. */
-    static final int CHANGES_MAX = 128;
+    public static final int CHANGES_MAX = 128;
 
     private static final int INSTANCES_PER_CHANGE_MIN = 16;
 
     /** Returns the changes, or empty if there are many for the size of the lists. */
     @SuppressWarnings("ReferenceEquality")
-    static Optional<InstanceChanges> between(List<Instance> previous, List<Instance> next) {
+    public static Optional<InstanceChanges> between(List<Instance> previous, List<Instance> next) {
         int changesMax = Math.min(CHANGES_MAX, Math.min(previous.size(), next.size()) / INSTANCES_PER_CHANGE_MIN);
         Object[] before = previous.toArray(); // a cast to Instance would read each object
         Object[] after = next.toArray();

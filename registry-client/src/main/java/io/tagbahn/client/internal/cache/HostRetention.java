@@ -1,0 +1,309 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.cache;
+
+import io.tagbahn.client.internal.cache.MissingHosts.Finding;
+import io.tagbahn.client.internal.transport.CoalescingTask;
+import io.tagbahn.client.internal.transport.PollingContext;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.ListedInstance;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides whether a host that the registry no longer lists still gets calls. Confined to its executor.
+ *
+ * <ul>
+ *   <li>A host that has deregistered, or whose status was set, is <em>withdrawn</em> and is never retained.
+ *   <li>A host whose lease has expired or whose health check fails has <em>vanished</em>. It is retained while no other host qualifies.
+ *   <li>A host that is missing from an incomplete list or after an outage may be <em>lost</em>, and is retained beside the others.
+ * </ul>
+ *
+ * <p>The registry is asked about a host only while that host is needed, so an ordinary deploy costs no request.
+ */
+public final class HostRetention {
+    /** A shorter run of failures is not treated as a possible restart. */
+    public static final Duration OUTAGE_MIN = Duration.ofSeconds(2);
+
+    private static final Duration TICK = Duration.ofMillis(500);
+
+    /** The most hosts that are remembered although they are not needed. */
+    static final int DORMANT_MAX = 1_000;
+
+    /** Half of the default {@code lease.tombstone}, after which a withdrawn host would seem to have vanished. */
+    private static final Duration UNCHECKED_MAX = Duration.ofMinutes(5);
+
+    /** What the hosts are for. */
+    public enum Policy {
+        /** A caller gets past dead hosts, so it keeps the lost ones for as long as the lists are incomplete. */
+        CALLS,
+        WATCH,
+        /** A watch that retains the last host only if a request has failed within the grace period. */
+        TRUSTING_WATCH
+    }
+
+    /** Returns how long a missing host stays although it is registered, in which case it may no longer qualify. */
+    @FunctionalInterface
+    public interface Patience {
+        Duration with(ListedInstance record, boolean hasReturned);
+    }
+
+    private enum State {
+        /** The host gets no calls, and the registry is not asked about it. */
+        DORMANT,
+        /** The host is needed, but may have been withdrawn while it was dormant. */
+        RECALLED,
+        RETAINED
+    }
+
+    private static final class Absence {
+        final Instance host;
+        long untilNanos;
+        /** An earlier report says nothing about the host. */
+        long askedNanos;
+
+        State state = State.RETAINED;
+        boolean hasVanished;
+
+        Absence(Instance host, long nowNanos, long untilNanos) {
+            this.host = host;
+            this.askedNanos = nowNanos;
+            this.untilNanos = untilNanos;
+        }
+    }
+
+    private final PollingContext polling;
+    private final Policy policy;
+    private final long graceNanos;
+    private final Patience patience;
+    private final Runnable listener;
+    private final CoalescingTask tickTask;
+    /** Names the hosts that are withdrawn or fail a check, which is enough while there are others. */
+    private final MissingHosts.Subscription unavailable;
+
+    private final MissingHosts.Subscription records;
+    /** Oldest first. */
+    private final Map<InstanceId, Absence> absences = new LinkedHashMap<>();
+
+    private List<Instance> listed = List.of();
+    private boolean isComplete = true;
+    private boolean needsVanished = true;
+    private boolean isTicking;
+    private OptionalLong failingSinceNanos = OptionalLong.empty();
+    private long failedNanos;
+    private long recoveryEndNanos;
+
+    /** @param listener called after a report or the end of a grace period, either of which may change the hosts */
+    public HostRetention(
+            PollingContext polling,
+            MissingHosts missing,
+            Executor executor,
+            Policy policy,
+            Duration gracePeriod,
+            Patience patience,
+            Runnable listener) {
+        this.polling = polling;
+        this.policy = policy;
+        this.graceNanos = gracePeriod.toNanos();
+        this.patience = patience;
+        this.listener = listener;
+        this.unavailable = missing.subscribe(/* readsRecords= */ false, executor, this::dropUnavailable);
+        this.records = missing.subscribe(/* readsRecords= */ true, executor, this::apply);
+        this.tickTask = new CoalescingTask(executor, polling.timer(), () -> {
+            isTicking = false;
+            reviewAndNotify();
+        });
+        this.recoveryEndNanos = now();
+        this.failedNanos = now() - graceNanos;
+    }
+
+    /** Applies a list from the registry. Hosts of different namespaces are never merged, because equal ids denote different instances. */
+    public void listed(List<Instance> hosts, boolean complete) {
+        long nowNanos = now();
+        // A registry that recovers with no changes sends no list, so one that arrives much later is an ordinary change.
+        if (failedNanos - failingSinceNanos.orElse(failedNanos) >= OUTAGE_MIN.toNanos() && hasFailedRecently()) {
+            restarted();
+        }
+        failingSinceNanos = OptionalLong.empty();
+        InstanceChanges changes = InstanceChanges.between(listed, hosts).orElse(new InstanceChanges(listed, hosts));
+        Set<InstanceId> added = changes.added().stream().map(Instance::id).collect(Collectors.toSet());
+        changes.removed().stream()
+                .filter(host -> !added.contains(host.id()))
+                .forEach(host -> absences.put(host.id(), new Absence(host, nowNanos, nowNanos + graceNanos)));
+        absences.values()
+                .removeIf(absence -> added.contains(absence.host.id())
+                        || !(hosts.isEmpty() || hosts.get(0).namespace().equals(absence.host.namespace())));
+        listed = hosts;
+        isComplete = complete;
+        needsVanished = hosts.stream().noneMatch(Instance::canTakeCalls)
+                && (policy != Policy.TRUSTING_WATCH || hasFailedRecently());
+        if (needsVanished) {
+            recall();
+        } else {
+            review();
+        }
+    }
+
+    /** Applies a list that has all the hosts that should get calls. */
+    public void trust(List<Instance> hosts) {
+        listed = hosts;
+        isComplete = true;
+        absences.clear();
+    }
+
+    /** Notes that the namespace does not exist, which means that it was deleted unless the registry has restarted. */
+    public void notFound() {
+        listed(List.of(), /* complete= */ true);
+        if (!hasFailedRecently() && !isRecovering()) {
+            absences.clear();
+        }
+    }
+
+    /** Notes a failed request. The registry may return without knowing who has deregistered. */
+    public void failed() {
+        failedNanos = now();
+        failingSinceNanos = OptionalLong.of(failingSinceNanos.orElse(failedNanos));
+        forgetUnchecked();
+    }
+
+    /** Notes that the registry may know only the instances that have registered again. */
+    public void restarted() {
+        recoveryEndNanos = now() + graceNanos;
+        forgetUnchecked();
+    }
+
+    private void forgetUnchecked() {
+        absences.values().removeIf(absence -> absence.state != State.RETAINED && !absence.hasVanished);
+    }
+
+    /** Remembers a host that is known to have vanished, for a user that has no list, and calls {@link #recall} if it needs one. */
+    public void vanished(Instance host, long untilNanos) {
+        Absence absence = new Absence(host, now(), untilNanos);
+        absence.state = State.DORMANT;
+        absence.hasVanished = true;
+        absences.put(host.id(), absence);
+        review();
+    }
+
+    /** Retains the dormant hosts once the registry has confirmed that they were not withdrawn. */
+    public void recall() {
+        absences.values()
+                .removeIf(absence -> absence.state == State.DORMANT
+                        && !absence.hasVanished
+                        && now() - absence.askedNanos >= UNCHECKED_MAX.toNanos());
+        for (Absence absence : absences.values()) {
+            if (absence.state == State.DORMANT) {
+                absence.state = State.RECALLED;
+                absence.askedNanos = now();
+            }
+        }
+        review();
+    }
+
+    public boolean isRecalling() {
+        return absences.values().stream().anyMatch(absence -> absence.state == State.RECALLED);
+    }
+
+    public boolean remembers(InstanceId id) {
+        return absences.containsKey(id);
+    }
+
+    /** Forgets hosts that are known to be withdrawn, or not to qualify. */
+    public void reject(Collection<InstanceId> ids) {
+        ids.forEach(absences::remove);
+    }
+
+    /** Returns the last list, and then the retained hosts. */
+    public List<Instance> hosts() {
+        List<Instance> retained = hostsIn(Set.of(State.RETAINED));
+        return retained.isEmpty()
+                ? listed
+                : Stream.concat(listed.stream(), retained.stream()).toList();
+    }
+
+    private List<Instance> hostsIn(Set<State> states) {
+        return absences.values().stream()
+                .filter(absence -> states.contains(absence.state))
+                .map(absence -> absence.host)
+                .toList();
+    }
+
+    private void review() {
+        boolean isSuspect = !isComplete || isRecovering();
+        boolean outlastsGrace = isRecovering() || (policy == Policy.CALLS && !isComplete);
+        for (Absence absence : absences.values()) {
+            if (!needsVanished && !(isSuspect && absence.state == State.RETAINED)) {
+                absence.state = State.DORMANT;
+            }
+        }
+        absences.values()
+                .removeIf(absence ->
+                        now() - absence.untilNanos >= 0 && !(outlastsGrace && absence.state == State.RETAINED));
+        List<Instance> dormant = hostsIn(Set.of(State.DORMANT));
+        dormant.subList(0, Math.max(0, dormant.size() - DORMANT_MAX)).forEach(host -> absences.remove(host.id()));
+        List<Instance> needed = hostsIn(Set.of(State.RECALLED, State.RETAINED));
+        (needsVanished ? unavailable : records).reset();
+        (needsVanished ? records : unavailable).ask(needed);
+        if (!isTicking && (!needed.isEmpty() || (needsVanished && !absences.isEmpty()))) {
+            isTicking = polling.after(TICK, tickTask::request);
+        }
+    }
+
+    private void reviewAndNotify() {
+        if (!polling.isClosed().getAsBoolean()) {
+            review();
+            listener.run();
+        }
+    }
+
+    private void dropUnavailable(MissingHosts.Report report) {
+        for (Absence absence : absences.values()) {
+            if (!needsVanished && report.about(absence.host.id(), absence.askedNanos) == Finding.WITHDRAWN) {
+                absence.state = State.DORMANT;
+            }
+        }
+        reviewAndNotify();
+    }
+
+    private void apply(MissingHosts.Report report) {
+        absences.values()
+                .removeIf(absence -> report.covers(absence.host.id(), absence.askedNanos) && !stays(absence, report));
+        reviewAndNotify();
+    }
+
+    private boolean stays(Absence absence, MissingHosts.Report report) {
+        Finding finding = report.about(absence.host.id(), absence.askedNanos);
+        absence.hasVanished |= finding.hasVanished() && report.knowsWithdrawals();
+        if (absence.state == State.RECALLED && absence.hasVanished) {
+            absence.state = State.RETAINED;
+        }
+        Optional.ofNullable(report.records().available().get(absence.host.id()))
+                .filter(record -> isComplete && failingSinceNanos.isEmpty())
+                .map(record ->
+                        now() + patience.with(record, absence.hasVanished).toNanos())
+                .filter(untilNanos -> untilNanos - absence.untilNanos < 0)
+                .ifPresent(untilNanos -> absence.untilNanos = untilNanos);
+        return finding != Finding.WITHDRAWN && (finding != Finding.AVAILABLE || absence.state == State.RETAINED);
+    }
+
+    private boolean hasFailedRecently() {
+        return now() - failedNanos < graceNanos;
+    }
+
+    private boolean isRecovering() {
+        return now() - recoveryEndNanos < 0;
+    }
+
+    private long now() {
+        return polling.nanos().getAsLong();
+    }
+}

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference;
+
+import io.tagbahn.client.internal.cache.HostRetention;
+import io.tagbahn.client.internal.inference.ProviderState.Hosts;
+import io.tagbahn.client.internal.inference.QueryQueue.Urgency;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.ListedInstance;
+import io.tagbahn.semantics.SparqlSelector;
+import java.lang.ref.SoftReference;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the vanished hosts of one namespace that a selector would choose, whatever its values. Their descriptions cannot stay in the graph,
+ * where they would hide other providers from a query for the lowest fee. So each host keeps the state from before it vanished, unless the
+ * heap is needed. {@link HostRetention} decides whether the host stays. Confined to the copy's thread, except where noted.
+ */
+final class VanishedProviders {
+    private record Entry(Instance host, Set<String> tags, long leftNanos, SoftReference<ProviderState> state) {}
+
+    private final NamespaceTags tags;
+    private final Runnable listener;
+    private final HostRetention retention;
+    private final Map<InstanceId, Entry> entries = new ConcurrentHashMap<>();
+    private CompletableFuture<Void> confirmed = CompletableFuture.completedFuture(null);
+
+    /** @param listener called after a host has been dropped */
+    VanishedProviders(NamespaceTags tags, Runnable listener) {
+        this.tags = tags;
+        this.listener = listener;
+        this.retention = new HostRetention(
+                tags.client().polling(),
+                tags.client().missingHosts(),
+                tags.thread(),
+                HostRetention.Policy.CALLS,
+                Duration.ZERO,
+                (record, hasReturned) -> hasSameTags(record) ? Duration.ofDays(1) : Duration.ZERO,
+                this::settle);
+    }
+
+    private boolean hasSameTags(ListedInstance record) {
+        Entry entry = entries.get(record.instance().id());
+        return entry != null
+                && Matches.entriesOf(record).collect(Collectors.toSet()).containsAll(entry.tags());
+    }
+
+    /** Notes a departure. The watches may report the tags of one host in several. */
+    void add(HostMove move, ProviderState state, Duration gracePeriod) {
+        if (tags.client().nanos().getAsLong() - move.changedNanos() >= gracePeriod.toNanos()) {
+            return;
+        }
+        Instance host = move.instance();
+        Entry entry = entries.merge(
+                host.id(),
+                new Entry(
+                        host,
+                        move.claimedTags().collect(Collectors.toSet()),
+                        move.changedNanos(),
+                        new SoftReference<>(state)),
+                (first, next) -> next.leftNanos() - first.leftNanos() > HostMove.STALLED_MAX.toNanos()
+                        ? next
+                        : new Entry(
+                                host,
+                                Stream.concat(first.tags().stream(), next.tags().stream())
+                                        .collect(Collectors.toSet()),
+                                next.leftNanos(),
+                                first.state()));
+        retention.vanished(host, entry.leftNanos() + gracePeriod.toNanos());
+    }
+
+    void remove(InstanceId id) {
+        retention.reject(List.of(id));
+        entries.remove(id);
+    }
+
+    private void settle() {
+        if (tags.runs().failure().isPresent()) {
+            entries.values().forEach(entry -> entry.state().clear()); // the reasoner may lack memory
+        }
+        if (entries.keySet().removeIf(id -> !retention.remembers(id))) {
+            listener.run();
+        }
+        if (!retention.isRecalling()) {
+            confirmed.complete(null);
+        }
+    }
+
+    /** Returns the hosts that have vanished within a time. Thread-safe. */
+    Stream<InstanceId> within(Duration gracePeriod) {
+        return entriesWithin(gracePeriod).map(entry -> entry.host().id());
+    }
+
+    private Stream<Entry> entriesWithin(Duration gracePeriod) {
+        long nowNanos = tags.client().nanos().getAsLong();
+        return entries.values().stream().filter(entry -> nowNanos - entry.leftNanos() < gracePeriod.toNanos());
+    }
+
+    /** Returns the ranking of the vanished hosts, or empty if the selector chooses none of them. Thread-safe. */
+    CompletableFuture<Optional<Inferred>> select(SparqlSelector selector, Duration gracePeriod, Urgency urgency) {
+        if (within(gracePeriod).findAny().isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        long askedNanos = tags.client().nanos().getAsLong();
+        return CompletableFuture.completedFuture(null)
+                .thenComposeAsync(start -> recall(), tags.thread())
+                .thenCompose(done -> tags.selectors()
+                        .queue()
+                        .submit(selector.text(), urgency, () -> search(selector, gracePeriod, askedNanos)));
+    }
+
+    private CompletableFuture<Void> recall() {
+        retention.recall();
+        if (retention.isRecalling()
+                && confirmed.isDone()
+                && tags.entries().failure().isEmpty()) {
+            confirmed = new CompletableFuture<>();
+        }
+        return confirmed;
+    }
+
+    /** Begins with the oldest state, which usually has the providers that vanished later too. */
+    private Optional<Inferred> search(SparqlSelector selector, Duration gracePeriod, long askedNanos) {
+        List<Entry> vanished = entriesWithin(gracePeriod)
+                .sorted(Comparator.comparingLong(entry -> entry.leftNanos() - askedNanos))
+                .toList();
+        Map<String, List<Instance>> byTag = new HashMap<>();
+        vanished.forEach(entry -> entry.tags()
+                .forEach(tag ->
+                        byTag.computeIfAbsent(tag, first -> new ArrayList<>()).add(entry.host())));
+        List<ProviderState> searched = new ArrayList<>();
+        for (Entry entry : vanished) {
+            ProviderState state = entry.state().get();
+            if (state == null
+                    || !state.graph().queried().containsAll(selector.predicates())
+                    || searched.stream()
+                            .anyMatch(older ->
+                                    older.graph().run() == state.graph().run()
+                                            || entry.tags().stream()
+                                                    .allMatch(older.tags().index()::holds))) {
+                continue;
+            }
+            searched.add(state);
+            ProviderScan scan = new ProviderScan(
+                    selector,
+                    tags.selectors().select(selector, state.graph().facts(), askedNanos),
+                    tags,
+                    state.tags(),
+                    tag -> Hosts.UNKNOWN.with(byTag.getOrDefault(tag, List.of()), ProviderState.Status.CURRENT, 0),
+                    new Lag());
+            if (scan.canTakeCalls()) {
+                return Optional.of(scan.result(state.catalogReason()));
+            }
+        }
+        return Optional.empty();
+    }
+}
