@@ -27,11 +27,12 @@ import java.util.stream.Stream;
  * The providers of a selector with their hosts, in the query's order. The outer {@code LIMIT} divides those that can take calls
  * into the selected ones and their backups.
  *
+ * @param standIns those of the selected providers that are only the first backups of one that may have been lost
  * @param isFilled whether no further provider could change the ranking
  */
-record ProviderRanking(List<Place> selected, List<Place> backups, boolean isFilled) {
+record ProviderRanking(List<Place> selected, List<Place> standIns, List<Place> backups, boolean isFilled) {
 
-    static final ProviderRanking NONE = new ProviderRanking(List.of(), List.of(), /* isFilled= */ false);
+    static final ProviderRanking NONE = new ProviderRanking(List.of(), List.of(), List.of(), /* isFilled= */ false);
 
     static final int BACKUPS_MAX = 10;
 
@@ -99,15 +100,20 @@ record ProviderRanking(List<Place> selected, List<Place> backups, boolean isFill
             List<Place> all = versions.stream()
                     .map(each -> new Place(each.rank(), each.provider(), each.matches(), each.isLost()))
                     .toList();
-            return new ProviderRanking(all, List.of(), /* isFilled= */ false);
+            return new ProviderRanking(all, List.of(), List.of(), /* isFilled= */ false);
         }
         List<Place> places = placesOf(versions);
         Set<Place> taken = Collections.newSetFromMap(new IdentityHashMap<>());
         taken.addAll(choose(selector, places));
+        List<Place> standIns = new ArrayList<>();
         if (taken.stream().anyMatch(Place::isLost)) {
             // Such a provider may be dead, so it keeps no other out of the answer.
-            taken.addAll(choose(
-                    selector, places.stream().filter(place -> !place.isLost()).toList()));
+            for (Place confirmed : choose(
+                    selector, places.stream().filter(place -> !place.isLost()).toList())) {
+                if (taken.add(confirmed)) {
+                    standIns.add(confirmed);
+                }
+            }
         }
         List<Place> selected = places.stream().filter(taken::contains).toList();
         places.removeIf(taken::contains);
@@ -117,7 +123,7 @@ record ProviderRanking(List<Place> selected, List<Place> backups, boolean isFill
                         .count()
                 > BACKUPS_MAX;
         int backups = selected.isEmpty() ? 0 : Math.min(places.size(), BACKUPS_MAX);
-        return new ProviderRanking(selected, List.copyOf(places.subList(0, backups)), isFilled);
+        return new ProviderRanking(selected, standIns, List.copyOf(places.subList(0, backups)), isFilled);
     }
 
     private static List<Place> choose(SparqlSelector selector, List<Place> places) {
@@ -191,14 +197,15 @@ record ProviderRanking(List<Place> selected, List<Place> backups, boolean isFill
 
     /** Returns the selected places, and then each group of backups that share their calls. */
     List<List<Place>> tiers(SparqlSelector selector) {
-        List<List<Place>> tiers = new ArrayList<>(List.of(selected));
-        for (int i = 0; i < backups.size(); i++) {
-            if (i == 0
-                    || !selector.hasTies()
-                    || backups.get(i).rank() != backups.get(i - 1).rank()) {
+        List<List<Place>> tiers = new ArrayList<>();
+        tiers.add(selected.stream().filter(place -> !standIns.contains(place)).toList());
+        Place previous = null;
+        for (Place place : Stream.concat(standIns.stream(), backups.stream()).toList()) {
+            if (previous == null || !selector.hasTies() || place.rank() != previous.rank()) {
                 tiers.add(new ArrayList<>());
             }
-            tiers.get(tiers.size() - 1).add(backups.get(i));
+            tiers.get(tiers.size() - 1).add(place);
+            previous = place;
         }
         return tiers;
     }

@@ -7,6 +7,7 @@ import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.SteppedTimer;
 import io.tagbahn.client.TestShop;
+import io.tagbahn.client.TokenSource;
 import io.tagbahn.client.VirtualTimeClient;
 import io.tagbahn.client.calls.BreakerConfig;
 import io.tagbahn.client.calls.CallTarget;
@@ -26,6 +27,7 @@ import io.tagbahn.testsupport.Suites;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +50,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DeploySimulationTest {
 
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
+    private static final int REFUSALS_MAX = 16;
     private static final String WHERE =
             "{ ?provider a :payment ; :from ?from ; :to ?to ; :fee ?fee FILTER (?from <= ?key && ?key < ?to) } ORDER BY ?fee";
 
@@ -76,13 +79,16 @@ class DeploySimulationTest {
         assertThat(run.violations.stream().limit(3))
                 .as("seed %d, %s", seed, run)
                 .isEmpty();
-        assertThat(run.succeeded).isGreaterThan(100);
+        assertThat(run.succeeded).isGreaterThan(run.callTime.toSeconds() > 0 ? 10 : 100);
     }
 
     private static final class Run {
         final List<String> violations = new ArrayList<>();
         int succeeded;
         private boolean isOver;
+
+        /** Whether the providers stay as they are, and the client knows all of them. */
+        private boolean isRestarting;
 
         private final SteppedTimer timer = new SteppedTimer();
         private final InMemoryNamespace node = new InMemoryNamespace(timer);
@@ -92,6 +98,9 @@ class DeploySimulationTest {
         private final SparqlSelector selector;
         private final MatchQuery concept = MatchQuery.parse(TestShop.NS + "shard0");
         private final Duration timeout;
+        private final Duration callTime;
+        private final boolean hasSteadyChanges;
+        private final boolean hasLimitedToken;
         private final int reasonerMillis;
         private final int catalogMillis;
         private final int watchMillis;
@@ -110,12 +119,16 @@ class DeploySimulationTest {
             fleet = new SimulatedFleet(timer, node, new Random(random.nextLong()));
             use = List.of(Use.values()).get(Math.floorMod(seed, Use.values().length));
             selector = TestShop.selector(WHERE + (random.nextBoolean() ? " LIMIT 1" : ""));
-            timeout = Duration.ofSeconds(random.nextInt(4) == 0 ? 1 : 30);
+            callTime = Duration.ofMillis(List.of(10, 10, 10, 500, 30_000).get(random.nextInt(5)));
+            timeout = callTime.plusMillis(List.of(190, 1_000, 30_000, 30_000).get(random.nextInt(4)));
+            hasSteadyChanges = random.nextInt(3) == 0;
+            hasLimitedToken = random.nextInt(3) == 0;
             reasonerMillis = drawLagMillis();
             catalogMillis = drawLagMillis();
             watchMillis = drawLagMillis();
             settlingNanos = Duration.ofMillis(500 + 2L * reasonerMillis + 3L * catalogMillis + 3L * watchMillis)
                     .toNanos();
+            fleet.settling = Duration.ofNanos(settlingNanos);
             node.catalogLag = () -> draw(catalogMillis);
             node.watchLag = () -> draw(watchMillis);
             node.onWatchResponse = (tags, peers) -> tags.forEach(
@@ -152,7 +165,10 @@ class DeploySimulationTest {
             Reasoning reasoning = TestShop.rules("[(?p rdf:type :card) -> (?p rdf:type :payment)]")
                     .withTags();
             try (VirtualTimeClient simulated = VirtualTimeClient.connect(
-                            timer, node, job -> draw(job == ClientContext.Job.REASONER ? reasonerMillis : 30));
+                            timer,
+                            node,
+                            hasLimitedToken ? TokenSource.of(TestShop.NS) : TokenSource.NONE,
+                            job -> draw(job == ClientContext.Job.REASONER ? reasonerMillis : 30));
                     SemanticCopy copy = SemanticCopy.of(simulated.client(), List.of(), reasoning);
                     Caller caller = switch (use) {
                         case NAME -> VirtualTimeCallers.of(timer, simulated.client(), CallTarget.named("pay"));
@@ -162,19 +178,30 @@ class DeploySimulationTest {
                     }) {
                 settle();
                 keepCalling(caller, copy);
-                int restartAt = random.nextInt(40);
+                keepChanging(0);
+                int restartAt = random.nextInt(30);
                 for (int step = 0; step < 20 && violations.isEmpty(); step++) {
                     if (step == restartAt) {
                         settle();
+                        settle();
+                        isRestarting = true;
                         fleet.restartRegistry();
                         timer.run(Duration.ofSeconds(5)); // the longest backoff of a watch
                         settle();
+                        isRestarting = false;
                     }
                     fleet.change();
                 }
                 settle();
                 isOver = true;
                 timer.run(timeout);
+            }
+        }
+
+        private void keepChanging(int step) {
+            if (hasSteadyChanges && !isOver) {
+                fleet.changeUnrelated(step);
+                timer.after(Duration.ofMillis(100), () -> keepChanging(step + 1));
             }
         }
 
@@ -199,19 +226,23 @@ class DeploySimulationTest {
                 return;
             }
             call(caller, drawKey());
+            if (use.compareTo(Use.REPEATED_VALUES) >= 0 && random.nextInt(20) == 0) {
+                call(caller, SimulatedFleet.KEYS + drawKey());
+            }
             if (use != Use.NAME) {
                 double key = drawKey();
                 (use == Use.CONCEPT ? copy.discoverAsync(concept) : copy.selectAsync(withKey(key)))
                         .thenAccept(answer -> judgeAnswer(key, answer));
             }
-            timer.after(draw(160), () -> keepCalling(caller, copy));
+            // Long calls are rare enough for the bulkhead.
+            timer.after(draw(160 + (int) callTime.toMillis() / 10), () -> keepCalling(caller, copy));
         }
 
         private void call(Caller caller, double key) {
             long startNanos = timer.getAsLong();
             CompletionStage<Integer> call = use == Use.REPEATED_VALUES || use == Use.NEW_VALUES
-                    ? caller.callAsync(withKey(key), timeout, Idempotency.NOT_IDEMPOTENT, this::attempt)
-                    : caller.callAsync(timeout, Idempotency.NOT_IDEMPOTENT, this::attempt);
+                    ? caller.callAsync(withKey(key), timeout, Idempotency.NOT_IDEMPOTENT, host -> attempt(key, host))
+                    : caller.callAsync(timeout, Idempotency.NOT_IDEMPOTENT, host -> attempt(key, host));
             call.whenComplete((port, error) -> {
                 if (error == null) {
                     succeeded++;
@@ -221,7 +252,7 @@ class DeploySimulationTest {
             });
         }
 
-        private CompletionStage<Integer> attempt(CalledHost host) {
+        private CompletionStage<Integer> attempt(double key, CalledHost host) {
             int port = host.instance().port();
             Life last = fleet.history.stream()
                     .filter(life -> life.port == port)
@@ -229,7 +260,16 @@ class DeploySimulationTest {
                     .orElseThrow();
             long nowNanos = timer.getAsLong();
             if (last.covers(nowNanos)) {
-                return CompletableFuture.completedFuture(port);
+                if (isRestarting
+                        && use.compareTo(Use.FIXED_VALUE) >= 0
+                        && selector.limit() == 1
+                        && !last.offer.equals(cheapest(key))) {
+                    violate("the call for " + key + " went to " + port + ", although a cheaper provider is alive");
+                }
+                CompletableFuture<Integer> response = new CompletableFuture<>();
+
+                timer.after(callTime, () -> response.complete(port));
+                return response;
             }
             if (!last.hasCrashed
                     && nowNanos - Math.max(last.untilNanos, heardLeavingNanos.getOrDefault(port, nowNanos)) > SECOND) {
@@ -238,21 +278,48 @@ class DeploySimulationTest {
             return CompletableFuture.failedFuture(new NotSent("refused"));
         }
 
+        private Offer cheapest(double key) {
+            return fleet.running().stream()
+                    .map(life -> life.offer)
+                    .filter(offer -> offer.serves(key))
+                    .min(Comparator.comparingInt(Offer::fee))
+                    .orElseThrow();
+        }
+
+        /** A call may fail only if no host would have taken it within its timeout, as far as the client could know. */
         private boolean isExcused(double key, long startNanos) {
             long nowNanos = timer.getAsLong();
+            if (key >= SimulatedFleet.KEYS) {
+                // It waits only for the earlier changes, and for the successors of the hosts that have left.
+                return nowNanos - startNanos < 3 * settlingNanos;
+            }
             // The breaker of a host that returns at once may still be open.
             long recentNanos = startNanos
                     - settlingNanos
-                    - BreakerConfig.defaults().openFor().toNanos();
+                    - BreakerConfig.defaults().openFor().toNanos()
+                    - SECOND;
             List<Life> ended = fleet.history.stream()
                     .filter(life ->
                             life.offer.serves(key) && life.untilNanos >= recentNanos && life.untilNanos <= nowNanos)
                     .toList();
-            boolean ranOutOfTime = nowNanos - startNanos >= timeout.toNanos() && !ended.isEmpty();
-            return ranOutOfTime
-                    || ended.stream()
-                            .anyMatch(life ->
-                                    life.hasCrashed || heardLeavingNanos.getOrDefault(life.port, nowNanos) >= nowNanos)
+            List<Life> steady = fleet.history.stream()
+                    .filter(life -> life.offer.serves(key)
+                            && life.covers(Math.max(recentNanos, fleet.history.get(0).fromNanos))
+                            && life.covers(nowNanos))
+                    .toList();
+            boolean wasHidden = fleet.history.stream()
+                    .anyMatch(life -> life.offer.serves(key) && life.hiddenUntilNanos > Math.max(0, recentNanos));
+            if (nowNanos - startNanos >= timeout.toNanos() && !ended.isEmpty()) {
+                return true;
+            } else if (steady.stream().anyMatch(life -> life.hiddenUntilNanos <= Math.max(0, recentNanos))) {
+                return ended.size() > REFUSALS_MAX;
+            }
+            // A host that the client still lists comes before those that have vanished, and a call waits for no later
+            // change.
+            return ended.stream()
+                            .anyMatch(life -> life.hasCrashed
+                                    || heardLeavingNanos.getOrDefault(life.port, nowNanos) >= startNanos)
+                    || (steady.isEmpty() && wasHidden)
                     || !fleet.hadHostThroughout(
                             offer -> offer.serves(key),
                             Math.max(recentNanos, fleet.history.get(0).fromNanos),
@@ -270,6 +337,9 @@ class DeploySimulationTest {
             }
             for (Predicate<Offer> provider : expected) {
                 if (!answer.degraded()
+                        && fleet.history.stream()
+                                .noneMatch(life -> provider.test(life.offer)
+                                        && life.hiddenUntilNanos > Math.max(0, timer.getAsLong() - settlingNanos))
                         && fleet.hadHostThroughout(provider, timer.getAsLong() - settlingNanos, timer.getAsLong())
                         && fleet.history.stream()
                                 .noneMatch(life -> provider.test(life.offer) && ports.contains(life.port))) {
@@ -287,8 +357,17 @@ class DeploySimulationTest {
 
         @Override
         public String toString() {
-            return "%s, limit %d, timeout %s, reasoner %d, catalog %d, watches %d"
-                    .formatted(use, selector.limit(), timeout, reasonerMillis, catalogMillis, watchMillis);
+            return "%s, limit %d, calls of %s, timeout %s, steady changes %s, limited token %s, reasoner %d, catalog %d, watches %d"
+                    .formatted(
+                            use,
+                            selector.limit(),
+                            callTime,
+                            timeout,
+                            hasSteadyChanges,
+                            hasLimitedToken,
+                            reasonerMillis,
+                            catalogMillis,
+                            watchMillis);
         }
     }
 }
