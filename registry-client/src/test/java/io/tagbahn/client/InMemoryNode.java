@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
-import io.tagbahn.client.internal.transport.AccessNode;
-import io.tagbahn.client.internal.transport.BackupNode;
 import io.tagbahn.client.internal.transport.InventoryNode;
 import io.tagbahn.client.internal.transport.RegistryNode;
 import io.tagbahn.client.internal.transport.SemanticNode;
+import io.tagbahn.client.internal.transport.ThriftAccess;
+import io.tagbahn.client.internal.transport.ThriftBackup;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
@@ -160,7 +160,7 @@ public class InMemoryNode implements RegistryNode {
     }
 
     @Override
-    public BackupNode backup() {
+    public ThriftBackup backup() {
         throw new UnsupportedOperationException();
     }
 
@@ -170,7 +170,7 @@ public class InMemoryNode implements RegistryNode {
     }
 
     @Override
-    public AccessNode access() {
+    public ThriftAccess access() {
         throw new UnsupportedOperationException();
     }
 

@@ -59,9 +59,9 @@ public interface RegistryNode {
     /** Returns this node's semantic, watch and ontology calls. */
     SemanticNode semantics();
 
-    AccessNode access();
+    ThriftAccess access();
 
-    BackupNode backup();
+    ThriftBackup backup();
 
     /** Fails the calls in flight and closes the connections. Idempotent; returns in bounded time. */
     void close();

@@ -18,16 +18,9 @@ import io.tagbahn.wire.WireNamespace;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** {@link AccessNode} over Thrift. */
-final class ThriftAccess implements AccessNode {
+/** The token and namespace calls of one registry node. Follows the contract of {@link RegistryNode}. */
+public record ThriftAccess(ThriftNode node) {
 
-    private final ThriftNode node;
-
-    ThriftAccess(ThriftNode node) {
-        this.node = node;
-    }
-
-    @Override
     public CompletionStage<NewToken> createToken(TokenRequest request, CallContext context) {
         return node.call(
                 "createToken",
@@ -37,7 +30,6 @@ final class ThriftAccess implements AccessNode {
                 result -> WireAccess.fromWire(ThriftNode.present(result.getSuccess())));
     }
 
-    @Override
     public CompletionStage<List<TokenInfo>> listTokens(CallContext context) {
         return node.call(
                 "listTokens",
@@ -49,7 +41,7 @@ final class ThriftAccess implements AccessNode {
                         .toList());
     }
 
-    @Override
+    /** Returns the nodes that could not be notified immediately. */
     public CompletionStage<List<String>> revokeToken(String id, CallContext context) {
         TokenIdQuery query = new TokenIdQuery(id).setContext(WireContext.toWire(context));
         return node.call(
@@ -60,7 +52,6 @@ final class ThriftAccess implements AccessNode {
                 result -> List.copyOf(ThriftNode.present(result.getSuccess())));
     }
 
-    @Override
     public CompletionStage<List<NamespaceStatus>> listNamespaces(boolean withCounts, CallContext context) {
         ListNamespacesQuery query =
                 new ListNamespacesQuery().setCounts(withCounts).setContext(WireContext.toWire(context));
@@ -74,7 +65,6 @@ final class ThriftAccess implements AccessNode {
                         .toList());
     }
 
-    @Override
     public CompletionStage<Void> putNamespace(NamespaceInfo definition, CallContext context) {
         return node.call(
                         "putNamespace",
@@ -85,7 +75,6 @@ final class ThriftAccess implements AccessNode {
                 .thenAccept(done -> {});
     }
 
-    @Override
     public CompletionStage<Void> putNamespaces(List<NamespaceInfo> definitions, CallContext context) {
         return node.call(
                         "putNamespaces",
@@ -97,7 +86,6 @@ final class ThriftAccess implements AccessNode {
                 .thenAccept(done -> {});
     }
 
-    @Override
     public CompletionStage<Void> deleteNamespace(Namespace name, boolean force, CallContext context) {
         DeleteNamespaceQuery query =
                 new DeleteNamespaceQuery(name.name()).setForce(force).setContext(WireContext.toWire(context));

@@ -13,10 +13,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** {@link BackupNode} over Thrift. */
-record ThriftBackup(ThriftNode node) implements BackupNode {
+/** The backup calls of one registry node. Follows the contract of {@link RegistryNode}. */
+public record ThriftBackup(ThriftNode node) {
 
-    @Override
     public CompletionStage<Page<List<RegisterRequest>>> listPersistent(Optional<String> cursor, CallContext context) {
         return node.call(
                 "listPersistent",
@@ -27,7 +26,6 @@ record ThriftBackup(ThriftNode node) implements BackupNode {
                 result -> WireBackup.fromWire(ThriftNode.present(result.getSuccess())));
     }
 
-    @Override
     public CompletionStage<Page<AdminState>> exportAdminState(Optional<String> cursor, CallContext context) {
         return node.call(
                 "exportAdminState",
@@ -37,7 +35,6 @@ record ThriftBackup(ThriftNode node) implements BackupNode {
                 result -> WireBackup.fromWire(ThriftNode.present(result.getSuccess())));
     }
 
-    @Override
     public CompletionStage<Void> importAdminState(AdminState state, CallContext context) {
         return node.call(
                         "importAdminState",
@@ -49,7 +46,6 @@ record ThriftBackup(ThriftNode node) implements BackupNode {
                 .thenAccept(done -> {});
     }
 
-    @Override
     public CompletionStage<byte[]> exportConceptHistory(CallContext context) {
         return node.call(
                 "exportConceptHistory",
@@ -59,7 +55,6 @@ record ThriftBackup(ThriftNode node) implements BackupNode {
                 result -> ThriftNode.present(result.getSuccess()));
     }
 
-    @Override
     public CompletionStage<List<String>> importConceptHistory(byte[] history, CallContext context) {
         return node.call(
                 "importConceptHistory",

@@ -55,7 +55,6 @@ public final class ThriftNode implements RegistryNode {
     private final ThriftChannel rpc;
     private final ThriftPolls longPolls;
     private final SemanticNode semantics;
-    private final AccessNode access;
 
     /**
      * @param rpc connection for ordinary calls
@@ -67,7 +66,6 @@ public final class ThriftNode implements RegistryNode {
         this.rpc = rpc;
         this.longPolls = longPolls;
         this.semantics = new ThriftSemantics(this);
-        this.access = new ThriftAccess(this);
     }
 
     @Override
@@ -191,7 +189,7 @@ public final class ThriftNode implements RegistryNode {
     }
 
     @Override
-    public BackupNode backup() {
+    public ThriftBackup backup() {
         return new ThriftBackup(this);
     }
 
@@ -226,8 +224,8 @@ public final class ThriftNode implements RegistryNode {
     }
 
     @Override
-    public AccessNode access() {
-        return access;
+    public ThriftAccess access() {
+        return new ThriftAccess(this);
     }
 
     @Override

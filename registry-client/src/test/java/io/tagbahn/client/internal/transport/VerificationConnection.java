@@ -92,7 +92,7 @@ record VerificationConnection(RegistryNode to) implements RegistryNode {
     }
 
     @Override
-    public BackupNode backup() {
+    public ThriftBackup backup() {
         throw new UnsupportedOperationException();
     }
 
@@ -102,7 +102,7 @@ record VerificationConnection(RegistryNode to) implements RegistryNode {
     }
 
     @Override
-    public AccessNode access() {
+    public ThriftAccess access() {
         throw new UnsupportedOperationException();
     }
 
