@@ -19,24 +19,18 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** The token and namespace calls of one registry node. Follows the contract of {@link RegistryNode}. */
-public record ThriftAccess(ThriftNode node) {
+public record ThriftAccess(ThriftChannel channel) {
 
     public CompletionStage<NewToken> createToken(TokenRequest request, CallContext context) {
-        return node.call(
-                "createToken",
-                new Discovery.createToken_args(WireAccess.toWire(request, context)),
-                Discovery.createToken_result::new,
-                context,
-                result -> WireAccess.fromWire(ThriftNode.present(result.getSuccess())));
+        var arguments = new Discovery.createToken_args(WireAccess.toWire(request, context));
+        return channel.call("createToken", arguments, Discovery.createToken_result::new, context)
+                .thenApply(result -> WireAccess.fromWire(ThriftNode.valueOf(result, result.getSuccess())));
     }
 
     public CompletionStage<List<TokenInfo>> listTokens(CallContext context) {
-        return node.call(
-                "listTokens",
-                new Discovery.listTokens_args(WireContext.toWire(context)),
-                Discovery.listTokens_result::new,
-                context,
-                result -> ThriftNode.present(result.getSuccess()).stream()
+        var arguments = new Discovery.listTokens_args(WireContext.toWire(context));
+        return channel.call("listTokens", arguments, Discovery.listTokens_result::new, context)
+                .thenApply(result -> ThriftNode.valueOf(result, result.getSuccess()).stream()
                         .map(WireAccess::fromWire)
                         .toList());
     }
@@ -44,57 +38,39 @@ public record ThriftAccess(ThriftNode node) {
     /** Returns the nodes that could not be notified immediately. */
     public CompletionStage<List<String>> revokeToken(String id, CallContext context) {
         TokenIdQuery query = new TokenIdQuery(id).setContext(WireContext.toWire(context));
-        return node.call(
-                "revokeToken",
-                new Discovery.revokeToken_args(query),
-                Discovery.revokeToken_result::new,
-                context,
-                result -> List.copyOf(ThriftNode.present(result.getSuccess())));
+        var arguments = new Discovery.revokeToken_args(query);
+        return channel.call("revokeToken", arguments, Discovery.revokeToken_result::new, context)
+                .thenApply(result -> List.copyOf(ThriftNode.valueOf(result, result.getSuccess())));
     }
 
     public CompletionStage<List<NamespaceStatus>> listNamespaces(boolean withCounts, CallContext context) {
         ListNamespacesQuery query =
                 new ListNamespacesQuery().setCounts(withCounts).setContext(WireContext.toWire(context));
-        return node.call(
-                "listNamespaces",
-                new Discovery.listNamespaces_args(query),
-                Discovery.listNamespaces_result::new,
-                context,
-                result -> ThriftNode.present(result.getSuccess()).stream()
+        var arguments = new Discovery.listNamespaces_args(query);
+        return channel.call("listNamespaces", arguments, Discovery.listNamespaces_result::new, context)
+                .thenApply(result -> ThriftNode.valueOf(result, result.getSuccess()).stream()
                         .map(WireNamespace::fromWire)
                         .toList());
     }
 
     public CompletionStage<Void> putNamespace(NamespaceInfo definition, CallContext context) {
-        return node.call(
-                        "putNamespace",
-                        new Discovery.putNamespace_args(WireNamespace.toWire(definition), WireContext.toWire(context)),
-                        Discovery.putNamespace_result::new,
-                        context,
-                        result -> true)
-                .thenAccept(done -> {});
+        var arguments = new Discovery.putNamespace_args(WireNamespace.toWire(definition), WireContext.toWire(context));
+        return channel.call("putNamespace", arguments, Discovery.putNamespace_result::new, context)
+                .thenAccept(ThriftNode::throwError);
     }
 
     public CompletionStage<Void> putNamespaces(List<NamespaceInfo> definitions, CallContext context) {
-        return node.call(
-                        "putNamespaces",
-                        new Discovery.putNamespaces_args(
-                                definitions.stream().map(WireNamespace::toWire).toList(), WireContext.toWire(context)),
-                        Discovery.putNamespaces_result::new,
-                        context,
-                        result -> true)
-                .thenAccept(done -> {});
+        var arguments = new Discovery.putNamespaces_args(
+                definitions.stream().map(WireNamespace::toWire).toList(), WireContext.toWire(context));
+        return channel.call("putNamespaces", arguments, Discovery.putNamespaces_result::new, context)
+                .thenAccept(ThriftNode::throwError);
     }
 
     public CompletionStage<Void> deleteNamespace(Namespace name, boolean force, CallContext context) {
         DeleteNamespaceQuery query =
                 new DeleteNamespaceQuery(name.name()).setForce(force).setContext(WireContext.toWire(context));
-        return node.call(
-                        "deleteNamespace",
-                        new Discovery.deleteNamespace_args(query),
-                        Discovery.deleteNamespace_result::new,
-                        context,
-                        result -> true)
-                .thenAccept(done -> {});
+        var arguments = new Discovery.deleteNamespace_args(query);
+        return channel.call("deleteNamespace", arguments, Discovery.deleteNamespace_result::new, context)
+                .thenAccept(ThriftNode::throwError);
     }
 }

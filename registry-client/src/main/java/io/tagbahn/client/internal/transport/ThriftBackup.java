@@ -14,53 +14,37 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** The backup calls of one registry node. Follows the contract of {@link RegistryNode}. */
-public record ThriftBackup(ThriftNode node) {
+public record ThriftBackup(ThriftChannel channel) {
 
     public CompletionStage<Page<List<RegisterRequest>>> listPersistent(Optional<String> cursor, CallContext context) {
-        return node.call(
-                "listPersistent",
-                new Discovery.listPersistent_args(
-                        WireBackup.query(cursor, context).setWithGenerations(true)),
-                Discovery.listPersistent_result::new,
-                context,
-                result -> WireBackup.fromWire(ThriftNode.present(result.getSuccess())));
+        var arguments = new Discovery.listPersistent_args(
+                WireBackup.query(cursor, context).setWithGenerations(true));
+        return channel.call("listPersistent", arguments, Discovery.listPersistent_result::new, context)
+                .thenApply(result -> WireBackup.fromWire(ThriftNode.valueOf(result, result.getSuccess())));
     }
 
     public CompletionStage<Page<AdminState>> exportAdminState(Optional<String> cursor, CallContext context) {
-        return node.call(
-                "exportAdminState",
-                new Discovery.exportAdminState_args(WireBackup.query(cursor, context)),
-                Discovery.exportAdminState_result::new,
-                context,
-                result -> WireBackup.fromWire(ThriftNode.present(result.getSuccess())));
+        var arguments = new Discovery.exportAdminState_args(WireBackup.query(cursor, context));
+        return channel.call("exportAdminState", arguments, Discovery.exportAdminState_result::new, context)
+                .thenApply(result -> WireBackup.fromWire(ThriftNode.valueOf(result, result.getSuccess())));
     }
 
     public CompletionStage<Void> importAdminState(AdminState state, CallContext context) {
-        return node.call(
-                        "importAdminState",
-                        new Discovery.importAdminState_args(
-                                WireBackup.toWire(new Page<>(state, Optional.empty())), WireContext.toWire(context)),
-                        Discovery.importAdminState_result::new,
-                        context,
-                        result -> true)
-                .thenAccept(done -> {});
+        var arguments = new Discovery.importAdminState_args(
+                WireBackup.toWire(new Page<>(state, Optional.empty())), WireContext.toWire(context));
+        return channel.call("importAdminState", arguments, Discovery.importAdminState_result::new, context)
+                .thenAccept(ThriftNode::throwError);
     }
 
     public CompletionStage<byte[]> exportConceptHistory(CallContext context) {
-        return node.call(
-                "exportConceptHistory",
-                new Discovery.exportConceptHistory_args(WireContext.toWire(context)),
-                Discovery.exportConceptHistory_result::new,
-                context,
-                result -> ThriftNode.present(result.getSuccess()));
+        var arguments = new Discovery.exportConceptHistory_args(WireContext.toWire(context));
+        return channel.call("exportConceptHistory", arguments, Discovery.exportConceptHistory_result::new, context)
+                .thenApply(result -> ThriftNode.valueOf(result, result.getSuccess()));
     }
 
     public CompletionStage<List<String>> importConceptHistory(byte[] history, CallContext context) {
-        return node.call(
-                "importConceptHistory",
-                new Discovery.importConceptHistory_args(ByteBuffer.wrap(history), WireContext.toWire(context)),
-                Discovery.importConceptHistory_result::new,
-                context,
-                result -> ThriftNode.present(result.getSuccess()));
+        var arguments = new Discovery.importConceptHistory_args(ByteBuffer.wrap(history), WireContext.toWire(context));
+        return channel.call("importConceptHistory", arguments, Discovery.importConceptHistory_result::new, context)
+                .thenApply(result -> ThriftNode.valueOf(result, result.getSuccess()));
     }
 }

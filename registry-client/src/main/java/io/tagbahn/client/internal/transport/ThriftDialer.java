@@ -164,7 +164,7 @@ public final class ThriftDialer {
             var arguments = new Discovery.status_args(WireContext.toWire(PROBE));
             candidate
                     .call("status", arguments, Discovery.status_result::new, PROBE)
-                    .thenApply(result -> WireCluster.fromWire(ThriftNode.present(result.getSuccess())))
+                    .thenApply(result -> WireCluster.fromWire(ThriftNode.valueOf(result, result.getSuccess())))
                     .whenComplete((status, error) -> {
                         if (error == null && Side.of(status) == Side.MAJORITY && stranded.containsKey(channel)) {
                             move(channel, candidate, status);

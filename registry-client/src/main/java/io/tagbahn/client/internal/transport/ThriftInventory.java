@@ -31,16 +31,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** {@link InventoryNode} over Thrift. */
-record ThriftInventory(ThriftNode node) implements InventoryNode {
+record ThriftInventory(ThriftChannel channel) implements InventoryNode {
 
     @Override
     public CompletionStage<ServicesPage> services(ServicesQuery query, CallContext context) {
-        return node.call(
-                "listServices",
-                new Discovery.listServices_args(WireInventory.toWire(query).setContext(WireContext.toWire(context))),
-                Discovery.listServices_result::new,
-                context,
-                result -> WireInventory.fromWire(ThriftNode.present(result.getSuccess())));
+        var arguments =
+                new Discovery.listServices_args(WireInventory.toWire(query).setContext(WireContext.toWire(context)));
+        return channel.call("listServices", arguments, Discovery.listServices_result::new, context)
+                .thenApply(result -> WireInventory.fromWire(ThriftNode.valueOf(result, result.getSuccess())));
     }
 
     @Override
@@ -60,12 +58,9 @@ record ThriftInventory(ThriftNode node) implements InventoryNode {
     }
 
     private CompletionStage<InstancesPage> list(ListInstancesQuery query, CallContext context) {
-        return node.call(
-                "listInstances",
-                new Discovery.listInstances_args(query.setContext(WireContext.toWire(context))),
-                Discovery.listInstances_result::new,
-                context,
-                result -> WireInventory.fromWire(ThriftNode.present(result.getSuccess())));
+        var arguments = new Discovery.listInstances_args(query.setContext(WireContext.toWire(context)));
+        return channel.call("listInstances", arguments, Discovery.listInstances_result::new, context)
+                .thenApply(result -> WireInventory.fromWire(ThriftNode.valueOf(result, result.getSuccess())));
     }
 
     @Override
@@ -75,12 +70,9 @@ record ThriftInventory(ThriftNode node) implements InventoryNode {
                         ids.stream().map(InstanceId::value).toList())
                 .setIgnoreChecks(ignoresChecks)
                 .setContext(WireContext.toWire(context));
-        return node.call(
-                "findWithdrawn",
-                new Discovery.findWithdrawn_args(query),
-                Discovery.findWithdrawn_result::new,
-                context,
-                result -> ThriftNode.present(result.getSuccess()).stream()
+        var arguments = new Discovery.findWithdrawn_args(query);
+        return channel.call("findWithdrawn", arguments, Discovery.findWithdrawn_result::new, context)
+                .thenApply(result -> ThriftNode.valueOf(result, result.getSuccess()).stream()
                         .map(InstanceId::new)
                         .toList());
     }
@@ -91,53 +83,40 @@ record ThriftInventory(ThriftNode node) implements InventoryNode {
         ListOverridesQuery query = new ListOverridesQuery().setContext(WireContext.toWire(context));
         service.map(ServiceName::value).ifPresent(query::setServiceName);
         cursor.ifPresent(query::setCursor);
-        return node.call(
-                "listOverrides",
-                new Discovery.listOverrides_args(query),
-                Discovery.listOverrides_result::new,
-                context,
-                result -> WireOverrides.fromWire(ThriftNode.present(result.getSuccess())));
+        var arguments = new Discovery.listOverrides_args(query);
+        return channel.call("listOverrides", arguments, Discovery.listOverrides_result::new, context)
+                .thenApply(result -> WireOverrides.fromWire(ThriftNode.valueOf(result, result.getSuccess())));
     }
 
     @Override
     public CompletionStage<CallerList> callers(CallersQuery query, CallContext context) {
-        return node.call(
-                "listCallers",
-                new Discovery.listCallers_args(WireCallers.toWire(query).setContext(WireContext.toWire(context))),
-                Discovery.listCallers_result::new,
-                context,
-                result -> WireCallers.fromWire(ThriftNode.present(result.getSuccess())));
+        var arguments =
+                new Discovery.listCallers_args(WireCallers.toWire(query).setContext(WireContext.toWire(context)));
+        return channel.call("listCallers", arguments, Discovery.listCallers_result::new, context)
+                .thenApply(result -> WireCallers.fromWire(ThriftNode.valueOf(result, result.getSuccess())));
     }
 
     @Override
     public CompletionStage<Long> report(SelectionReport.Delivery delivery, CallContext context) {
-        return node.call(
-                "reportSelection",
-                new Discovery.reportSelection_args(
-                        WireCallers.toWire(delivery).setContext(WireContext.toWire(context))),
-                Discovery.reportSelection_result::new,
-                context,
-                Discovery.reportSelection_result::getSuccess);
+        var arguments = new Discovery.reportSelection_args(
+                WireCallers.toWire(delivery).setContext(WireContext.toWire(context)));
+        return channel.call("reportSelection", arguments, Discovery.reportSelection_result::new, context)
+                .thenApply(result -> ThriftNode.valueOf(result, result.getSuccess()));
     }
 
     @Override
     public CompletionStage<List<String>> explain(Lookup lookup, Optional<ServiceName> service, CallContext context) {
-        return node.call(
-                "explain",
-                new Discovery.explain_args(WireLookup.toWire(lookup, service).setContext(WireContext.toWire(context))),
-                Discovery.explain_result::new,
-                context,
-                result -> List.copyOf(ThriftNode.present(result.getSuccess())));
+        var arguments =
+                new Discovery.explain_args(WireLookup.toWire(lookup, service).setContext(WireContext.toWire(context)));
+        return channel.call("explain", arguments, Discovery.explain_result::new, context)
+                .thenApply(result -> List.copyOf(ThriftNode.valueOf(result, result.getSuccess())));
     }
 
     @Override
     public CompletionStage<ChangeVerdict> change(InstanceChange change, CallContext context) {
-        return node.call(
-                "changeInstances",
-                new Discovery.changeInstances_args(
-                        WireInstanceChange.toWire(change).setContext(WireContext.toWire(context))),
-                Discovery.changeInstances_result::new,
-                context,
-                result -> WireInstanceChange.fromWire(ThriftNode.present(result.getSuccess())));
+        var arguments = new Discovery.changeInstances_args(
+                WireInstanceChange.toWire(change).setContext(WireContext.toWire(context)));
+        return channel.call("changeInstances", arguments, Discovery.changeInstances_result::new, context)
+                .thenApply(result -> WireInstanceChange.fromWire(ThriftNode.valueOf(result, result.getSuccess())));
     }
 }

@@ -2,7 +2,6 @@
 package io.tagbahn.client.internal.transport;
 
 import io.tagbahn.client.ServicePeers;
-import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.Freshness;
@@ -43,29 +42,28 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import org.apache.thrift.TBase;
 import org.apache.thrift.TFieldIdEnum;
+import org.jspecify.annotations.Nullable;
 
 /** {@link RegistryNode} over Thrift. */
 public final class ThriftNode implements RegistryNode {
 
     private final HostPort address;
-    private final ThriftChannel rpc;
+    private final ThriftChannel channel;
     private final ThriftPolls longPolls;
     private final SemanticNode semantics;
 
     /**
-     * @param rpc connection for ordinary calls
+     * @param channel connection for ordinary calls
      * @param longPolls connections for long polls, whose number and large responses would otherwise delay other calls,
      *     especially heartbeats
      */
-    public ThriftNode(HostPort address, ThriftChannel rpc, ThriftPolls longPolls) {
+    public ThriftNode(HostPort address, ThriftChannel channel, ThriftPolls longPolls) {
         this.address = address;
-        this.rpc = rpc;
+        this.channel = channel;
         this.longPolls = longPolls;
-        this.semantics = new ThriftSemantics(this);
+        this.semantics = new ThriftSemantics(channel, longPolls);
     }
 
     @Override
@@ -75,12 +73,10 @@ public final class ThriftNode implements RegistryNode {
 
     @Override
     public CompletionStage<LeaseGrant> advertise(RegisterRequest request, CallContext context) {
-        return call(
-                "advertise",
-                new Discovery.advertise_args(WireLease.toWire(request, context)),
-                Discovery.advertise_result::new,
-                context,
-                result -> checkPersistence(request, WireLease.fromWire(present(result.getSuccess()))));
+        var arguments = new Discovery.advertise_args(WireLease.toWire(request, context));
+        return channel.call("advertise", arguments, Discovery.advertise_result::new, context)
+                .thenApply(
+                        result -> checkPersistence(request, WireLease.fromWire(valueOf(result, result.getSuccess()))));
     }
 
     /**
@@ -100,18 +96,16 @@ public final class ThriftNode implements RegistryNode {
     @Override
     public CompletionStage<HeartbeatResult> heartbeat(List<LeaseRef> leases, CallContext context) {
         HeartbeatQuery query = new HeartbeatQuery(WireLease.toWire(leases)).setContext(WireContext.toWire(context));
-        return call(
-                "heartbeat",
-                new Discovery.heartbeat_args(query),
-                Discovery.heartbeat_result::new,
-                context,
-                result -> WireLease.fromWire(present(result.getSuccess())));
+        return channel.call("heartbeat", new Discovery.heartbeat_args(query), Discovery.heartbeat_result::new, context)
+                .thenApply(result -> WireLease.fromWire(valueOf(result, result.getSuccess())));
     }
 
     @Override
     public CompletionStage<Void> deregister(LeaseRef lease, CallContext context) {
         DeregisterQuery query = new DeregisterQuery(WireLease.toWire(lease)).setContext(WireContext.toWire(context));
-        return callVoid("deregister", new Discovery.deregister_args(query), Discovery.deregister_result::new, context);
+        var arguments = new Discovery.deregister_args(query);
+        return channel.call("deregister", arguments, Discovery.deregister_result::new, context)
+                .thenAccept(ThriftNode::throwError);
     }
 
     @Override
@@ -120,7 +114,9 @@ public final class ThriftNode implements RegistryNode {
         StatusQuery query =
                 new StatusQuery(instance.value(), WireInstance.toWire(status)).setContext(WireContext.toWire(context));
         reason.ifPresent(query::setReason);
-        return callVoid("setStatus", new Discovery.setStatus_args(query), Discovery.setStatus_result::new, context);
+        var arguments = new Discovery.setStatus_args(query);
+        return channel.call("setStatus", arguments, Discovery.setStatus_result::new, context)
+                .thenAccept(ThriftNode::throwError);
     }
 
     @Override
@@ -129,18 +125,16 @@ public final class ThriftNode implements RegistryNode {
         WeightQuery query = new WeightQuery(instance.value()).setContext(WireContext.toWire(context));
         weight.ifPresent(query::setWeight);
         reason.ifPresent(query::setReason);
-        return callVoid("setWeight", new Discovery.setWeight_args(query), Discovery.setWeight_result::new, context);
+        var arguments = new Discovery.setWeight_args(query);
+        return channel.call("setWeight", arguments, Discovery.setWeight_result::new, context)
+                .thenAccept(ThriftNode::throwError);
     }
 
     @Override
     public CompletionStage<ServicePeers> discover(ServiceName name, CallContext context) {
         DiscoveryQuery query = new DiscoveryQuery(name.value()).setContext(WireContext.toWire(context));
-        return call(
-                "discover",
-                new Discovery.discover_args(query),
-                Discovery.discover_result::new,
-                context,
-                result -> fromWire(present(result.getSuccess())));
+        return channel.call("discover", new Discovery.discover_args(query), Discovery.discover_result::new, context)
+                .thenApply(result -> fromWire(valueOf(result, result.getSuccess())));
     }
 
     public static ServicePeers fromWire(DiscoveryResult wire) {
@@ -153,12 +147,9 @@ public final class ThriftNode implements RegistryNode {
     @Override
     public CompletionStage<TagPeers> tagDiscover(List<String> tags, CallContext context) {
         TagDiscoveryQuery query = new TagDiscoveryQuery(tags).setContext(WireContext.toWire(context));
-        return call(
-                "tagDiscover",
-                new Discovery.tagDiscover_args(query),
-                Discovery.tagDiscover_result::new,
-                context,
-                result -> WireDiscovery.fromWire(present(result.getSuccess())));
+        var arguments = new Discovery.tagDiscover_args(query);
+        return channel.call("tagDiscover", arguments, Discovery.tagDiscover_result::new, context)
+                .thenApply(result -> WireDiscovery.fromWire(valueOf(result, result.getSuccess())));
     }
 
     @Override
@@ -168,54 +159,42 @@ public final class ThriftNode implements RegistryNode {
         prefix.ifPresent(query::setPrefix);
         limit.ifPresent(query::setLimit);
         cursor.ifPresent(query::setCursor);
-        return call(
-                "serviceNames",
-                new Discovery.serviceNames_args(query),
-                Discovery.serviceNames_result::new,
-                context,
-                result -> WireDiscovery.fromWire(present(result.getSuccess())));
+        var arguments = new Discovery.serviceNames_args(query);
+        return channel.call("serviceNames", arguments, Discovery.serviceNames_result::new, context)
+                .thenApply(result -> WireDiscovery.fromWire(valueOf(result, result.getSuccess())));
     }
 
     @Override
     public CompletionStage<List<Member>> members(CallContext context) {
-        return call(
-                "members",
-                new Discovery.members_args(WireContext.toWire(context)),
-                Discovery.members_result::new,
-                context,
-                result -> present(result.getSuccess()).stream()
+        var arguments = new Discovery.members_args(WireContext.toWire(context));
+        return channel.call("members", arguments, Discovery.members_result::new, context)
+                .thenApply(result -> valueOf(result, result.getSuccess()).stream()
                         .map(WireCluster::fromWire)
                         .toList());
     }
 
     @Override
     public ThriftBackup backup() {
-        return new ThriftBackup(this);
+        return new ThriftBackup(channel);
     }
 
     @Override
     public InventoryNode inventory() {
-        return new ThriftInventory(this);
+        return new ThriftInventory(channel);
     }
 
     @Override
     public CompletionStage<List<String>> owners(String tag, CallContext context) {
-        return call(
-                "owners",
-                new Discovery.owners_args(tag, WireContext.toWire(context)),
-                Discovery.owners_result::new,
-                context,
-                result -> List.copyOf(present(result.getSuccess())));
+        var arguments = new Discovery.owners_args(tag, WireContext.toWire(context));
+        return channel.call("owners", arguments, Discovery.owners_result::new, context)
+                .thenApply(result -> List.copyOf(valueOf(result, result.getSuccess())));
     }
 
     @Override
     public CompletionStage<NodeStatus> status(CallContext context) {
-        return call(
-                "status",
-                new Discovery.status_args(WireContext.toWire(context)),
-                Discovery.status_result::new,
-                context,
-                result -> WireCluster.fromWire(present(result.getSuccess())));
+        var arguments = new Discovery.status_args(WireContext.toWire(context));
+        return channel.call("status", arguments, Discovery.status_result::new, context)
+                .thenApply(result -> WireCluster.fromWire(valueOf(result, result.getSuccess())));
     }
 
     @Override
@@ -225,38 +204,13 @@ public final class ThriftNode implements RegistryNode {
 
     @Override
     public ThriftAccess access() {
-        return new ThriftAccess(this);
+        return new ThriftAccess(channel);
     }
 
     @Override
     public void close() {
         longPolls.close();
-        rpc.close();
-    }
-
-    <F extends TFieldIdEnum, R extends TBase<R, F>, A extends TBase<?, ?>> CompletionStage<Void> callVoid(
-            String method, A arguments, Supplier<R> newResult, CallContext context) {
-        return rpc.call(method, arguments, newResult, context).thenAccept(ThriftNode::throwError);
-    }
-
-    <F extends TFieldIdEnum, R extends TBase<R, F>, A extends TBase<?, ?>, T> CompletionStage<T> call(
-            String method, A arguments, Supplier<R> newResult, CallContext context, Function<R, T> value) {
-        return valueOf(rpc.call(method, arguments, newResult, context), value);
-    }
-
-    /** Makes a long poll. Cancelling the stage gives the poll up. */
-    <F extends TFieldIdEnum, R extends TBase<R, F>, A extends TBase<?, ?>, T> CompletionStage<T> longPoll(
-            String method, A arguments, Supplier<R> newResult, CallContext context, Function<R, T> value) {
-        CompletionStage<R> poll = longPolls.call(method, arguments, newResult, context);
-        return Futures.cancelling(poll, valueOf(poll, value));
-    }
-
-    private static <F extends TFieldIdEnum, R extends TBase<R, F>, T> CompletionStage<T> valueOf(
-            CompletionStage<R> call, Function<R, T> value) {
-        return call.thenApply(result -> {
-            throwError(result);
-            return value.apply(result);
-        });
+        channel.close();
     }
 
     static <F extends TFieldIdEnum, R extends TBase<R, F>> void throwError(R result) {
@@ -281,9 +235,11 @@ public final class ThriftNode implements RegistryNode {
     }
 
     /**
-     * Requires a value. A result with neither a value nor a known error means that a newer node sent a new error type.
+     * Returns the value of a result, or throws its error. A result with neither a value nor a known error means that a
+     * newer node sent a new error type.
      */
-    static <T> T present(@org.jspecify.annotations.Nullable T value) {
+    static <F extends TFieldIdEnum, R extends TBase<R, F>, T> T valueOf(R result, @Nullable T value) {
+        throwError(result);
         if (value == null) {
             throw new RegistryFault("the registry returned neither a value nor a known error");
         }

@@ -58,30 +58,21 @@ import java.util.function.Function;
 import java.util.zip.GZIPOutputStream;
 
 /** {@link SemanticNode} over Thrift. */
-public final class ThriftSemantics implements SemanticNode {
+public record ThriftSemantics(ThriftChannel channel, ThriftPolls longPolls) implements SemanticNode {
 
     private static final String GZIP = "gzip";
 
     /** Larger documents are sent gzip-compressed. */
     private static final int COMPRESS_ABOVE_BYTES = 64 << 10;
 
-    private final ThriftNode node;
-
-    ThriftSemantics(ThriftNode node) {
-        this.node = node;
-    }
-
     @Override
     public CompletionStage<SemanticAnswer> semanticDiscover(
             MatchQuery query, Optional<Locality> near, CallContext context) {
         SemanticQuery wire = WireSemantics.toWire(query).setContext(WireContext.toWire(context));
         near.ifPresent(place -> wire.setNear(WireInstance.toWire(place)));
-        return node.call(
-                "semanticDiscover",
-                new Discovery.semanticDiscover_args(wire),
-                Discovery.semanticDiscover_result::new,
-                context,
-                result -> fromWire(ThriftNode.present(result.getSuccess())));
+        var arguments = new Discovery.semanticDiscover_args(wire);
+        return channel.call("semanticDiscover", arguments, Discovery.semanticDiscover_result::new, context)
+                .thenApply(result -> fromWire(ThriftNode.valueOf(result, result.getSuccess())));
     }
 
     public static SemanticAnswer fromWire(SemanticResult wire) {
@@ -105,12 +96,9 @@ public final class ThriftSemantics implements SemanticNode {
 
     @Override
     public CompletionStage<QueryResult> query(InstanceQuery query, CallContext context) {
-        return node.call(
-                "query",
-                new Discovery.query_args(WireQuery.toWire(query).setContext(WireContext.toWire(context))),
-                Discovery.query_result::new,
-                context,
-                result -> fromWire(query, ThriftNode.present(result.getSuccess())));
+        var arguments = new Discovery.query_args(WireQuery.toWire(query).setContext(WireContext.toWire(context)));
+        return channel.call("query", arguments, Discovery.query_result::new, context)
+                .thenApply(result -> fromWire(query, ThriftNode.valueOf(result, result.getSuccess())));
     }
 
     /** An older node ignores the mode and the rank, and so answers another query. Another node may support them. */
@@ -129,10 +117,13 @@ public final class ThriftSemantics implements SemanticNode {
                 .setContext(WireContext.toWire(context));
         Discovery.catalog_args arguments = new Discovery.catalog_args(query);
         Function<Discovery.catalog_result, CatalogResponse> page =
-                result -> WireCatalog.fromWire(ThriftNode.present(result.getSuccess()), request);
-        return wait.isZero()
-                ? node.call("catalog", arguments, Discovery.catalog_result::new, context, page)
-                : node.longPoll("catalog", arguments, Discovery.catalog_result::new, context, page);
+                result -> WireCatalog.fromWire(ThriftNode.valueOf(result, result.getSuccess()), request);
+        if (wait.isZero()) {
+            return channel.call("catalog", arguments, Discovery.catalog_result::new, context)
+                    .thenApply(page);
+        }
+        var poll = longPolls.call("catalog", arguments, Discovery.catalog_result::new, context);
+        return Futures.cancelling(poll, poll.thenApply(page));
     }
 
     @Override
@@ -143,20 +134,22 @@ public final class ThriftSemantics implements SemanticNode {
                 .setWaitMillis(wait.toMillis())
                 .setContext(WireContext.toWire(context));
         token.ifPresent(query::setToken);
-        CompletionStage<WatchUpdate> poll = node.longPoll(
-                "watch", new Discovery.watch_args(query), Discovery.watch_result::new, context, result -> {
-                    WatchResult wire = ThriftNode.present(result.getSuccess());
-                    return new WatchUpdate(
-                            wire.getToken(),
-                            Optional.ofNullable(wire.getTags()).map(WireDiscovery::fromWire),
-                            Optional.ofNullable(wire.getSemantic()).map(ThriftSemantics::fromWire),
-                            target instanceof WatchedTarget.Query watched && wire.isSetQuery()
-                                    ? Optional.of(fromWire(watched.query(), wire.getQuery()))
-                                    : Optional.empty(),
-                            Optional.ofNullable(wire.getDelta()).map(ThriftSemantics::fromWire));
-                });
-        return Futures.cancelling(
-                poll, poll.exceptionallyCompose(error -> CompletableFuture.failedFuture(unsupportedTarget(error))));
+        var poll = longPolls.call("watch", new Discovery.watch_args(query), Discovery.watch_result::new, context);
+        CompletionStage<WatchUpdate> update = poll.thenApply(
+                        result -> fromWire(target, ThriftNode.valueOf(result, result.getSuccess())))
+                .exceptionallyCompose(error -> CompletableFuture.failedFuture(unsupportedTarget(error)));
+        return Futures.cancelling(poll, update);
+    }
+
+    private static WatchUpdate fromWire(WatchedTarget target, WatchResult wire) {
+        return new WatchUpdate(
+                wire.getToken(),
+                Optional.ofNullable(wire.getTags()).map(WireDiscovery::fromWire),
+                Optional.ofNullable(wire.getSemantic()).map(ThriftSemantics::fromWire),
+                target instanceof WatchedTarget.Query watched && wire.isSetQuery()
+                        ? Optional.of(fromWire(watched.query(), wire.getQuery()))
+                        : Optional.empty(),
+                Optional.ofNullable(wire.getDelta()).map(ThriftSemantics::fromWire));
     }
 
     private static WatchDelta fromWire(io.tagbahn.thrift.WatchDelta wire) {
@@ -210,62 +203,45 @@ public final class ThriftSemantics implements SemanticNode {
         if (options.dryRun()) {
             query.setDryRun(true);
         }
-        return node.call(
-                "putOntology",
-                new Discovery.putOntology_args(query),
-                Discovery.putOntology_result::new,
-                context,
-                result -> WireOntology.fromWire(ThriftNode.present(result.getSuccess())));
+        var arguments = new Discovery.putOntology_args(query);
+        return channel.call("putOntology", arguments, Discovery.putOntology_result::new, context)
+                .thenApply(result -> WireOntology.fromWire(ThriftNode.valueOf(result, result.getSuccess())));
     }
 
     @Override
     public CompletionStage<OntologyDocument> getOntology(Iri iri, int bytesMax, CallContext context) {
-        OntologyQuery query = query(iri, context).setAcceptEncoding(GZIP);
-        return node.call(
-                        "getOntology",
-                        new Discovery.getOntology_args(query),
-                        Discovery.getOntology_result::new,
-                        context,
-                        result -> {
-                            io.tagbahn.thrift.OntologyDocument wire = ThriftNode.present(result.getSuccess());
-                            OntologyInfo info = WireOntology.fromWire(wire.getInfo());
-                            Optional<byte[]> document = wire.isSetContentEncoding()
-                                    ? decompress(wire.getDocument(), bytesMax)
-                                    : Optional.of(wire.getDocument());
-                            return document.map(bytes -> new OntologyDocument(info, bytes, wire.getMediaType()));
-                        })
-                .thenApply(document -> document.orElseThrow(OntologyBudget::refusal));
+        var arguments = new Discovery.getOntology_args(query(iri, context).setAcceptEncoding(GZIP));
+        return channel.call("getOntology", arguments, Discovery.getOntology_result::new, context)
+                .thenApply(result -> {
+                    io.tagbahn.thrift.OntologyDocument wire = ThriftNode.valueOf(result, result.getSuccess());
+                    OntologyInfo info = WireOntology.fromWire(wire.getInfo());
+                    byte[] document =
+                            wire.isSetContentEncoding() ? decompress(wire.getDocument(), bytesMax) : wire.getDocument();
+                    return new OntologyDocument(info, document, wire.getMediaType());
+                });
     }
 
     @Override
     public CompletionStage<List<OntologyInfo>> listOntologies(CallContext context) {
-        return node.call(
-                "listOntologies",
-                new Discovery.listOntologies_args(WireContext.toWire(context)),
-                Discovery.listOntologies_result::new,
-                context,
-                result -> ThriftNode.present(result.getSuccess()).stream()
+        var arguments = new Discovery.listOntologies_args(WireContext.toWire(context));
+        return channel.call("listOntologies", arguments, Discovery.listOntologies_result::new, context)
+                .thenApply(result -> ThriftNode.valueOf(result, result.getSuccess()).stream()
                         .map(WireOntology::fromWire)
                         .toList());
     }
 
     @Override
     public CompletionStage<ConceptPage> concepts(ConceptQuery query, CallContext context) {
-        return node.call(
-                "concepts",
-                new Discovery.concepts_args(WireConcepts.toWire(query).setContext(WireContext.toWire(context))),
-                Discovery.concepts_result::new,
-                context,
-                result -> WireConcepts.fromWire(ThriftNode.present(result.getSuccess())));
+        var arguments = new Discovery.concepts_args(WireConcepts.toWire(query).setContext(WireContext.toWire(context)));
+        return channel.call("concepts", arguments, Discovery.concepts_result::new, context)
+                .thenApply(result -> WireConcepts.fromWire(ThriftNode.valueOf(result, result.getSuccess())));
     }
 
     @Override
     public CompletionStage<Void> removeOntology(Iri iri, CallContext context) {
-        return node.callVoid(
-                "removeOntology",
-                new Discovery.removeOntology_args(query(iri, context)),
-                Discovery.removeOntology_result::new,
-                context);
+        var arguments = new Discovery.removeOntology_args(query(iri, context));
+        return channel.call("removeOntology", arguments, Discovery.removeOntology_result::new, context)
+                .thenAccept(ThriftNode::throwError);
     }
 
     @Override
@@ -278,12 +254,9 @@ public final class ThriftSemantics implements SemanticNode {
         options.callersSince().ifPresent(period -> query.setCallersSinceMillis(period.toMillis()));
         query.setIgnoreCallers(List.copyOf(options.ignoredCallers())).setAllowIncomplete(options.allowIncomplete());
         query.setDryRun(options.dryRun()).setIfSafe(options.ifSafe()).setContext(WireContext.toWire(context));
-        return node.call(
-                "changeOntology",
-                new Discovery.changeOntology_args(query),
-                Discovery.changeOntology_result::new,
-                context,
-                result -> WireOntology.fromWire(ThriftNode.present(result.getSuccess())));
+        var arguments = new Discovery.changeOntology_args(query);
+        return channel.call("changeOntology", arguments, Discovery.changeOntology_result::new, context)
+                .thenApply(result -> WireOntology.fromWire(ThriftNode.valueOf(result, result.getSuccess())));
     }
 
     private static OntologyQuery query(Iri iri, CallContext context) {
@@ -300,9 +273,9 @@ public final class ThriftSemantics implements SemanticNode {
         return out.toByteArray();
     }
 
-    private static Optional<byte[]> decompress(byte[] compressed, int bytesMax) {
+    private static byte[] decompress(byte[] compressed, int bytesMax) {
         try {
-            return Gzip.decompress(compressed, bytesMax, MemoryBudget.UNLIMITED);
+            return Gzip.decompress(compressed, bytesMax, MemoryBudget.UNLIMITED).orElseThrow(OntologyBudget::refusal);
         } catch (IOException e) {
             throw new RegistryFault("the registry sent a document with invalid gzip data", e);
         }
