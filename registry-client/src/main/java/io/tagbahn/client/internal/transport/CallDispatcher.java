@@ -2,6 +2,9 @@
 package io.tagbahn.client.internal.transport;
 
 import io.tagbahn.client.CallConfig;
+import io.tagbahn.client.internal.transport.RegistryCalls.ContextSource;
+import io.tagbahn.client.internal.transport.RegistryCalls.NodeAffinity;
+import io.tagbahn.client.internal.transport.RegistryCalls.NodeCall;
 import io.tagbahn.client.resilience.AdaptiveThrottle;
 import io.tagbahn.client.resilience.RetryBudget;
 import io.tagbahn.concurrent.Futures;
@@ -31,8 +34,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -57,29 +58,32 @@ final class CallDispatcher {
     /** The sliding window of the retry budget. */
     private static final Duration RETRY_WINDOW = Duration.ofSeconds(10);
 
-    /** Distinguishes ordinary calls from lookups and long polls, whose results wait for the {@link RestartDetector}. */
-    enum CallMode {
-        AT_ONCE,
+    /** Decides how a call picks its node, when it completes, and which part of the retry budget it may use. */
+    enum Kind {
+        ORDINARY,
         LOOKUP,
-        ON_CHANGE
-    }
+        LONG_POLL,
+        REFRESH,
+        HOUSEKEEPING;
 
-    /** The part of the retry budget that a call may use. */
-    enum RetryScope {
-        WITHIN_BUDGET,
-        /** Only the proportional part: no caller is waiting, and the call recurs anyway. */
-        WITHIN_SHARE
-    }
+        boolean waitsForRestartDetector() {
+            return this != ORDINARY && this != HOUSEKEEPING;
+        }
 
-    /** The node that answered the last call of a series, and whether the next call may leave it. */
-    static final class Pin {
-        private volatile Optional<KnownNode> node = Optional.empty();
-        private final AtomicBoolean released = new AtomicBoolean();
-
-        void release() {
-            released.set(true);
+        /** Such a call may use only the proportional part of the budget: no caller is waiting, and the call recurs anyway. */
+        boolean isBackground() {
+            return this == REFRESH || this == HOUSEKEEPING;
         }
     }
+
+    /** @param contexts supplies a new token to a long poll that was denied */
+    record Call<T>(
+            Kind kind,
+            Duration timeout,
+            Criticality criticality,
+            NodeAffinity affinity,
+            ContextSource contexts,
+            NodeCall<T> attempt) {}
 
     /** Calls that may wait for a retry-after window to end. Further calls fail immediately. */
     static final int HELD_MAX = 1_000;
@@ -105,11 +109,11 @@ final class CallDispatcher {
      * One throttle per criticality. Lease calls have none: they are few, and losing a lease costs more than sending
      * them.
      */
-    private final Map<Criticality, AdaptiveThrottle> throttles;
+    private final Map<Criticality, AdaptiveThrottle> throttles = new EnumMap<>(Criticality.class);
 
-    private final Set<Attempts<?>> waiting; // at most one per application call
-    private final AtomicInteger held;
-    private final AtomicBoolean closed;
+    private final Set<Attempts<?>> waiting = ConcurrentHashMap.newKeySet(); // at most one per application call
+    private final AtomicInteger held = new AtomicInteger();
+    private final AtomicBoolean closed = new AtomicBoolean();
 
     CallDispatcher(
             NodePicker nodes,
@@ -131,10 +135,6 @@ final class CallDispatcher {
         this.backoff = new Backoff(config.backoffMin(), config.backoffMax());
         this.budget = new RetryBudget(config.retryShare(), config.retriesPerSecond(), RETRY_WINDOW, nanos);
         this.retryAfterWindows = new RetryAfterWindows(nanos);
-        this.waiting = ConcurrentHashMap.newKeySet();
-        this.held = new AtomicInteger();
-        this.closed = new AtomicBoolean();
-        this.throttles = new EnumMap<>(Criticality.class);
         throttles.put(Criticality.SHEDDABLE, AdaptiveThrottle.tight(nanos, random));
         throttles.put(Criticality.NORMAL, AdaptiveThrottle.tight(nanos, random));
     }
@@ -151,19 +151,9 @@ final class CallDispatcher {
         return majority;
     }
 
-    /**
-     * Prepares a call, which the caller starts once it has the context.
-     *
-     * @param contexts supplies a new token to a long poll that was denied
-     */
-    <T> Attempts<T> prepare(
-            BiFunction<RegistryNode, CallContext, CompletionStage<T>> call,
-            Function<Duration, CompletionStage<CallContext>> contexts,
-            CallMode mode,
-            RetryScope retryScope,
-            Pin pin,
-            Criticality criticality) {
-        return new Attempts<>(call, contexts, mode, retryScope, pin, criticality);
+    /** Prepares a call, which the caller starts once it has the context. */
+    <T> Attempts<T> prepare(Call<T> call) {
+        return new Attempts<>(call);
     }
 
     void close() {
@@ -177,16 +167,10 @@ final class CallDispatcher {
     /** The sequential attempts of one call. */
     final class Attempts<T> {
         final CompletableFuture<T> result = new CompletableFuture<>();
-        private final BiFunction<RegistryNode, CallContext, CompletionStage<T>> call;
-        private final Function<Duration, CompletionStage<CallContext>> contexts;
-        private final CallMode mode;
-        private final RetryScope retryScope;
-        private final Pin pin;
+        private final Call<T> call;
         private final boolean mayMove;
-        private final Criticality criticality;
         private final List<KnownNode> tried = new ArrayList<>(2);
         private CallContext context = CallContext.NONE;
-        private Duration timeout = Duration.ZERO;
         private long deadlineNanos;
         private int attemptsMade;
         /** Attempts that a limit of this client kept from being sent. */
@@ -201,26 +185,15 @@ final class CallDispatcher {
         /** Completes the call with the response of a node without a majority, if no other node responds. */
         private Optional<Runnable> lastResort = Optional.empty();
 
-        private Attempts(
-                BiFunction<RegistryNode, CallContext, CompletionStage<T>> call,
-                Function<Duration, CompletionStage<CallContext>> contexts,
-                CallMode mode,
-                RetryScope retryScope,
-                Pin pin,
-                Criticality criticality) {
+        private Attempts(Call<T> call) {
             this.call = call;
-            this.contexts = contexts;
-            this.mode = mode;
-            this.retryScope = retryScope;
-            this.pin = pin;
-            this.mayMove = pin.released.getAndSet(false);
-            this.criticality = criticality;
+            this.mayMove = call.affinity().released.getAndSet(false);
         }
 
-        void start(CallContext baseContext, Duration timeout) {
+        void start(CallContext baseContext) {
             context = new CallContext(
                     Optional.empty(),
-                    criticality,
+                    call.criticality(),
                     baseContext.caller(),
                     baseContext.traceParent(),
                     baseContext.token(),
@@ -232,8 +205,7 @@ final class CallDispatcher {
                     baseContext.callerKind(),
                     Optional.empty(),
                     baseContext.background());
-            this.timeout = timeout;
-            deadlineNanos = nanos.getAsLong() + timeout.toNanos();
+            deadlineNanos = nanos.getAsLong() + call.timeout().toNanos();
             counters.calls.increment();
             budget.called();
             next();
@@ -263,7 +235,7 @@ final class CallDispatcher {
 
         /** Returns whether a retry-after window is active. If so, the call has been delayed or failed. */
         private boolean holdIfPaused(long leftNanos) {
-            Optional<Duration> retryAfter = retryAfterWindows.left(criticality);
+            Optional<Duration> retryAfter = retryAfterWindows.left(call.criticality());
             if (retryAfter.isEmpty()) {
                 return false;
             }
@@ -289,15 +261,15 @@ final class CallDispatcher {
         }
 
         private boolean isThrottled() {
-            AdaptiveThrottle throttle = throttles.get(criticality);
+            AdaptiveThrottle throttle = throttles.get(call.criticality());
             return throttle != null && !throttle.admits();
         }
 
         private void pickNode(long leftNanos) {
-            NodePicker.Pick pick = mode == CallMode.ON_CHANGE
-                    ? nodes.pickForPoll(tried, mayMove && attemptsMade == 0 ? Optional.empty() : pin.node)
-                    : nodes.pick(tried, pin.node);
-            if (mode == CallMode.ON_CHANGE || !race.isNeeded(pick.known(), leftNanos)) {
+            NodePicker.Pick pick = call.kind() == Kind.LONG_POLL
+                    ? nodes.pickForPoll(tried, mayMove && attemptsMade == 0 ? Optional.empty() : call.affinity().node)
+                    : nodes.pick(tried, call.affinity().node);
+            if (call.kind() == Kind.LONG_POLL || !race.isNeeded(pick.known(), leftNanos)) {
                 send(pick, leftNanos);
                 return;
             }
@@ -318,13 +290,14 @@ final class CallDispatcher {
             }
             CompletionStage<T> stage;
             try {
-                stage = call.apply(
-                        pick.node(),
-                        context.withDeadline(attemptTimeout(leftNanos)).withAttempt(attempt));
+                stage = call.attempt()
+                        .on(
+                                pick.node(),
+                                context.withDeadline(attemptTimeout(leftNanos)).withAttempt(attempt));
             } catch (RuntimeException e) {
                 stage = CompletableFuture.failedFuture(e);
             }
-            if (mode == CallMode.ON_CHANGE) {
+            if (call.kind() == Kind.LONG_POLL) {
                 Futures.cancelling(stage, result);
                 pick.known().addPoll(stage, tried);
             }
@@ -335,7 +308,7 @@ final class CallDispatcher {
                     pick.released();
                     next();
                 } else if (error == null) {
-                    pin.node = Optional.of(pick.known());
+                    call.affinity().node = Optional.of(pick.known());
                     onResponse(pick, () -> result.complete(value));
                 } else if (Futures.cause(error) instanceof LocalLimit) {
                     pick.released();
@@ -359,11 +332,11 @@ final class CallDispatcher {
         }
 
         private void onResponse(NodePicker.Pick pick, Runnable complete) {
-            AdaptiveThrottle throttle = throttles.get(criticality);
+            AdaptiveThrottle throttle = throttles.get(call.criticality());
             if (throttle != null) {
                 throttle.accepted();
             }
-            if (mode == CallMode.ON_CHANGE) {
+            if (call.kind() == Kind.LONG_POLL) {
                 pick.respondedUntimed();
             } else {
                 pick.responded();
@@ -387,10 +360,10 @@ final class CallDispatcher {
             lastResort = Optional.empty();
             counters.succeeded.increment();
             CompletionStage<Void> checked = restarts.responded();
-            if (mode == CallMode.AT_ONCE) {
-                complete.run();
-            } else {
+            if (call.kind().waitsForRestartDetector()) {
                 checked.thenRun(complete);
+            } else {
+                complete.run();
             }
         }
 
@@ -425,7 +398,7 @@ final class CallDispatcher {
                 pick.busy(BUSY_FOR);
                 retry(error, Optional.empty());
             } else if (error instanceof Unauthorized
-                    && mode == CallMode.ON_CHANGE
+                    && call.kind() == Kind.LONG_POLL
                     && attemptsMade < config.attemptsMax()) {
                 onResponse(pick, () -> repeatIfTokenChanged(error));
             } else {
@@ -438,11 +411,11 @@ final class CallDispatcher {
          * rotation, and the revocation of the old token must not fail it.
          */
         private void repeatIfTokenChanged(RegistryException denial) {
-            CompletionStage<CallContext> current = contexts.apply(config.readTimeout());
+            CompletionStage<CallContext> current = call.contexts().next(config.readTimeout());
             current.whenComplete((baseContext, error) -> {
                 if (error == null && !baseContext.token().equals(context.token())) {
                     tried.clear();
-                    start(baseContext, timeout);
+                    start(baseContext);
                 } else {
                     result.completeExceptionally(denial);
                 }
@@ -451,7 +424,7 @@ final class CallDispatcher {
 
         private void onOverloaded(NodePicker.Pick pick, Overloaded error) {
             counters.rejected.increment();
-            AdaptiveThrottle throttle = throttles.get(criticality);
+            AdaptiveThrottle throttle = throttles.get(call.criticality());
             if (throttle != null && !(canReturn() && error.signal() == Signal.TRY_ELSEWHERE)) {
                 throttle.rejected();
             }
@@ -464,7 +437,7 @@ final class CallDispatcher {
                     pick.respondedUntimed();
                     Duration retryAfter = error.retryAfter().orElse(BUSY_FOR);
                     if (throttle == null || !throttle.knowsItsShare()) {
-                        retryAfterWindows.open(criticality, retryAfter);
+                        retryAfterWindows.open(call.criticality(), retryAfter);
                     }
                     scheduleRetry(error, retryAfter.plus(backoff.pause(waits++, random)));
                 }
@@ -501,20 +474,24 @@ final class CallDispatcher {
 
         /** Returns whether the call was released from its pinned node, and can still go back to that node. */
         private boolean canReturn() {
-            return mayMove && pin.node.filter(node -> !tried.contains(node)).isPresent();
+            return mayMove
+                    && call.affinity()
+                            .node
+                            .filter(node -> !tried.contains(node))
+                            .isPresent();
         }
 
         private boolean takeRetry(RegistryException error) {
             // Two kinds of retry add no load, and so need no budget: that of a call that was never sent, and that of a
             // long poll that moves to another node. All polls of a failed node move at once.
-            boolean moves = mode == CallMode.ON_CHANGE && (canReturn() || !(error instanceof Overloaded));
+            boolean moves = call.kind() == Kind.LONG_POLL && (canReturn() || !(error instanceof Overloaded));
             if (unsent == attemptsMade || (moves && nodes.hasHealthy(tried))) {
                 return true;
             }
-            if (retryScope == RetryScope.WITHIN_SHARE && !nodes.hasHealthy(tried)) {
+            if (call.kind().isBackground() && !nodes.hasHealthy(tried)) {
                 return false; // the refresh recurs anyway; save the budget for then
             }
-            boolean withinShare = error instanceof Overloaded || retryScope == RetryScope.WITHIN_SHARE;
+            boolean withinShare = error instanceof Overloaded || call.kind().isBackground();
             return withinShare ? budget.tryRetryWithinShare() : budget.tryRetry();
         }
 

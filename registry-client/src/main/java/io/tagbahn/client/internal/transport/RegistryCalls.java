@@ -2,17 +2,18 @@
 package io.tagbahn.client.internal.transport;
 
 import io.tagbahn.client.CallConfig;
-import io.tagbahn.client.internal.transport.CallDispatcher.CallMode;
-import io.tagbahn.client.internal.transport.CallDispatcher.Pin;
-import io.tagbahn.client.internal.transport.CallDispatcher.RetryScope;
+import io.tagbahn.client.internal.transport.CallDispatcher.Call;
+import io.tagbahn.client.internal.transport.CallDispatcher.Kind;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.RegistryException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
@@ -29,11 +30,14 @@ public final class RegistryCalls {
 
     /** Pins a series of calls to one node until that node fails, or the series is released. */
     public static final class NodeAffinity {
-        private final Pin pin = new Pin();
+        /** The node that answered the last call. */
+        volatile Optional<KnownNode> node = Optional.empty();
+
+        final AtomicBoolean released = new AtomicBoolean();
 
         /** Lets the next call try the client's favourite node first. If that fails, it goes back to the pinned node. */
         public void release() {
-            pin.release();
+            released.set(true);
         }
     }
 
@@ -104,65 +108,48 @@ public final class RegistryCalls {
     /** Makes a read that may share its call with equal ones. */
     public <T> CompletableFuture<T> lookup(LookupQuery<T> query) {
         Duration timeout = config.readTimeout();
+        Call<T> call = new Call<>(Kind.LOOKUP, timeout, Criticality.NORMAL, new NodeAffinity(), context, query::send);
         return context.next(timeout)
                 .thenCompose(baseContext -> sharedLookups.lookup(query, baseContext.token(), () -> {
-                    CallDispatcher.Attempts<T> attempts = dispatcher.prepare(
-                            query::send,
-                            context::next,
-                            CallMode.LOOKUP,
-                            RetryScope.WITHIN_BUDGET,
-                            new Pin(),
-                            Criticality.NORMAL);
-                    attempts.start(baseContext, timeout);
+                    CallDispatcher.Attempts<T> attempts = dispatcher.prepare(call);
+                    attempts.start(baseContext);
                     return attempts.result;
                 }));
     }
 
     /** Makes a periodic background read that no caller waits for. */
     public <T> CompletableFuture<T> refresh(NodeCall<T> call) {
-        return call(
-                config.readTimeout(),
-                Criticality.NORMAL,
-                CallMode.LOOKUP,
-                RetryScope.WITHIN_SHARE,
-                new NodeAffinity(),
-                call);
+        return send(Kind.REFRESH, config.readTimeout(), Criticality.NORMAL, new NodeAffinity(), call);
     }
 
     /** Like {@link #refresh}, for a call that the registry may shed first. */
     <T> CompletableFuture<T> housekeeping(Duration timeout, NodeCall<T> call) {
-        return call(
-                timeout, Criticality.SHEDDABLE, CallMode.AT_ONCE, RetryScope.WITHIN_SHARE, new NodeAffinity(), call);
+        return send(Kind.HOUSEKEEPING, timeout, Criticality.SHEDDABLE, new NodeAffinity(), call);
     }
 
     /** Makes a call that succeeds, or fails with a {@link RegistryException}, by its deadline. */
     public <T> CompletableFuture<T> call(Duration timeout, Criticality criticality, NodeCall<T> call) {
-        return call(timeout, criticality, CallMode.AT_ONCE, RetryScope.WITHIN_BUDGET, new NodeAffinity(), call);
+        return send(Kind.ORDINARY, timeout, criticality, new NodeAffinity(), call);
     }
 
     /** Makes a call that is pinned to the node of the previous call. */
     public <T> CompletableFuture<T> pinnedCall(Duration timeout, NodeAffinity affinity, NodeCall<T> call) {
-        return call(timeout, Criticality.NORMAL, CallMode.AT_ONCE, RetryScope.WITHIN_BUDGET, affinity, call);
+        return send(Kind.ORDINARY, timeout, Criticality.NORMAL, affinity, call);
     }
 
     /** Makes a long poll that is pinned to the node of the previous poll. Cancelling the future gives it up. */
     public <T> CompletableFuture<T> longPoll(Duration timeout, NodeAffinity affinity, NodeCall<T> call) {
-        return call(timeout, Criticality.NORMAL, CallMode.ON_CHANGE, RetryScope.WITHIN_BUDGET, affinity, call);
+        return send(Kind.LONG_POLL, timeout, Criticality.NORMAL, affinity, call);
     }
 
-    private <T> CompletableFuture<T> call(
-            Duration timeout,
-            Criticality criticality,
-            CallMode mode,
-            RetryScope retryScope,
-            NodeAffinity affinity,
-            NodeCall<T> call) {
+    private <T> CompletableFuture<T> send(
+            Kind kind, Duration timeout, Criticality criticality, NodeAffinity affinity, NodeCall<T> call) {
         CallDispatcher.Attempts<T> attempts =
-                dispatcher.prepare(call::on, context::next, mode, retryScope, affinity.pin, criticality);
+                dispatcher.prepare(new Call<>(kind, timeout, criticality, affinity, context, call));
         CompletionStage<CallContext> next = context.next(timeout);
         next.whenComplete((baseContext, error) -> {
             if (error == null) {
-                attempts.start(baseContext, timeout);
+                attempts.start(baseContext);
             } else {
                 attempts.result.completeExceptionally(Failures.of(error)); // no token, or the client is closed
             }
