@@ -17,6 +17,7 @@ import io.tagbahn.client.internal.transport.ThriftDialer;
 import io.tagbahn.client.internal.transport.ThriftNode;
 import io.tagbahn.client.internal.transport.ThriftPolls;
 import io.tagbahn.client.internal.transport.ThriftWarmUp;
+import io.tagbahn.client.internal.transport.Timing;
 import io.tagbahn.concurrent.ElasticExecutor;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.concurrent.ThreadScheduler;
@@ -60,6 +61,7 @@ final class SharedResources implements AutoCloseable {
     final InstantSource clock;
     final LongSupplier nanos;
     final Scheduler timer;
+    final Timing timing;
 
     final ClientEnvironment environment;
     /** Runs callbacks, unless the application supplies an executor. */
@@ -97,6 +99,7 @@ final class SharedResources implements AutoCloseable {
         this.clock = clock;
         this.nanos = nanos;
         this.timer = environment.timer(timerThread);
+        this.timing = new Timing(timer, nanos, random);
         this.inference = inferenceThread();
         this.loops = EventLoops.start(NAME + "-io", 1, nanos);
         ThriftWarmUp.run(config, rpc(config.connection()), loops);
@@ -108,14 +111,7 @@ final class SharedResources implements AutoCloseable {
         this.restarts = new RestartDetector(nodes, config.kept().refillTime(), nanos);
         this.contexts = new CallContexts(config, timer, nanos);
         this.calls = new RegistryCalls(
-                nodes,
-                config.call(),
-                timeout -> contexts.next(config, timeout),
-                restarts,
-                timer,
-                nanos,
-                random,
-                counters);
+                nodes, config.call(), timeout -> contexts.next(config, timeout), restarts, timing, counters);
         this.polling = new PollingContext(calls, timer, nanos, random, () -> closed);
         this.missingHosts = new MissingHosts(polling);
         this.cache = newCache();
@@ -154,19 +150,11 @@ final class SharedResources implements AutoCloseable {
                 config.registries().contains(address),
                 () -> connection(address, pace),
                 () -> calls.majority(),
-                timer,
-                nanos,
-                random);
+                timing);
         return environment.node(new ThriftNode(
                 address,
-                new ThriftChannel(dialer, Traffic.CALLS, nanos),
-                new ThriftPolls(
-                        () -> new ThriftChannel(dialer, Traffic.LONG_POLLS, nanos),
-                        config.connection().callsPendingMax(),
-                        pace,
-                        timer,
-                        nanos,
-                        random)));
+                new ThriftChannel(dialer, Traffic.CALLS),
+                new ThriftPolls(dialer, config.connection().callsPendingMax(), pace)));
     }
 
     /** Creates a connection that opens on the first call. */

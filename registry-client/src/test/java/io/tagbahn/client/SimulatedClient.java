@@ -10,6 +10,7 @@ import io.tagbahn.client.internal.transport.NodePicker;
 import io.tagbahn.client.internal.transport.PollingContext;
 import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.client.internal.transport.RestartDetector;
+import io.tagbahn.client.internal.transport.Timing;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
@@ -69,7 +70,7 @@ public final class SimulatedClient {
                 random.split());
         restarts = new RestartDetector(picker, config.kept().refillTime(), timer);
         guard = new RegistryCalls(
-                picker, config.call(), contextsOf(config), restarts, timer, timer, random.split(), tally);
+                picker, config.call(), contextsOf(config), restarts, new Timing(timer, timer, random.split()), tally);
         loops = new PollingContext(guard, timer, timer, random.split(), () -> closed);
         kept = new DiscoveryCache(loops, config.kept(), tally, new MissingHosts(loops));
         keeper = new LeaseKeeper(

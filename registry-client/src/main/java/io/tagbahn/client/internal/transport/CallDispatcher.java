@@ -8,7 +8,6 @@ import io.tagbahn.client.internal.transport.RegistryCalls.NodeCall;
 import io.tagbahn.client.resilience.AdaptiveThrottle;
 import io.tagbahn.client.resilience.RetryBudget;
 import io.tagbahn.concurrent.Futures;
-import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Backoff;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Criticality;
@@ -31,11 +30,8 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongSupplier;
-import java.util.random.RandomGenerator;
 
 /**
  * Sends calls to registry nodes with deadlines, throttling, failover and retries. No other layer retries a call.
@@ -98,9 +94,7 @@ final class CallDispatcher {
     private final RestartDetector restarts;
     private final MajorityTracker majority;
     private final NodeRace race;
-    private final Scheduler timer;
-    private final LongSupplier nanos;
-    private final RandomGenerator random;
+    private final Timing timing;
     private final ClientCounters counters;
     private final Backoff backoff;
     private final RetryBudget budget;
@@ -116,27 +110,19 @@ final class CallDispatcher {
     private final AtomicBoolean closed = new AtomicBoolean();
 
     CallDispatcher(
-            NodePicker nodes,
-            CallConfig config,
-            RestartDetector restarts,
-            Scheduler timer,
-            LongSupplier nanos,
-            RandomGenerator random,
-            ClientCounters counters) {
+            NodePicker nodes, CallConfig config, RestartDetector restarts, Timing timing, ClientCounters counters) {
         this.nodes = nodes;
         this.config = config;
         this.restarts = restarts;
-        this.majority = new MajorityTracker(nodes, NodeListRefresher.timeout(config), timer, nanos);
-        this.race = new NodeRace(nodes, timer);
-        this.timer = timer;
-        this.nanos = nanos;
-        this.random = random;
+        this.majority = new MajorityTracker(nodes, NodeListRefresher.timeout(config), timing);
+        this.race = new NodeRace(nodes, timing);
+        this.timing = timing;
         this.counters = counters;
         this.backoff = new Backoff(config.backoffMin(), config.backoffMax());
-        this.budget = new RetryBudget(config.retryShare(), config.retriesPerSecond(), RETRY_WINDOW, nanos);
-        this.retryAfterWindows = new RetryAfterWindows(nanos);
-        throttles.put(Criticality.SHEDDABLE, AdaptiveThrottle.tight(nanos, random));
-        throttles.put(Criticality.NORMAL, AdaptiveThrottle.tight(nanos, random));
+        this.budget = new RetryBudget(config.retryShare(), config.retriesPerSecond(), RETRY_WINDOW, timing.nanos());
+        this.retryAfterWindows = new RetryAfterWindows(timing.nanos());
+        throttles.put(Criticality.SHEDDABLE, AdaptiveThrottle.tight(timing.nanos(), timing.random()));
+        throttles.put(Criticality.NORMAL, AdaptiveThrottle.tight(timing.nanos(), timing.random()));
     }
 
     ClientCounters counters() {
@@ -205,7 +191,7 @@ final class CallDispatcher {
                     baseContext.callerKind(),
                     Optional.empty(),
                     baseContext.background());
-            deadlineNanos = nanos.getAsLong() + call.timeout().toNanos();
+            deadlineNanos = timing.nowNanos() + call.timeout().toNanos();
             counters.calls.increment();
             budget.called();
             next();
@@ -215,7 +201,7 @@ final class CallDispatcher {
             if (result.isCancelled()) {
                 return;
             }
-            long leftNanos = deadlineNanos - nanos.getAsLong();
+            long leftNanos = deadlineNanos - timing.nowNanos();
             if (closed.get()) {
                 fail(new Unreachable("the client is closed"));
             } else if (leftNanos <= 0) {
@@ -239,7 +225,7 @@ final class CallDispatcher {
             if (retryAfter.isEmpty()) {
                 return false;
             }
-            Duration delay = retryAfter.get().plus(backoff.pause(waits++, random));
+            Duration delay = retryAfter.get().plus(backoff.pause(waits++, timing.random()));
             if (delay.toNanos() >= leftNanos || !tryHold()) {
                 counters.heldBack.increment();
                 fail(lastError.orElseGet(() -> new Overloaded(
@@ -275,7 +261,7 @@ final class CallDispatcher {
             }
             race.run(pick.known(), Duration.ofNanos(leftNanos / 2)).thenAccept(winner -> {
                 if (!result.isDone()) {
-                    send(nodes.take(winner), deadlineNanos - nanos.getAsLong());
+                    send(nodes.take(winner), deadlineNanos - timing.nowNanos());
                 }
                 pick.released();
             });
@@ -345,7 +331,7 @@ final class CallDispatcher {
                 accept(complete);
                 return;
             }
-            Duration patience = Duration.ofNanos(Math.max(0, deadlineNanos - nanos.getAsLong()) / 2);
+            Duration patience = Duration.ofNanos(Math.max(0, deadlineNanos - timing.nowNanos()) / 2);
             majority.searched(patience).thenRun(() -> {
                 if (nodes.isAvoided(pick.known(), tried)) {
                     lastResort = Optional.of(complete);
@@ -439,7 +425,7 @@ final class CallDispatcher {
                     if (throttle == null || !throttle.knowsItsShare()) {
                         retryAfterWindows.open(call.criticality(), retryAfter);
                     }
-                    scheduleRetry(error, retryAfter.plus(backoff.pause(waits++, random)));
+                    scheduleRetry(error, retryAfter.plus(backoff.pause(waits++, timing.random())));
                 }
                 case TRY_ELSEWHERE -> {
                     pick.busy(error.retryAfter().orElse(BUSY_FOR));
@@ -455,11 +441,11 @@ final class CallDispatcher {
                     error,
                     tried.size() < nodes.size()
                             ? Duration.ZERO
-                            : retryAfter.orElse(Duration.ZERO).plus(backoff.pause(waits++, random)));
+                            : retryAfter.orElse(Duration.ZERO).plus(backoff.pause(waits++, timing.random())));
         }
 
         private void scheduleRetry(RegistryException error, Duration delay) {
-            long leftNanos = deadlineNanos - nanos.getAsLong() - delay.toNanos();
+            long leftNanos = deadlineNanos - timing.nowNanos() - delay.toNanos();
             if (attemptsMade >= config.attemptsMax() || leftNanos < NANOS_PER_MILLI) {
                 fail(error);
             } else if (!takeRetry(error)) {
@@ -497,16 +483,12 @@ final class CallDispatcher {
 
         private void resumeAfter(Duration delay, RegistryException otherwise) {
             waiting.add(this);
-            try {
-                timer.after(delay, this::resume);
-            } catch (RejectedExecutionException e) {
+            if (!timing.after(delay, this::resume)) {
                 if (waiting.remove(this)) {
                     releaseHold();
                     fail(otherwise);
                 }
-                return;
-            }
-            if (closed.get()) { // close() may have missed this call
+            } else if (closed.get()) { // close() may have missed this call
                 resume();
             }
         }

@@ -3,7 +3,6 @@ package io.tagbahn.client.internal.transport;
 
 import io.tagbahn.client.internal.transport.KnownNode.Side;
 import io.tagbahn.concurrent.Futures;
-import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.HostPort;
 import java.time.Duration;
@@ -11,9 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,8 +29,7 @@ public final class MajorityTracker {
 
     private final NodePicker nodes;
     private final CallContext context;
-    private final Scheduler timer;
-    private final LongSupplier nanos;
+    private final Timing timing;
     private final AtomicBoolean rechecking = new AtomicBoolean();
     private final AtomicBoolean metMinority = new AtomicBoolean();
     private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
@@ -42,11 +38,10 @@ public final class MajorityTracker {
     /** Pending from a node's loss of its majority until another node has reported one, or all have been asked. */
     private volatile CompletableFuture<Void> search = CompletableFuture.completedFuture(null);
 
-    MajorityTracker(NodePicker nodes, Duration timeout, Scheduler timer, LongSupplier nanos) {
+    MajorityTracker(NodePicker nodes, Duration timeout, Timing timing) {
         this.nodes = nodes;
         this.context = CallContext.NONE.withDeadline(timeout);
-        this.timer = timer;
-        this.nanos = nanos;
+        this.timing = timing;
     }
 
     /** Runs a task, which must not block, whenever the client reaches a majority that may have missed its calls. */
@@ -86,7 +81,7 @@ public final class MajorityTracker {
         }
         if (search.isDone() && nodes.allNodes().anyMatch(each -> each.side() == Side.MINORITY)) {
             nodes.moveAvoidedPolls();
-            if (nanos.getAsLong() - askedNanos >= RECHECK_INTERVAL.toNanos() && rechecking.compareAndSet(false, true)) {
+            if (timing.nowNanos() - askedNanos >= RECHECK_INTERVAL.toNanos() && rechecking.compareAndSet(false, true)) {
                 ask(other -> other != known && other.side() != Side.MAJORITY).thenRun(() -> rechecking.set(false));
             }
         }
@@ -94,7 +89,7 @@ public final class MajorityTracker {
 
     /** Asks nodes for their status, which their connections then report here. */
     private CompletionStage<Void> ask(Predicate<KnownNode> condition) {
-        askedNanos = nanos.getAsLong();
+        askedNanos = timing.nowNanos();
         return Futures.all(nodes.nodes().stream()
                 .filter(condition)
                 .map(known -> known.node().status(context).whenComplete((status, error) -> {
@@ -109,11 +104,7 @@ public final class MajorityTracker {
     CompletionStage<Void> searched(Duration patience) {
         CompletableFuture<Void> searched = search.copy();
         if (!searched.isDone()) {
-            try {
-                timer.after(patience, () -> searched.complete(null));
-            } catch (RejectedExecutionException e) {
-                searched.complete(null); // the client is closed
-            }
+            timing.endWaitAfter(patience, () -> searched.complete(null));
         }
         return searched;
     }

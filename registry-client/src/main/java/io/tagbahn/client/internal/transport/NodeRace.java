@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.transport;
 
-import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Finds a node that responds before a call with a long timeout is sent, because a silent node would use up half of that timeout. Only a
@@ -20,11 +18,11 @@ final class NodeRace {
     private static final Duration HEAD_START = Duration.ofMillis(500);
 
     private final NodePicker nodes;
-    private final Scheduler timer;
+    private final Timing timing;
 
-    NodeRace(NodePicker nodes, Scheduler timer) {
+    NodeRace(NodePicker nodes, Timing timing) {
         this.nodes = nodes;
-        this.timer = timer;
+        this.timing = timing;
     }
 
     boolean isNeeded(KnownNode picked, long timeoutNanos) {
@@ -38,9 +36,7 @@ final class NodeRace {
         CallContext context = CallContext.NONE.withDeadline(timeout);
         CompletableFuture<KnownNode> winner = new CompletableFuture<>();
         picked.node().status(context).whenComplete((status, error) -> winner.complete(picked));
-        try {
-            timer.after(HEAD_START, () -> askOthers(picked, context, winner));
-        } catch (RejectedExecutionException e) {
+        if (!timing.after(HEAD_START, () -> askOthers(picked, context, winner))) {
             winner.complete(picked); // the client is closed
         }
         return winner;

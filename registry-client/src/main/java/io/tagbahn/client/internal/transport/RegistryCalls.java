@@ -4,7 +4,6 @@ package io.tagbahn.client.internal.transport;
 import io.tagbahn.client.CallConfig;
 import io.tagbahn.client.internal.transport.CallDispatcher.Call;
 import io.tagbahn.client.internal.transport.CallDispatcher.Kind;
-import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.RegistryException;
@@ -14,8 +13,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongSupplier;
-import java.util.random.RandomGenerator;
 
 /**
  * The kinds of call that a client or one of its views makes to the registry. Each kind has its timeout, its criticality and
@@ -56,15 +53,9 @@ public final class RegistryCalls {
             CallConfig config,
             ContextSource context,
             RestartDetector restarts,
-            Scheduler timer,
-            LongSupplier nanos,
-            RandomGenerator random,
+            Timing timing,
             ClientCounters counters) {
-        this(
-                new CallDispatcher(nodes, config, restarts, timer, nanos, random, counters),
-                config,
-                new SharedLookups(timer),
-                context);
+        this(new CallDispatcher(nodes, config, restarts, timing, counters), config, new SharedLookups(timing), context);
     }
 
     private RegistryCalls(

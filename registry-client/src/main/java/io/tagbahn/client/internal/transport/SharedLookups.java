@@ -2,14 +2,12 @@
 package io.tagbahn.client.internal.transport;
 
 import io.tagbahn.concurrent.Futures;
-import io.tagbahn.concurrent.Scheduler;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
@@ -30,13 +28,13 @@ final class SharedLookups {
     /** Identifies equal lookups. It includes the token, because tokens may see different instances. */
     private record Key(LookupQuery<?> query, Optional<String> token) {}
 
-    private final Scheduler timer;
+    private final Timing timing;
     private final AtomicInteger inFlight = new AtomicInteger();
     private final Map<Key, CompletionStage<?>> sent = new ConcurrentHashMap<>();
     private final Map<Key, CompletableFuture<?>> unsent = new ConcurrentHashMap<>();
 
-    SharedLookups(Scheduler timer) {
-        this.timer = timer;
+    SharedLookups(Timing timing) {
+        this.timing = timing;
     }
 
     /** Makes the call, or returns the result of an equal one. */
@@ -61,11 +59,7 @@ final class SharedLookups {
             }
         };
         previous.whenComplete((result, error) -> start.run());
-        try {
-            timer.after(WAIT_MAX, start);
-        } catch (RejectedExecutionException e) {
-            start.run(); // the client is closed, which the call reports
-        }
+        timing.endWaitAfter(WAIT_MAX, start); // if the client is closed, the call reports that
         return shared.copy();
     }
 

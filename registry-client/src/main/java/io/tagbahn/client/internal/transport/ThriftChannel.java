@@ -7,7 +7,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.thrift.TBase;
 
@@ -26,16 +25,14 @@ public final class ThriftChannel {
 
     private final ThriftDialer dialer;
     private final Traffic traffic;
-    private final LongSupplier nanos;
     private volatile ThriftConnection connection;
     private volatile boolean closed;
     private volatile int movesSeen;
 
     /** Creates a channel that connects on its first call. */
-    public ThriftChannel(ThriftDialer dialer, Traffic traffic, LongSupplier nanos) {
+    public ThriftChannel(ThriftDialer dialer, Traffic traffic) {
         this.dialer = dialer;
         this.traffic = traffic;
-        this.nanos = nanos;
         this.connection = dialer.connect(this, 0);
     }
 
@@ -56,8 +53,9 @@ public final class ThriftChannel {
             used.expireStatus(); // This connection may lead to the node that another channel has just left.
             movesSeen = moves;
         }
-        long sentNanos = nanos.getAsLong();
-        Supplier<Duration> left = () -> context.deadline().orElseThrow().minusNanos(nanos.getAsLong() - sentNanos);
+        Timing timing = dialer.timing();
+        long sentNanos = timing.nowNanos();
+        Supplier<Duration> left = () -> context.deadline().orElseThrow().minusNanos(timing.nowNanos() - sentNanos);
         CompletionStage<R> response = used.call(method, arguments, newResult, context)
                 .thenCompose(result -> used.lacksMajority()
                         ? dialer.firstRound(left.get().dividedBy(2)).thenApply(ended -> result)
@@ -89,7 +87,7 @@ public final class ThriftChannel {
     }
 
     private void drain(ThriftConnection old) {
-        dialer.after(DRAIN_INTERVAL, () -> {
+        dialer.timing().after(DRAIN_INTERVAL, () -> {
             if (closed || old.isIdle()) {
                 old.closeLater();
             } else {

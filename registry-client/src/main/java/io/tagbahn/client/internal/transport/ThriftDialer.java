@@ -2,7 +2,6 @@
 package io.tagbahn.client.internal.transport;
 
 import io.tagbahn.client.internal.transport.KnownNode.Side;
-import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Backoff;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.HostPort;
@@ -17,12 +16,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,9 +42,7 @@ public final class ThriftDialer {
     private final boolean isConfigured;
     private final Supplier<RpcClient> newClient;
     private final Supplier<MajorityTracker> tracker;
-    private final Scheduler timer;
-    private final LongSupplier nanos;
-    private final RandomGenerator random;
+    private final Timing timing;
 
     /** The channels whose node has no majority, each with that node's id. */
     private final Map<ThriftChannel, String> stranded = new ConcurrentHashMap<>();
@@ -62,16 +56,12 @@ public final class ThriftDialer {
             boolean isConfigured,
             Supplier<RpcClient> newClient,
             Supplier<MajorityTracker> tracker,
-            Scheduler timer,
-            LongSupplier nanos,
-            RandomGenerator random) {
+            Timing timing) {
         this.address = address;
         this.isConfigured = isConfigured;
         this.newClient = newClient;
         this.tracker = tracker;
-        this.timer = timer;
-        this.nanos = nanos;
-        this.random = random;
+        this.timing = timing;
     }
 
     /** Returns a connection whose statuses count while the channel uses it. */
@@ -85,7 +75,7 @@ public final class ThriftDialer {
                         record(channel, status);
                     }
                 },
-                nanos);
+                timing.nanos());
     }
 
     int moves() {
@@ -122,20 +112,14 @@ public final class ThriftDialer {
     CompletionStage<Void> firstRound(Duration patience) {
         CompletableFuture<Void> ended = new CompletableFuture<>();
         Search running = search.get();
-        if (running == null || running.firstRound.isDone() || !after(patience, () -> ended.complete(null))) {
+        if (running == null || running.firstRound.isDone() || !timing.after(patience, () -> ended.complete(null))) {
             return CompletableFuture.completedFuture(null);
         }
         return ended.acceptEither(running.firstRound, nothing -> {});
     }
 
-    /** Schedules a task, and returns false if the client is closed. */
-    boolean after(Duration delay, Runnable task) {
-        try {
-            timer.after(delay, task);
-            return true;
-        } catch (RejectedExecutionException e) {
-            return false;
-        }
+    Timing timing() {
+        return timing;
     }
 
     /** The sequential attempts from the first stranded channel until none is left. */
@@ -146,7 +130,7 @@ public final class ThriftDialer {
         private boolean hasMoved;
 
         void start() {
-            after(FIRST_ROUND_MAX, () -> firstRound.complete(null));
+            timing.after(FIRST_ROUND_MAX, () -> firstRound.complete(null));
             dial();
         }
 
@@ -192,7 +176,7 @@ public final class ThriftDialer {
                 dial();
             } else {
                 firstRound.complete(null);
-                after(BACKOFF.pauseAtLeastHalf(pauses++, random), this::dial);
+                timing.after(BACKOFF.pauseAtLeastHalf(pauses++, timing.random()), this::dial);
             }
         }
     }

@@ -4,7 +4,6 @@ package io.tagbahn.client.internal.transport;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Jitter;
-import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.rpc.PingPace;
@@ -15,10 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import org.apache.thrift.TBase;
 
 /**
@@ -47,12 +43,10 @@ public final class ThriftPolls {
         }
     }
 
-    private final Supplier<ThriftChannel> connect;
+    private final ThriftDialer dialer;
     private final int pollsPerConnectionMax;
     private final PingPace pace;
-    private final Scheduler timer;
-    private final LongSupplier nanos;
-    private final RandomGenerator random;
+    private final Timing timing;
 
     @GuardedBy("this")
     private final List<Lane> lanes = new ArrayList<>();
@@ -64,19 +58,11 @@ public final class ThriftPolls {
     private boolean closed;
 
     /** @param callsPendingMax calls in flight per connection, of which one is reserved for the ping */
-    public ThriftPolls(
-            Supplier<ThriftChannel> connect,
-            int callsPendingMax,
-            PingPace pace,
-            Scheduler timer,
-            LongSupplier nanos,
-            RandomGenerator random) {
-        this.connect = connect;
+    public ThriftPolls(ThriftDialer dialer, int callsPendingMax, PingPace pace) {
+        this.dialer = dialer;
         this.pollsPerConnectionMax = Math.max(1, callsPendingMax - 1);
         this.pace = pace;
-        this.timer = timer;
-        this.nanos = nanos;
-        this.random = random;
+        this.timing = dialer.timing();
     }
 
     /** Sends a poll. Cancelling the stage gives the poll up. */
@@ -125,7 +111,7 @@ public final class ThriftPolls {
             throw new LocalLimit(CONNECTIONS_MAX * pollsPerConnectionMax
                     + " watches are waiting on one node; close some, or raise connection.callsPendingMax");
         }
-        Lane lane = new Lane(connect.get());
+        Lane lane = new Lane(new ThriftChannel(dialer, ThriftChannel.Traffic.LONG_POLLS));
         lanes.add(lane);
         return lane;
     }
@@ -144,11 +130,7 @@ public final class ThriftPolls {
     private void tickLater() {
         if (!ticking) {
             ticking = true;
-            try {
-                timer.after(Jitter.shorten(pace.interval(), random), this::tick);
-            } catch (RejectedExecutionException e) {
-                closed = true; // the client is closed
-            }
+            closed |= !timing.after(Jitter.shorten(pace.interval(), timing.random()), this::tick);
         }
     }
 
@@ -166,11 +148,11 @@ public final class ThriftPolls {
     private void ping(ThriftChannel connection) {
         CallContext context = CallContext.NONE.withDeadline(pace.timeout());
         var arguments = new Discovery.status_args(WireContext.toWire(context));
-        long sentNanos = nanos.getAsLong();
+        long sentNanos = timing.nowNanos();
         connection
                 .call("status", arguments, Discovery.status_result::new, context)
                 .whenComplete((result, error) -> {
-                    Duration took = Duration.ofNanos(nanos.getAsLong() - sentNanos);
+                    Duration took = Duration.ofNanos(timing.nowNanos() - sentNanos);
                     if (result != null && result.isSetSuccess()) {
                         pace.responded(
                                 took, Duration.ofMillis(result.getSuccess().getPingMillis()));

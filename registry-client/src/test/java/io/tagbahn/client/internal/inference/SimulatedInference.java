@@ -15,6 +15,7 @@ import io.tagbahn.client.internal.transport.NodePicker;
 import io.tagbahn.client.internal.transport.PollingContext;
 import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.client.internal.transport.RestartDetector;
+import io.tagbahn.client.internal.transport.Timing;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.client.internal.watches.WatchDelivery;
 import io.tagbahn.concurrent.Scheduler;
@@ -80,9 +81,7 @@ final class SimulatedInference implements ClientContext {
                 config.call(),
                 timeout -> SimulatedClient.contextsOf(config.withToken(token)).next(timeout),
                 new RestartDetector(picker, config.kept().refillTime(), timer),
-                timer,
-                timer,
-                random,
+                new Timing(timer, timer, random),
                 new ClientCounters());
         polling = new PollingContext(calls, timer, timer, random, () -> false);
         missingHosts = new MissingHosts(polling);

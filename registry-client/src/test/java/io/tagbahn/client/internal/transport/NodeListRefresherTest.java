@@ -77,9 +77,7 @@ class NodeListRefresherTest {
                 all.call(),
                 SimulatedClient.contextsOf(all),
                 new RestartDetector(picker, Duration.ZERO, timer),
-                timer,
-                timer,
-                random.split(),
+                new Timing(timer, timer, random.split()),
                 new ClientCounters());
         PollingContext loops = new PollingContext(guard, timer, timer, random.split(), () -> false);
         // A verification connection is closed after use, which must not close the test's node.

@@ -71,22 +71,15 @@ class ThriftPollsTest {
                 loops, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), service, RpcLimits.defaults());
         NodePicker noNodes =
                 new NodePicker(Map.of(), address -> fail("connected"), Duration.ZERO, Duration.ZERO, timer, random);
-        MajorityTracker tracker = new MajorityTracker(noNodes, PATIENCE, timer, timer);
+        Timing timing = new Timing(timer, timer, random);
+        MajorityTracker tracker = new MajorityTracker(noNodes, PATIENCE, timing);
         ThriftDialer dialer = new ThriftDialer(
                 HostPort.parse("127.0.0.1:" + server.address().getPort()),
                 true,
                 () -> connect(server.address()),
                 () -> tracker,
-                timer,
-                timer,
-                random);
-        new ThriftPolls(
-                        () -> new ThriftChannel(dialer, ThriftChannel.Traffic.LONG_POLLS, timer),
-                        10,
-                        pace,
-                        timer,
-                        timer,
-                        random)
+                timing);
+        new ThriftPolls(dialer, 10, pace)
                 .call(
                         "members",
                         new Discovery.members_args(),
