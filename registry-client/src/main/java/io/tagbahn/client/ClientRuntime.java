@@ -120,11 +120,9 @@ final class ClientRuntime implements ClientContext, AutoCloseable {
         this.keeper = new LeaseKeeper(
                 calls,
                 config,
-                shared.timer,
+                shared.timing,
                 callbacks,
                 shared.clock,
-                shared.nanos,
-                shared.random,
                 Registration::new,
                 config.token().isFixed());
         keepers.add(keeper);

@@ -76,11 +76,9 @@ public final class SimulatedClient {
         keeper = new LeaseKeeper(
                 guard,
                 config,
-                timer,
+                new Timing(timer, timer, random.split()),
                 new Callbacks(new DirectExecutor()),
                 timer,
-                timer,
-                random.split(),
                 Registration::new,
                 config.token().isFixed());
     }

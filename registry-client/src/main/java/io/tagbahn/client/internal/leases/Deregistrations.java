@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.leases;
 
+import io.tagbahn.client.internal.transport.Timing;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.LeaseRef;
 import java.time.Duration;
@@ -11,8 +12,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,17 +22,12 @@ final class Deregistrations {
     private static final Logger log = LoggerFactory.getLogger(LeaseKeeper.class);
 
     private final RegisteringCalls calls;
-    private final Executor timerThread;
-    private final LongSupplier nanos;
-    private final int concurrencyMax;
+    private final Timing timing;
     private final Set<CompletionStage<Void>> inFlight = ConcurrentHashMap.newKeySet();
 
-    /** @param timerThread drops its tasks once the client is closed */
-    Deregistrations(RegisteringCalls calls, Executor timerThread, LongSupplier nanos, int concurrencyMax) {
+    Deregistrations(RegisteringCalls calls, Timing timing) {
         this.calls = calls;
-        this.timerThread = timerThread;
-        this.nanos = nanos;
-        this.concurrencyMax = concurrencyMax;
+        this.timing = timing;
     }
 
     CompletionStage<Void> send(LeaseState lease, Duration timeout) {
@@ -52,17 +46,17 @@ final class Deregistrations {
      * @param done completes once these and all earlier deregistrations have succeeded or failed
      */
     void sendAll(List<LeaseState> leases, Duration timeout, CompletableFuture<Void> done) {
-        deregisterNext(new ArrayDeque<>(leases), new int[] {0}, nanos.getAsLong() + timeout.toNanos(), done);
+        deregisterNext(new ArrayDeque<>(leases), new int[] {0}, timing.nowNanos() + timeout.toNanos(), done);
     }
 
     private void deregisterNext(
             Queue<LeaseState> rest, int[] running, long deadlineNanos, CompletableFuture<Void> done) {
-        while (!rest.isEmpty() && running[0] < concurrencyMax) {
+        while (!rest.isEmpty() && running[0] < LeaseKeeper.DEREGISTERING_MAX) {
             LeaseState lease = rest.remove();
             running[0]++;
-            Duration left = Duration.ofNanos(Math.max(1, deadlineNanos - nanos.getAsLong()));
+            Duration left = Duration.ofNanos(Math.max(1, deadlineNanos - timing.nowNanos()));
             send(lease, left)
-                    .whenComplete((nothing, error) -> timerThread.execute(() -> {
+                    .whenComplete((nothing, error) -> timing.post(() -> {
                         if (error != null) {
                             log.warn(
                                     "cannot deregister {}; its lease will expire: {}",

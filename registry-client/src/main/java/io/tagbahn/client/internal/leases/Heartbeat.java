@@ -3,6 +3,7 @@ package io.tagbahn.client.internal.leases;
 
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.internal.transport.RegistryCalls;
+import io.tagbahn.client.internal.transport.Timing;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.HeartbeatResult;
@@ -17,8 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.LongSupplier;
-import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,9 +43,7 @@ public final class Heartbeat {
 
     private final RegistryCalls calls;
     private final RegistryClientConfig config;
-    private final Scheduler timer;
-    private final LongSupplier nanos;
-    private final RandomGenerator random;
+    private final Timing timing;
     private final ActiveLeases leases;
     private final Registrar registrar;
 
@@ -63,18 +60,10 @@ public final class Heartbeat {
     private boolean early;
 
     Heartbeat(
-            RegistryCalls calls,
-            RegistryClientConfig config,
-            Scheduler timer,
-            LongSupplier nanos,
-            RandomGenerator random,
-            ActiveLeases leases,
-            Registrar registrar) {
+            RegistryCalls calls, RegistryClientConfig config, Timing timing, ActiveLeases leases, Registrar registrar) {
         this.calls = calls;
         this.config = config;
-        this.timer = timer;
-        this.nanos = nanos;
-        this.random = random;
+        this.timing = timing;
         this.leases = leases;
         this.registrar = registrar;
     }
@@ -92,7 +81,7 @@ public final class Heartbeat {
     void beatSoon() {
         if (!dueSoon) {
             dueSoon = true;
-            timer.after(randomFraction(EARLY_RENEWAL, 0.5, 0.9), () -> {
+            timing.timer().after(randomFraction(EARLY_RENEWAL, 0.5, 0.9), () -> {
                 dueSoon = false;
                 beatEarly();
             });
@@ -114,7 +103,7 @@ public final class Heartbeat {
 
     private void onPossibleLoss() {
         try {
-            timer.execute(this::beatEarly);
+            timing.timer().execute(this::beatEarly);
         } catch (RejectedExecutionException e) {
             log.debug("client closed before an early heartbeat", e);
         }
@@ -130,7 +119,7 @@ public final class Heartbeat {
 
     private void beat() {
         next = Optional.empty();
-        long now = nanos.getAsLong();
+        long now = timing.nowNanos();
         List<LeaseRef> refs = new ArrayList<>();
         Duration interval = config.call().writeTimeout();
         for (LeaseState lease : leases.all()) {
@@ -163,7 +152,7 @@ public final class Heartbeat {
                 calls.call(timeout, Criticality.CRITICAL, (node, context) -> node.heartbeat(refs, context));
         response.whenComplete((result, error) -> {
             try {
-                timer.execute(() -> {
+                timing.timer().execute(() -> {
                     if (error == null) {
                         applyResponse(refs, result, sentAtNanos);
                     } else {
@@ -228,17 +217,18 @@ public final class Heartbeat {
     }
 
     private void schedule(Duration delay) {
-        long atNanos = nanos.getAsLong() + delay.toNanos();
+        long atNanos = timing.nowNanos() + delay.toNanos();
         if (stopped || (next.isPresent() && nextAtNanos - atNanos <= 0)) {
             return;
         }
         next.ifPresent(Scheduler.Scheduled::cancel);
         nextAtNanos = atNanos;
-        next = Optional.of(timer.after(delay, this::beat));
+        next = Optional.of(timing.timer().after(delay, this::beat));
     }
 
     private Duration randomFraction(Duration interval, double from, double to) {
-        return Duration.ofNanos((long) (interval.toNanos() * (from + (to - from) * random.nextDouble())));
+        return Duration.ofNanos((long)
+                (interval.toNanos() * (from + (to - from) * timing.random().nextDouble())));
     }
 
     private static Duration interval(LeaseGrant grant) {

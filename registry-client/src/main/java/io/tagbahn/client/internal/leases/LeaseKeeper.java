@@ -9,8 +9,8 @@ import io.tagbahn.client.internal.transport.Callbacks;
 import io.tagbahn.client.internal.transport.ClientCounters;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.RegistryCalls;
+import io.tagbahn.client.internal.transport.Timing;
 import io.tagbahn.concurrent.Futures;
-import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.Namespace;
@@ -24,11 +24,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
-import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,10 +42,9 @@ public final class LeaseKeeper {
 
     private final ClientCounters counters;
     private final RegistryClientConfig config;
-    private final Scheduler timer;
+    private final Timing timing;
     private final Callbacks callbacks;
     private final Generations generations;
-    private final LongSupplier nanos;
     private final BiFunction<LeaseKeeper, LeaseState, Registration> newHandle;
     private final ActiveLeases leases;
     private final Registrar registrar;
@@ -57,25 +53,20 @@ public final class LeaseKeeper {
     public LeaseKeeper(
             RegistryCalls registryCalls,
             RegistryClientConfig config,
-            Scheduler timer,
+            Timing timing,
             Callbacks callbacks,
             InstantSource clock,
-            LongSupplier nanos,
-            RandomGenerator random,
             BiFunction<LeaseKeeper, LeaseState, Registration> newHandle,
             boolean hasFixedToken) {
         this.newHandle = newHandle;
         this.counters = registryCalls.counters();
         this.config = config;
-        this.timer = timer;
+        this.timing = timing;
         this.callbacks = callbacks;
         this.generations = new Generations(clock);
-        this.nanos = nanos;
         this.leases = new ActiveLeases(config.lease().registrationsMax());
-        this.registrar = new Registrar(
-                leases, generations, config, timer, this::post, nanos, random, hasFixedToken, registryCalls);
-        this.deregistrations = new Deregistrations(
-                new RegisteringCalls(registryCalls, config, nanos), this::post, nanos, DEREGISTERING_MAX);
+        this.registrar = new Registrar(leases, generations, config, timing, hasFixedToken, registryCalls);
+        this.deregistrations = new Deregistrations(new RegisteringCalls(registryCalls, config, timing), timing);
     }
 
     /**
@@ -91,7 +82,7 @@ public final class LeaseKeeper {
         lease.await(lease.wanted.generation(), lease.firstResponse());
         leases.add(instance.id(), lease);
         counters.observers.forEach(observer -> observer.opened(namespace(), handle));
-        post(() -> registrar.send(lease));
+        timing.post(() -> registrar.send(lease));
         return handle;
     }
 
@@ -109,7 +100,7 @@ public final class LeaseKeeper {
 
     private CompletableFuture<LeaseGrant> update(LeaseState lease, Function<LeaseData, LeaseData> change) {
         CompletableFuture<LeaseGrant> result = new CompletableFuture<>();
-        boolean posted = post(() -> registrar.update(lease, change, result));
+        boolean posted = timing.post(() -> registrar.update(lease, change, result));
         if (!posted) {
             result.completeExceptionally(new Unreachable("the client is closed"));
         }
@@ -119,7 +110,7 @@ public final class LeaseKeeper {
     /** Ends a registration. Succeeds immediately if it has already ended. */
     public CompletableFuture<Void> deregister(LeaseState lease, Duration timeout) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        boolean posted = post(() -> end(lease, timeout).whenComplete((nothing, error) -> {
+        boolean posted = timing.post(() -> end(lease, timeout).whenComplete((nothing, error) -> {
             if (error == null) {
                 done.complete(null);
             } else {
@@ -155,7 +146,7 @@ public final class LeaseKeeper {
     public CompletableFuture<Void> close(Duration timeout) {
         leases.close();
         CompletableFuture<Void> done = new CompletableFuture<>();
-        boolean posted = post(() -> {
+        boolean posted = timing.post(() -> {
             registrar.stopHeartbeat();
             List<LeaseState> rest = List.copyOf(leases.all());
             rest.forEach(this::markClosed);
@@ -200,7 +191,7 @@ public final class LeaseKeeper {
     }
 
     public long nanos() {
-        return nanos.getAsLong();
+        return timing.nowNanos();
     }
 
     public Duration writeTimeout() {
@@ -213,15 +204,5 @@ public final class LeaseKeeper {
 
     public <T> T await(CompletableFuture<T> result) {
         return Failures.await(result, writeTimeout());
-    }
-
-    /** Runs a task on the timer thread. Returns false if the client is closed and the task will not run. */
-    private boolean post(Runnable task) {
-        try {
-            timer.execute(task);
-            return true;
-        } catch (RejectedExecutionException e) {
-            return false;
-        }
     }
 }

@@ -4,6 +4,7 @@ package io.tagbahn.client.internal.leases;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.client.internal.transport.TagParts;
+import io.tagbahn.client.internal.transport.Timing;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.InvalidArgument;
@@ -21,24 +22,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Sends register and deregister calls, splitting long tag lists across several calls. */
-final class RegisteringCalls {
+record RegisteringCalls(RegistryCalls calls, RegistryClientConfig config, Timing timing) {
 
     private static final Pattern TAG_FIELD = Pattern.compile("serviceTags\\[(\\d{1,9})](.*)");
-
-    private final RegistryCalls calls;
-    private final RegistryClientConfig config;
-    private final LongSupplier nanos;
-
-    RegisteringCalls(RegistryCalls calls, RegistryClientConfig config, LongSupplier nanos) {
-        this.calls = calls;
-        this.config = config;
-        this.nanos = nanos;
-    }
 
     /**
      * Replaces the instance's registration: one REPLACE, then one ADD per further part, in sequence and with the same
@@ -49,12 +39,8 @@ final class RegisteringCalls {
                 data.tags(),
                 config.lease().tagsPerCallMax(),
                 config.connection().frameBytesMax());
-        return register(
-                data,
-                parts,
-                0,
-                0,
-                nanos.getAsLong() + config.call().writeTimeout().toNanos());
+        long deadlineNanos = timing.nowNanos() + config.call().writeTimeout().toNanos();
+        return register(data, parts, 0, 0, deadlineNanos);
     }
 
     private CompletableFuture<LeaseGrant> register(
@@ -65,7 +51,7 @@ final class RegisteringCalls {
                 Optional.of(config.lease().duration()),
                 index == 0 ? RegisterMode.REPLACE : RegisterMode.ADD,
                 OptionalLong.of(data.generation()));
-        Duration left = Duration.ofNanos(Math.max(1, deadlineNanos - nanos.getAsLong()));
+        Duration left = Duration.ofNanos(Math.max(1, deadlineNanos - timing.nowNanos()));
         CompletableFuture<LeaseGrant> part = calls.call(
                         left, Criticality.CRITICAL, (node, context) -> node.advertise(request, context))
                 .exceptionallyCompose(error -> CompletableFuture.failedFuture(withListIndex(error, tagsBefore)));

@@ -5,7 +5,7 @@ import io.tagbahn.client.RegistrationState;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.RegistryCalls;
-import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.client.internal.transport.Timing;
 import io.tagbahn.model.Backoff;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
@@ -23,11 +23,8 @@ import io.tagbahn.text.Plural;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,36 +54,26 @@ final class Registrar {
     private final ActiveLeases leases;
     private final Generations generations;
     private final RegistryClientConfig config;
-    private final Scheduler timer;
-    private final Executor timerThread;
-    private final LongSupplier nanos;
-    private final RandomGenerator random;
+    private final Timing timing;
     private final boolean hasFixedToken;
     private final RegisteringCalls calls;
     private final Heartbeat heartbeat;
     private boolean clampReported;
 
-    /** @param timerThread runs tasks on the timer, and drops them once the client is closed */
     Registrar(
             ActiveLeases leases,
             Generations generations,
             RegistryClientConfig config,
-            Scheduler timer,
-            Executor timerThread,
-            LongSupplier nanos,
-            RandomGenerator random,
+            Timing timing,
             boolean hasFixedToken,
             RegistryCalls registryCalls) {
         this.leases = leases;
         this.generations = generations;
         this.config = config;
-        this.timer = timer;
-        this.timerThread = timerThread;
-        this.nanos = nanos;
-        this.random = random;
+        this.timing = timing;
         this.hasFixedToken = hasFixedToken;
-        this.calls = new RegisteringCalls(registryCalls, config, nanos);
-        this.heartbeat = new Heartbeat(registryCalls, config, timer, nanos, random, leases, this);
+        this.calls = new RegisteringCalls(registryCalls, config, timing);
+        this.heartbeat = new Heartbeat(registryCalls, config, timing, leases, this);
     }
 
     /** Changes the data of a registration, and completes the result when the registry has responded. */
@@ -131,9 +118,9 @@ final class Registrar {
         LeaseData sent = lease.wanted;
         lease.inFlight = true;
         lease.recordSent(sent.generation());
-        long sentAtNanos = nanos.getAsLong();
+        long sentAtNanos = timing.nowNanos();
         calls.register(sent)
-                .whenComplete((grant, error) -> timerThread.execute(() -> {
+                .whenComplete((grant, error) -> timing.post(() -> {
                     lease.inFlight = false;
                     if (lease.state.isFinal()) {
                         return;
@@ -272,7 +259,7 @@ final class Registrar {
         }
         Duration max = lease.grant.map(LeaseGrant::heartbeat).orElse(RETRY_MAX);
         Backoff backoff = new Backoff(RETRY_MIN, max.compareTo(RETRY_MIN) > 0 ? max : RETRY_MIN);
-        Duration delay = retryAfter(error).plus(backoff.pause(lease.failures, random));
+        Duration delay = retryAfter(error).plus(backoff.pause(lease.failures, timing.random()));
         if (lease.failures++ == 0) {
             log.warn("cannot register {}; retrying: {}", sent.instance().id().value(), error.getMessage());
         }
@@ -282,7 +269,7 @@ final class Registrar {
     private void scheduleRetry(LeaseState lease, Duration delay) {
         lease.cancelRetry();
         try {
-            lease.retry = Optional.of(timer.after(delay, () -> send(lease)));
+            lease.retry = Optional.of(timing.timer().after(delay, () -> send(lease)));
         } catch (RejectedExecutionException e) {
             log.debug("client closed while {} was waiting to register", lease.handle.id(), e);
         }
@@ -375,7 +362,8 @@ final class Registrar {
         lease.known = false;
         markLost(lease);
         if (!lease.inFlight && lease.retry.isEmpty()) {
-            scheduleRetry(lease, Duration.ofNanos((long) (spreadNanos(lease) * random.nextDouble())));
+            scheduleRetry(lease, Duration.ofNanos((long)
+                    (spreadNanos(lease) * timing.random().nextDouble())));
         }
     }
 

@@ -24,6 +24,16 @@ public record Timing(Scheduler timer, LongSupplier nanos, RandomGenerator random
         }
     }
 
+    /** Runs a task on the timer thread. Returns false if the client is closed and the task will not run. */
+    public boolean post(Runnable task) {
+        try {
+            timer.execute(task);
+            return true;
+        } catch (RejectedExecutionException e) {
+            return false;
+        }
+    }
+
     /** Schedules a task that ends a wait. If the client is closed, it runs at once. */
     void endWaitAfter(Duration delay, Runnable task) {
         if (!after(delay, task)) {
