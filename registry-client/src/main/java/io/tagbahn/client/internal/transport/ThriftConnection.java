@@ -12,9 +12,11 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.net.Addresses;
+import io.tagbahn.rpc.PingPace;
 import io.tagbahn.rpc.RpcClient;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.ListNamespacesQuery;
+import io.tagbahn.wire.WireCluster;
 import io.tagbahn.wire.WireContext;
 import java.time.Duration;
 import java.util.Optional;
@@ -31,27 +33,33 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Before the first call in another namespace, it probes for the method {@code listNamespaces}. The answer holds only
  * for the socket that carried it, because an earlier release may replace the node behind an address.
+ *
+ * <p>It passes the statuses that arrive to a listener, and asks for one ahead of a call if the last one is old. A node answers
+ * that request at once, so the status is known when the call's response arrives, without another round trip. Thread-safe; a race
+ * costs one more request.
  */
 final class ThriftConnection {
 
     /** @param supported whether the node knows namespaces; fails if the node did not tell */
     private record Probe(long connectionId, long deadlineNanos, CompletableFuture<Boolean> supported) {}
 
+    private static final long NO_CONNECTION = -1;
+
+    /** Lets the call time out before the request for the status, so that its error names the cause. */
+    private static final Duration TIMEOUT_MARGIN = Duration.ofMillis(100);
+
     private final RpcClient rpc;
-    private final ThriftStatusFeed statuses;
+    private final BiConsumer<ThriftConnection, NodeStatus> onStatus;
     private final LongSupplier nanos;
     private volatile @Nullable Probe newest;
     private volatile boolean lacksMajority;
+    private volatile long askedOnConnection = NO_CONNECTION;
+    private volatile long askedNanos;
+    private volatile Duration statusInterval = PingPace.INTERVAL_MIN;
 
     ThriftConnection(RpcClient rpc, BiConsumer<ThriftConnection, NodeStatus> onStatus, LongSupplier nanos) {
         this.rpc = rpc;
-        this.statuses = new ThriftStatusFeed(
-                rpc,
-                status -> {
-                    lacksMajority = KnownNode.Side.of(status) == KnownNode.Side.MINORITY;
-                    onStatus.accept(this, status);
-                },
-                nanos);
+        this.onStatus = onStatus;
         this.nanos = nanos;
     }
 
@@ -61,10 +69,30 @@ final class ThriftConnection {
         Duration timeout =
                 context.deadline().orElseThrow(() -> new IllegalArgumentException("the call has no deadline"));
         if (arguments instanceof Discovery.status_args) {
-            return statuses.observe(send(method, arguments, newResult, context, timeout));
+            return observeStatus(send(method, arguments, newResult, context, timeout));
         }
-        statuses.beforeCall(timeout);
+        if (askedOnConnection != rpc.connectionId() || nanos.getAsLong() - askedNanos >= statusInterval.toNanos()) {
+            var request = new Discovery.status_args(WireContext.toWire(CallContext.NONE));
+            observeStatus(rpc.call("status", request, Discovery.status_result::new, timeout.plus(TIMEOUT_MARGIN)));
+        }
         return send(method, arguments, newResult, context, timeout);
+    }
+
+    /** Returns the outcome of a status call after it has been passed on. */
+    private <R> CompletionStage<R> observeStatus(CompletionStage<R> statusCall) {
+        askedNanos = nanos.getAsLong();
+        askedOnConnection = rpc.connectionId();
+        return statusCall.whenComplete((result, error) -> {
+            if (result instanceof Discovery.status_result wire && wire.isSetSuccess()) {
+                statusInterval = PingPace.withinBounds(
+                        Duration.ofMillis(wire.getSuccess().getPingMillis()));
+                NodeStatus status = WireCluster.fromWire(wire.getSuccess());
+                lacksMajority = KnownNode.Side.of(status) == KnownNode.Side.MINORITY;
+                onStatus.accept(this, status);
+            } else if (error != null) {
+                askedOnConnection = NO_CONNECTION;
+            }
+        });
     }
 
     private <R extends TBase<?, ?>> CompletionStage<R> send(
@@ -151,8 +179,9 @@ final class ThriftConnection {
         return lacksMajority && rpc.connectionsOpen() > 0;
     }
 
+    /** Makes the next call ask for the status, however recent the last one is. */
     void expireStatus() {
-        statuses.expire();
+        askedOnConnection = NO_CONNECTION;
     }
 
     boolean isIdle() {
