@@ -7,6 +7,7 @@ import io.tagbahn.client.ServicePeers;
 import io.tagbahn.client.internal.cache.DiscoveryCache;
 import io.tagbahn.model.Availability;
 import io.tagbahn.model.CallContext;
+import io.tagbahn.model.Degradable;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.Instance;
@@ -33,14 +34,16 @@ import java.util.stream.Collectors;
 /**
  * A discovery query, used as the key of the {@link DiscoveryCache}.
  *
- * @param <A> the result type
+ * @param <A> the result type, which is {@link Degradable}
  */
 public sealed interface LookupQuery<A>
         permits LookupQuery.Named, LookupQuery.Tagged, LookupQuery.Semantic, LookupQuery.Ranked, ScopedQuery {
 
     CompletionStage<A> send(RegistryNode node, CallContext context);
 
-    DegradedReason degradedReason(A result);
+    default DegradedReason degradedReason(A result) {
+        return ((Degradable) result).degradedReason();
+    }
 
     /** Returns the instances of a result, by service name or tag. */
     Map<String, List<Instance>> instances(A result);
@@ -58,11 +61,6 @@ public sealed interface LookupQuery<A>
         @Override
         public CompletionStage<ServicePeers> send(RegistryNode node, CallContext context) {
             return node.discover(name, context);
-        }
-
-        @Override
-        public DegradedReason degradedReason(ServicePeers result) {
-            return result.degradedReason();
         }
 
         @Override
@@ -96,11 +94,6 @@ public sealed interface LookupQuery<A>
         @Override
         public CompletionStage<TagPeers> send(RegistryNode node, CallContext context) {
             return node.tagDiscover(tags, context);
-        }
-
-        @Override
-        public DegradedReason degradedReason(TagPeers result) {
-            return result.degradedReason();
         }
 
         @Override
@@ -149,11 +142,6 @@ public sealed interface LookupQuery<A>
         }
 
         @Override
-        public DegradedReason degradedReason(SemanticAnswer result) {
-            return result.degradedReason();
-        }
-
-        @Override
         public Map<String, List<Instance>> instances(SemanticAnswer result) {
             return result.matches().stream()
                     .collect(Collectors.toMap(SemanticMatch::tag, SemanticMatch::instances, (one, other) -> one));
@@ -163,16 +151,7 @@ public sealed interface LookupQuery<A>
         public SemanticAnswer merge(SemanticAnswer fresh, SemanticAnswer cached) {
             Map<String, SemanticMatch> all = new LinkedHashMap<>();
             fresh.matches().forEach(match -> all.put(match.tag(), match));
-            cached.matches()
-                    .forEach(match -> all.merge(
-                            match.tag(),
-                            match,
-                            (one, other) -> new SemanticMatch(
-                                    one.tag(),
-                                    one.degree(),
-                                    one.distance(),
-                                    one.explanation(),
-                                    LookupQuery.merge(one.instances(), other.instances()))));
+            cached.matches().forEach(match -> all.merge(match.tag(), match, Semantic::union));
             List<SemanticMatch> bestFirst = all.values().stream()
                     .sorted(Comparator.comparing(SemanticMatch::degree)
                             .thenComparingInt(SemanticMatch::distance)
@@ -185,15 +164,14 @@ public sealed interface LookupQuery<A>
                     fresh.diagnostics());
         }
 
+        private static SemanticMatch union(SemanticMatch fresh, SemanticMatch cached) {
+            return SemanticAnswers.withInstances(fresh, LookupQuery.merge(fresh.instances(), cached.instances()));
+        }
+
         @Override
         public SemanticAnswer without(SemanticAnswer result, Set<InstanceId> ids) {
             List<SemanticMatch> rest = result.matches().stream()
-                    .map(match -> new SemanticMatch(
-                            match.tag(),
-                            match.degree(),
-                            match.distance(),
-                            match.explanation(),
-                            others(match.instances(), ids)))
+                    .map(match -> SemanticAnswers.withInstances(match, others(match.instances(), ids)))
                     .filter(match -> !match.instances().isEmpty())
                     .toList();
             return new SemanticAnswer(rest, result.ontologyVersion(), true, result.diagnostics());
@@ -210,11 +188,6 @@ public sealed interface LookupQuery<A>
         @Override
         public CompletionStage<QueryResult> send(RegistryNode node, CallContext context) {
             return node.semantics().query(query, context);
-        }
-
-        @Override
-        public DegradedReason degradedReason(QueryResult result) {
-            return result.degradedReason();
         }
 
         @Override
@@ -235,13 +208,9 @@ public sealed interface LookupQuery<A>
                 both.removeIf(RankedInstance::substitute);
             }
             both.forEach(each -> all.putIfAbsent(each.instance().id(), each));
-            return new QueryResult(
-                    Availability.limit(all.values(), query.limit(), each -> Availability.of(each.instance())),
-                    Math.max(fresh.total(), all.size()),
-                    fresh.ontologyVersion(),
-                    fresh.diagnostics(),
-                    DegradedReason.INCOMPLETE,
-                    Freshness.NOW);
+            List<RankedInstance> best =
+                    Availability.limit(all.values(), query.limit(), each -> Availability.of(each.instance()));
+            return incomplete(fresh, best, Math.max(fresh.total(), all.size()));
         }
 
         @Override
@@ -249,13 +218,12 @@ public sealed interface LookupQuery<A>
             List<RankedInstance> rest = result.instances().stream()
                     .filter(each -> !ids.contains(each.instance().id()))
                     .toList();
+            return incomplete(result, rest, rest.size());
+        }
+
+        private static QueryResult incomplete(QueryResult base, List<RankedInstance> rows, int total) {
             return new QueryResult(
-                    rest,
-                    rest.size(),
-                    result.ontologyVersion(),
-                    result.diagnostics(),
-                    DegradedReason.INCOMPLETE,
-                    Freshness.NOW);
+                    rows, total, base.ontologyVersion(), base.diagnostics(), DegradedReason.INCOMPLETE, Freshness.NOW);
         }
 
         @Override

@@ -30,11 +30,6 @@ public record ScopedQuery<A>(Optional<Namespace> namespace, boolean fallback, Lo
     }
 
     @Override
-    public DegradedReason degradedReason(A result) {
-        return query.degradedReason(result);
-    }
-
-    @Override
     public Map<String, List<Instance>> instances(A result) {
         return query.instances(result);
     }

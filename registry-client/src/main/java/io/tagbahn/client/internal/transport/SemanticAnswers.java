@@ -28,6 +28,10 @@ public final class SemanticAnswers {
                 matches, answer.ontologyVersion(), answer.degradedReason(), answer.diagnostics(), answer.freshness());
     }
 
+    static SemanticMatch withInstances(SemanticMatch match, List<Instance> instances) {
+        return new SemanticMatch(match.tag(), match.degree(), match.distance(), match.explanation(), instances);
+    }
+
     public static SemanticAnswer withDiagnostic(SemanticAnswer answer, String diagnostic) {
         Diagnostics all = Diagnostics.from(answer.diagnostics()).plus(List.of(diagnostic));
         return new SemanticAnswer(

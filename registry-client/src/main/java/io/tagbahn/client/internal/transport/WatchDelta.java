@@ -68,18 +68,13 @@ public record WatchDelta(String base, int baseRows, List<Range> ranges) {
 
     private Optional<SemanticAnswer> apply(SemanticAnswer previous, SemanticAnswer sent) {
         Function<SemanticAnswer, List<Run<SemanticMatch, Instance>>> runsOf = answer -> answer.matches().stream()
-                .map(match -> new Run<>(withInstances(match, List.of()), match.instances()))
+                .map(match -> new Run<>(SemanticAnswers.withInstances(match, List.of()), match.instances()))
                 .toList();
         return select(runsOf.apply(previous), runsOf.apply(sent)).map(groups -> {
             List<SemanticMatch> matches = new ArrayList<>();
-            groups.forEach((match, rows) -> matches.add(withInstances(match, rows)));
-            return new SemanticAnswer(
-                    matches, sent.ontologyVersion(), sent.degradedReason(), sent.diagnostics(), sent.freshness());
+            groups.forEach((match, rows) -> matches.add(SemanticAnswers.withInstances(match, rows)));
+            return SemanticAnswers.withMatches(sent, matches);
         });
-    }
-
-    private static SemanticMatch withInstances(SemanticMatch match, List<Instance> instances) {
-        return new SemanticMatch(match.tag(), match.degree(), match.distance(), match.explanation(), instances);
     }
 
     private Optional<QueryResult> apply(QueryResult previous, QueryResult sent) {
