@@ -385,7 +385,7 @@ public final class DiscoveryCache {
     @GuardedBy("this")
     private void recordAvailable(long now) {
         probe.responded();
-        OptionalLong restart = polling.calls().lastRestartNanos();
+        OptionalLong restart = polling.calls().restarts().lastRestartNanos();
         if (!restart.equals(restartNanos)) {
             restartNanos = restart;
             inGracePeriod = true;

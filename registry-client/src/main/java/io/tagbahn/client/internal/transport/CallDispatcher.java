@@ -89,13 +89,15 @@ final class CallDispatcher {
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
+    final CallConfig config;
+    final RestartDetector restarts;
+    final MajorityTracker majority;
+    final ClientCounters counters;
+
     private final NodePicker nodes;
-    private final CallConfig config;
-    private final RestartDetector restarts;
-    private final MajorityTracker majority;
+    private final SharedLookups sharedLookups;
     private final NodeRace race;
     private final Timing timing;
-    private final ClientCounters counters;
     private final Backoff backoff;
     private final RetryBudget budget;
     private final RetryAfterWindows retryAfterWindows;
@@ -115,6 +117,7 @@ final class CallDispatcher {
         this.config = config;
         this.restarts = restarts;
         this.majority = new MajorityTracker(nodes, NodeListRefresher.timeout(config), timing);
+        this.sharedLookups = new SharedLookups(timing);
         this.race = new NodeRace(nodes, timing);
         this.timing = timing;
         this.counters = counters;
@@ -125,21 +128,28 @@ final class CallDispatcher {
         throttles.put(Criticality.NORMAL, AdaptiveThrottle.tight(timing.nanos(), timing.random()));
     }
 
-    ClientCounters counters() {
-        return counters;
+    <T> CompletableFuture<T> send(Call<T> call) {
+        Attempts<T> attempts = new Attempts<>(call);
+        CompletionStage<CallContext> next = call.contexts().next(call.timeout());
+        next.whenComplete((baseContext, error) -> {
+            if (error == null) {
+                attempts.start(baseContext);
+            } else {
+                attempts.result.completeExceptionally(Failures.of(error)); // no token, or the client is closed
+            }
+        });
+        return attempts.result;
     }
 
-    RestartDetector restarts() {
-        return restarts;
-    }
-
-    MajorityTracker majority() {
-        return majority;
-    }
-
-    /** Prepares a call, which the caller starts once it has the context. */
-    <T> Attempts<T> prepare(Call<T> call) {
-        return new Attempts<>(call);
+    /** Sends a lookup, unless it can share the call of an equal one. */
+    <T> CompletableFuture<T> sendShared(LookupQuery<T> query, Call<T> call) {
+        return call.contexts()
+                .next(call.timeout())
+                .thenCompose(baseContext -> sharedLookups.lookup(query, baseContext.token(), () -> {
+                    Attempts<T> attempts = new Attempts<>(call);
+                    attempts.start(baseContext);
+                    return attempts.result;
+                }));
     }
 
     void close() {
@@ -151,8 +161,8 @@ final class CallDispatcher {
     private record Unanswered(KnownNode node, RegistryException error) {}
 
     /** The sequential attempts of one call. */
-    final class Attempts<T> {
-        final CompletableFuture<T> result = new CompletableFuture<>();
+    private final class Attempts<T> {
+        private final CompletableFuture<T> result = new CompletableFuture<>();
         private final Call<T> call;
         private final boolean mayMove;
         private final List<KnownNode> tried = new ArrayList<>(2);

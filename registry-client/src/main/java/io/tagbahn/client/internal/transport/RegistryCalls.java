@@ -9,7 +9,6 @@ import io.tagbahn.model.Criticality;
 import io.tagbahn.model.RegistryException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -44,8 +43,6 @@ public final class RegistryCalls {
     }
 
     private final CallDispatcher dispatcher;
-    private final CallConfig config;
-    private final SharedLookups sharedLookups;
     private final ContextSource context;
 
     public RegistryCalls(
@@ -55,62 +52,49 @@ public final class RegistryCalls {
             RestartDetector restarts,
             Timing timing,
             ClientCounters counters) {
-        this(new CallDispatcher(nodes, config, restarts, timing, counters), config, new SharedLookups(timing), context);
+        this(new CallDispatcher(nodes, config, restarts, timing, counters), context);
     }
 
-    private RegistryCalls(
-            CallDispatcher dispatcher, CallConfig config, SharedLookups sharedLookups, ContextSource context) {
+    private RegistryCalls(CallDispatcher dispatcher, ContextSource context) {
         this.dispatcher = dispatcher;
-        this.config = config;
-        this.sharedLookups = sharedLookups;
         this.context = context;
     }
 
     public ClientCounters counters() {
-        return dispatcher.counters();
+        return dispatcher.counters;
     }
 
     /** Returns a sender of calls with another context. It shares this one's nodes, budgets and throttles. */
     public RegistryCalls withContext(ContextSource newContext) {
-        return new RegistryCalls(dispatcher, config, sharedLookups, newContext);
+        return new RegistryCalls(dispatcher, newContext);
     }
 
     public <T> CompletableFuture<T> read(NodeCall<T> call) {
-        return call(config.readTimeout(), Criticality.NORMAL, call);
+        return call(dispatcher.config.readTimeout(), Criticality.NORMAL, call);
     }
 
     public <T> CompletableFuture<T> write(NodeCall<T> call) {
-        return call(config.writeTimeout(), Criticality.NORMAL, call);
+        return call(dispatcher.config.writeTimeout(), Criticality.NORMAL, call);
     }
 
     public RestartDetector restarts() {
-        return dispatcher.restarts();
+        return dispatcher.restarts;
     }
 
     public MajorityTracker majority() {
-        return dispatcher.majority();
-    }
-
-    /** Returns when the client last noticed that the registry had restarted. */
-    public OptionalLong lastRestartNanos() {
-        return restarts().lastRestartNanos();
+        return dispatcher.majority;
     }
 
     /** Makes a read that may share its call with equal ones. */
     public <T> CompletableFuture<T> lookup(LookupQuery<T> query) {
-        Duration timeout = config.readTimeout();
+        Duration timeout = dispatcher.config.readTimeout();
         Call<T> call = new Call<>(Kind.LOOKUP, timeout, Criticality.NORMAL, new NodeAffinity(), context, query::send);
-        return context.next(timeout)
-                .thenCompose(baseContext -> sharedLookups.lookup(query, baseContext.token(), () -> {
-                    CallDispatcher.Attempts<T> attempts = dispatcher.prepare(call);
-                    attempts.start(baseContext);
-                    return attempts.result;
-                }));
+        return dispatcher.sendShared(query, call);
     }
 
     /** Makes a periodic background read that no caller waits for. */
     public <T> CompletableFuture<T> refresh(NodeCall<T> call) {
-        return send(Kind.REFRESH, config.readTimeout(), Criticality.NORMAL, new NodeAffinity(), call);
+        return send(Kind.REFRESH, dispatcher.config.readTimeout(), Criticality.NORMAL, new NodeAffinity(), call);
     }
 
     /** Like {@link #refresh}, for a call that the registry may shed first. */
@@ -135,17 +119,7 @@ public final class RegistryCalls {
 
     private <T> CompletableFuture<T> send(
             Kind kind, Duration timeout, Criticality criticality, NodeAffinity affinity, NodeCall<T> call) {
-        CallDispatcher.Attempts<T> attempts =
-                dispatcher.prepare(new Call<>(kind, timeout, criticality, affinity, context, call));
-        CompletionStage<CallContext> next = context.next(timeout);
-        next.whenComplete((baseContext, error) -> {
-            if (error == null) {
-                attempts.start(baseContext);
-            } else {
-                attempts.result.completeExceptionally(Failures.of(error)); // no token, or the client is closed
-            }
-        });
-        return attempts.result;
+        return dispatcher.send(new Call<>(kind, timeout, criticality, affinity, context, call));
     }
 
     /** Stops further attempts and fails the calls waiting for one. Does not close the connections. */

@@ -99,7 +99,7 @@ public final class RestartDetector {
     }
 
     /** Returns when the last restart was noticed. */
-    OptionalLong lastRestartNanos() {
+    public OptionalLong lastRestartNanos() {
         return restartNanos;
     }
 

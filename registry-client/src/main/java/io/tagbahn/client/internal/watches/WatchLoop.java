@@ -155,7 +155,7 @@ public final class WatchLoop {
         respondedNanos = nowNanos + pause.toNanos();
         failures = 0;
         forgetFailure();
-        OptionalLong restart = polling.calls().lastRestartNanos();
+        OptionalLong restart = polling.calls().restarts().lastRestartNanos();
         if (token.isPresent() && !restart.equals(restartNanos)) {
             observer.onRestart();
         }
