@@ -71,7 +71,6 @@ public final class Heartbeat {
     /** Ensures a heartbeat within the interval of a newly granted lease, even if the next one was due later. */
     void scheduleFor(LeaseGrant grant) {
         calls.restarts().addListener(lossListener);
-        calls.majority().addListener(lossListener);
         if (callsInFlight == 0) { // otherwise it is scheduled when the current heartbeat ends
             schedule(randomFraction(interval(grant), 0.5, 1.0));
         }
@@ -111,7 +110,6 @@ public final class Heartbeat {
 
     void stop() {
         calls.restarts().removeListener(lossListener);
-        calls.majority().removeListener(lossListener);
         stopped = true;
         next.ifPresent(Scheduler.Scheduled::cancel);
         next = Optional.empty();

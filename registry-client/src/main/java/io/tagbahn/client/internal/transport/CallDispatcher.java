@@ -116,7 +116,8 @@ final class CallDispatcher {
         this.nodes = nodes;
         this.config = config;
         this.restarts = restarts;
-        this.majority = new MajorityTracker(nodes, NodeListRefresher.timeout(config), timing);
+        this.majority =
+                new MajorityTracker(nodes, NodeListRefresher.timeout(config), timing, restarts::notifyListeners);
         this.sharedLookups = new SharedLookups(timing);
         this.race = new NodeRace(nodes, timing);
         this.timing = timing;

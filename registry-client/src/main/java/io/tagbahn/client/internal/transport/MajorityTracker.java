@@ -6,10 +6,8 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.HostPort;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -30,32 +28,25 @@ public final class MajorityTracker {
     private final NodePicker nodes;
     private final CallContext context;
     private final Timing timing;
+    private final Runnable listener;
     private final AtomicBoolean rechecking = new AtomicBoolean();
     private final AtomicBoolean metMinority = new AtomicBoolean();
-    private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
     private volatile long askedNanos;
 
     /** Pending from a node's loss of its majority until another node has reported one, or all have been asked. */
     private volatile CompletableFuture<Void> search = CompletableFuture.completedFuture(null);
 
-    MajorityTracker(NodePicker nodes, Duration timeout, Timing timing) {
+    /** @param listener runs whenever the client reaches a majority that may have missed its calls; must not block */
+    MajorityTracker(NodePicker nodes, Duration timeout, Timing timing, Runnable listener) {
         this.nodes = nodes;
         this.context = CallContext.NONE.withDeadline(timeout);
         this.timing = timing;
-    }
-
-    /** Runs a task, which must not block, whenever the client reaches a majority that may have missed its calls. */
-    public void addListener(Runnable listener) {
-        listeners.add(listener);
-    }
-
-    public void removeListener(Runnable listener) {
-        listeners.remove(listener);
+        this.listener = listener;
     }
 
     void reachedMajority() {
         metMinority.set(false);
-        listeners.forEach(Runnable::run);
+        listener.run();
     }
 
     void record(HostPort address, Side side) {

@@ -73,13 +73,17 @@ public final class RestartDetector {
         return checked;
     }
 
-    /** Runs a task, which must not block, whenever a restart is noticed. Adding it again has no effect. */
+    /** Runs a task, which must not block, whenever a restart is noticed or a majority is reached again. Adding it again has no effect. */
     public void addListener(Runnable listener) {
         listeners.add(listener);
     }
 
     public void removeListener(Runnable listener) {
         listeners.remove(listener);
+    }
+
+    void notifyListeners() {
+        List.copyOf(listeners).forEach(Runnable::run);
     }
 
     /** Keeps a poll that is backing off for {@link #resumePolls}. */
@@ -127,7 +131,7 @@ public final class RestartDetector {
             if (!trusted) {
                 restartNanos = OptionalLong.of(nowNanos);
                 pollsAreDue.set(true);
-                List.copyOf(listeners).forEach(Runnable::run);
+                notifyListeners();
             }
         });
     }

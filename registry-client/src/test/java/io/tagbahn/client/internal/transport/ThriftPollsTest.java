@@ -72,7 +72,7 @@ class ThriftPollsTest {
         NodePicker noNodes =
                 new NodePicker(Map.of(), address -> fail("connected"), Duration.ZERO, Duration.ZERO, timer, random);
         Timing timing = new Timing(timer, timer, random);
-        MajorityTracker tracker = new MajorityTracker(noNodes, PATIENCE, timing);
+        MajorityTracker tracker = new MajorityTracker(noNodes, PATIENCE, timing, () -> {});
         ThriftDialer dialer = new ThriftDialer(
                 HostPort.parse("127.0.0.1:" + server.address().getPort()),
                 true,
