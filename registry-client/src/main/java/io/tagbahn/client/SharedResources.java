@@ -140,7 +140,7 @@ final class SharedResources implements AutoCloseable {
     }
 
     DiscoveryCache newCache() {
-        return new DiscoveryCache(polling, config.kept(), counters, missingHosts);
+        return new DiscoveryCache(polling, config.kept(), missingHosts);
     }
 
     private RegistryNode node(HostPort address) {

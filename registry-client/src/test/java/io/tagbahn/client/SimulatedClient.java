@@ -72,7 +72,7 @@ public final class SimulatedClient {
         guard = new RegistryCalls(
                 picker, config.call(), contextsOf(config), restarts, new Timing(timer, timer, random.split()), tally);
         loops = new PollingContext(guard, timer, timer, random.split(), () -> closed);
-        kept = new DiscoveryCache(loops, config.kept(), tally, new MissingHosts(loops));
+        kept = new DiscoveryCache(loops, config.kept(), new MissingHosts(loops));
         keeper = new LeaseKeeper(
                 guard,
                 config,

@@ -11,6 +11,7 @@ import io.tagbahn.client.internal.transport.PollingContext;
 import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.client.internal.transport.RetryAfterWindows;
 import io.tagbahn.client.internal.transport.ScopedQuery;
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Backoff;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
@@ -22,7 +23,6 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -90,18 +90,14 @@ public final class DiscoveryCache {
         }
     }
 
-    /** The outcome of a call: a result, possibly stale, or an error. */
-    private record Outcome<A>(Optional<A> result, Optional<RegistryException> error, Optional<Duration> staleAge) {
+    /** The outcome of a call: a completed future with a result, possibly stale, or an error. */
+    private record Outcome<A>(CompletableFuture<A> response, Optional<Duration> staleAge) {
         static <A> Outcome<A> of(A result) {
-            return new Outcome<>(Optional.of(result), Optional.empty(), Optional.empty());
-        }
-
-        static <A> Outcome<A> stale(A result, Duration age) {
-            return new Outcome<>(Optional.of(result), Optional.empty(), Optional.of(age));
+            return new Outcome<>(CompletableFuture.completedFuture(result), Optional.empty());
         }
 
         static <A> Outcome<A> of(RegistryException error) {
-            return new Outcome<>(Optional.empty(), Optional.of(error), Optional.empty());
+            return new Outcome<>(CompletableFuture.failedFuture(error), Optional.empty());
         }
     }
 
@@ -132,29 +128,23 @@ public final class DiscoveryCache {
     @GuardedBy("this")
     private long version;
 
-    public DiscoveryCache(
-            PollingContext polling, KeptConfig config, ClientCounters counters, MissingHosts missingHosts) {
+    public DiscoveryCache(PollingContext polling, KeptConfig config, MissingHosts missingHosts) {
         this.polling = polling;
         this.config = config;
-        this.counters = counters;
+        this.counters = polling.calls().counters();
         this.probe = new OutageProbe(polling);
         this.missingHosts = missingHosts;
     }
 
     /** Returns the cached result of a query, without making a call. */
     public synchronized <A> Optional<CachedResult<A>> cached(LookupQuery<A> query) {
-        if (!entries.containsKey(query)) {
-            return Optional.empty();
-        }
-        Entry<A> entry = entry(query);
-        return entry.good.map(result ->
-                new CachedResult<>(query, result, age(entry, polling.nanos().getAsLong())));
+        return entries.containsKey(query) ? goodOf(entry(query), polling.nanos().getAsLong()) : Optional.empty();
     }
 
     /** Resolves a query. The future fails only with a {@link RegistryException}. */
     public <A> CompletableFuture<A> lookup(LookupQuery<A> query) {
         return config.entriesMax() == 0 || config.refreshEvery().isZero()
-                ? lookup(query, query::send, () -> fetch(query))
+                ? lookup(query, query::send, () -> polling.calls().lookup(query))
                 : lookUpInMemory(query);
     }
 
@@ -186,14 +176,7 @@ public final class DiscoveryCache {
         if (outcome.staleAge().isPresent()) {
             counters.servedStale(outcome.staleAge().get());
         }
-        return outcome.error()
-                .<CompletableFuture<A>>map(CompletableFuture::failedFuture)
-                .orElseGet(
-                        () -> CompletableFuture.completedFuture(outcome.result().orElseThrow()));
-    }
-
-    private <A> CompletableFuture<A> fetch(LookupQuery<A> query) {
-        return polling.calls().lookup(query);
+        return outcome.response();
     }
 
     // ------------------------------------------------------------ background refresh
@@ -213,7 +196,7 @@ public final class DiscoveryCache {
             first = new CompletableFuture<>();
             entry.inFlight = Optional.of(first);
         }
-        CompletionStage<A> stage = fetch(query);
+        CompletionStage<A> stage = polling.calls().lookup(query);
         stage.whenComplete((result, error) -> {
             Outcome<A> outcome = applyResponse(query, result, error);
             synchronized (this) {
@@ -223,17 +206,11 @@ public final class DiscoveryCache {
                     forget(entry);
                 } else if (!entry.refreshing) {
                     entry.refreshing = true;
-                    scheduleRefresh(entry, jitteredInterval(0.2));
+                    polling.after(jitteredInterval(0.2), () -> refresh(entry));
                 }
             }
             CompletionStage<A> handedOut = toFuture(outcome);
-            handedOut.whenComplete((handed, failure) -> {
-                if (failure == null) {
-                    first.complete(handed);
-                } else {
-                    first.completeExceptionally(failure);
-                }
-            });
+            handedOut.whenComplete((handed, failure) -> Futures.complete(first, handed, failure));
         });
         return first.copy();
     }
@@ -252,15 +229,12 @@ public final class DiscoveryCache {
 
     private static <A> Outcome<A> markStale(Entry<A> entry, A result, long now) {
         Duration age = age(entry, now);
-        return Outcome.stale(entry.query.aged(result, DegradedReason.INCOMPLETE, new Freshness(age, true)), age);
+        A marked = entry.query.aged(result, DegradedReason.INCOMPLETE, new Freshness(age, true));
+        return new Outcome<>(CompletableFuture.completedFuture(marked), Optional.of(age));
     }
 
     private static Duration age(Entry<?> entry, long now) {
         return Duration.ofNanos(Math.max(0, now - entry.goodAtNanos));
-    }
-
-    private void scheduleRefresh(Entry<?> entry, Duration delay) {
-        polling.after(delay, () -> refresh(entry));
     }
 
     private <A> void refresh(Entry<A> entry) {
@@ -282,7 +256,7 @@ public final class DiscoveryCache {
             } catch (RuntimeException e) {
                 log.warn("cannot cache a discovery result", e); // the refresh is still rescheduled
             } finally {
-                scheduleRefresh(entry, delay);
+                polling.after(delay, () -> refresh(entry));
             }
         });
     }
@@ -403,9 +377,8 @@ public final class DiscoveryCache {
     }
 
     private <A> Outcome<A> serveStale(Entry<A> entry, long now) {
-        A good = entry.good.orElseThrow();
         entry.unconfirmed = true;
-        return markStale(entry, good, now);
+        return markStale(entry, entry.good.orElseThrow(), now);
     }
 
     @GuardedBy("this")
@@ -493,13 +466,8 @@ public final class DiscoveryCache {
 
     @GuardedBy("this")
     private void evictOverflow() {
-        Iterator<Entry<?>> oldest = entries.values().iterator();
-        while (oldest.hasNext() && (entries.size() > config.entriesMax() || bytes > config.bytesMax())) {
-            Entry<?> entry = oldest.next();
-            bytes -= entry.bytes;
-            entry.bytes = 0;
-            entry.evicted = true;
-            oldest.remove();
+        while (!entries.isEmpty() && (entries.size() > config.entriesMax() || bytes > config.bytesMax())) {
+            evict(entries.values().iterator().next());
         }
     }
 
@@ -552,12 +520,12 @@ public final class DiscoveryCache {
     public synchronized List<CachedResult<?>> good() {
         long now = polling.nanos().getAsLong();
         List<CachedResult<?>> good = new ArrayList<>();
-        entries.values().forEach(entry -> addGood(entry, now, good));
+        entries.values().forEach(entry -> goodOf(entry, now).ifPresent(good::add));
         return good;
     }
 
-    private static <A> void addGood(Entry<A> entry, long now, List<CachedResult<?>> good) {
-        entry.good.ifPresent(result -> good.add(new CachedResult<>(entry.query, result, age(entry, now))));
+    private static <A> Optional<CachedResult<A>> goodOf(Entry<A> entry, long now) {
+        return entry.good.map(result -> new CachedResult<>(entry.query, result, age(entry, now)));
     }
 
     /** Loads results saved by an earlier process. They serve as fallbacks until the registry responds. */

@@ -254,7 +254,7 @@ final class SimulatedInference implements ClientContext {
 
     @Override
     public DiscoveryCache newCache() {
-        return new DiscoveryCache(polling, config.kept(), calls().counters(), missingHosts);
+        return new DiscoveryCache(polling, config.kept(), missingHosts);
     }
 
     @Override
