@@ -129,13 +129,10 @@ public final class ThriftCacheCodec {
             TagPeers result = (TagPeers) cached.result();
             write(TAGGED, new TagDiscoveryQuery(tagged.tags()), toWire(result), out);
         } else if (request instanceof LookupQuery.Semantic semantic) {
-            SemanticQuery query = WireSemantics.toWire(semantic.query());
-            semantic.near().ifPresent(place -> query.setNear(WireInstance.toWire(place)));
-            write(
-                    isInferred(semantic) ? INFERRED : SEMANTIC,
-                    query,
-                    toWire((SemanticAnswer) cached.result(), semantic.query().explain()),
-                    out);
+            SemanticQuery query = ThriftSemantics.toWire(semantic.query(), semantic.near());
+            SemanticResult result =
+                    toWire((SemanticAnswer) cached.result(), semantic.query().explain());
+            write(isInferred(semantic) ? INFERRED : SEMANTIC, query, result, out);
             if (isInferred(semantic)) {
                 out.writeUTF(semantic.inference().orElseThrow());
             }
@@ -149,15 +146,12 @@ public final class ThriftCacheCodec {
     private static void write(int kind, TBase<?, ?> request, TBase<?, ?> result, DataOutputStream out)
             throws IOException {
         out.writeByte(kind);
-        write(request, out);
-        write(result, out);
-    }
-
-    private static void write(TBase<?, ?> part, DataOutputStream out) throws IOException {
         try {
-            byte[] bytes = new TSerializer(new TCompactProtocol.Factory()).serialize(part);
-            out.writeInt(bytes.length);
-            out.write(bytes);
+            for (TBase<?, ?> part : List.<TBase<?, ?>>of(request, result)) {
+                byte[] bytes = new TSerializer(new TCompactProtocol.Factory()).serialize(part);
+                out.writeInt(bytes.length);
+                out.write(bytes);
+            }
         } catch (TException e) {
             throw new IOException("cannot encode a cache entry", e);
         }
@@ -217,12 +211,10 @@ public final class ThriftCacheCodec {
             for (int i = 0; i < count; i++) {
                 Duration age = Duration.ofMillis(Math.max(0, nowMillis - in.readLong()));
                 int kind = in.readByte();
-                if (kind != TOKEN_BOUND) {
-                    results.add(readScoped(kind, in, age));
-                } else if (in.readLong() == tokenDigest) {
-                    results.add(readScoped(in.readByte(), in, age));
-                } else {
-                    readScoped(in.readByte(), in, age);
+                boolean isUsable = kind != TOKEN_BOUND || in.readLong() == tokenDigest;
+                CachedResult<?> cached = readScoped(kind == TOKEN_BOUND ? in.readByte() : kind, in, age);
+                if (isUsable) {
+                    results.add(cached);
                 }
             }
         } catch (RuntimeException e) {
@@ -269,35 +261,28 @@ public final class ThriftCacheCodec {
     private static CachedResult<?> read(int kind, DataInputStream in, Duration age) throws IOException {
         switch (kind) {
             case NAMED -> {
-                DiscoveryQuery request = part(in, new DiscoveryQuery());
-                DiscoveryResult result = part(in, new DiscoveryResult());
-                return new CachedResult<>(
-                        new LookupQuery.Named(new ServiceName(request.getServiceName())),
-                        ThriftNode.fromWire(result),
-                        age);
+                ServiceName name =
+                        new ServiceName(part(in, new DiscoveryQuery()).getServiceName());
+                ServicePeers result = ThriftNode.fromWire(part(in, new DiscoveryResult()));
+                return new CachedResult<>(new LookupQuery.Named(name), result, age);
             }
             case TAGGED -> {
-                TagDiscoveryQuery request = part(in, new TagDiscoveryQuery());
-                return new CachedResult<>(
-                        new LookupQuery.Tagged(request.getServiceTags()),
-                        WireDiscovery.fromWire(part(in, new TagDiscoveryResult())),
-                        age);
+                List<String> tags = part(in, new TagDiscoveryQuery()).getServiceTags();
+                TagPeers result = WireDiscovery.fromWire(part(in, new TagDiscoveryResult()));
+                return new CachedResult<>(new LookupQuery.Tagged(tags), result, age);
             }
             case SEMANTIC, INFERRED -> {
                 SemanticQuery request = part(in, new SemanticQuery());
                 SemanticAnswer result = ThriftSemantics.fromWire(part(in, new SemanticResult()));
                 Optional<String> inference = kind == INFERRED ? Optional.of(in.readUTF()) : Optional.empty();
-                return new CachedResult<>(
-                        new LookupQuery.Semantic(
-                                WireSemantics.fromWire(request), WireSemantics.near(request), inference),
-                        result,
-                        age);
+                var query = new LookupQuery.Semantic(
+                        WireSemantics.fromWire(request), WireSemantics.near(request), inference);
+                return new CachedResult<>(query, result, age);
             }
             case RANKED -> {
+                var query = new LookupQuery.Ranked(WireQuery.fromWire(part(in, new io.tagbahn.thrift.InstanceQuery())));
                 return new CachedResult<>(
-                        new LookupQuery.Ranked(WireQuery.fromWire(part(in, new io.tagbahn.thrift.InstanceQuery()))),
-                        WireQuery.fromWire(part(in, new io.tagbahn.thrift.QueryResult())),
-                        age);
+                        query, WireQuery.fromWire(part(in, new io.tagbahn.thrift.QueryResult())), age);
             }
             default -> throw new IOException("unknown cache entry kind " + kind);
         }

@@ -68,11 +68,16 @@ public record ThriftSemantics(ThriftChannel channel, ThriftPolls longPolls) impl
     @Override
     public CompletionStage<SemanticAnswer> semanticDiscover(
             MatchQuery query, Optional<Locality> near, CallContext context) {
-        SemanticQuery wire = WireSemantics.toWire(query).setContext(WireContext.toWire(context));
-        near.ifPresent(place -> wire.setNear(WireInstance.toWire(place)));
+        SemanticQuery wire = toWire(query, near).setContext(WireContext.toWire(context));
         var arguments = new Discovery.semanticDiscover_args(wire);
         return channel.call("semanticDiscover", arguments, Discovery.semanticDiscover_result::new, context)
                 .thenApply(result -> fromWire(ThriftNode.valueOf(result, result.getSuccess())));
+    }
+
+    public static SemanticQuery toWire(MatchQuery query, Optional<Locality> near) {
+        SemanticQuery wire = WireSemantics.toWire(query);
+        near.ifPresent(place -> wire.setNear(WireInstance.toWire(place)));
+        return wire;
     }
 
     public static SemanticAnswer fromWire(SemanticResult wire) {
@@ -172,9 +177,7 @@ public record ThriftSemantics(ThriftChannel channel, ThriftPolls longPolls) impl
             return WatchTarget.serviceTags(tags.tags());
         }
         if (target instanceof WatchedTarget.Semantic semantic) {
-            SemanticQuery wire = WireSemantics.toWire(semantic.query());
-            semantic.near().ifPresent(place -> wire.setNear(WireInstance.toWire(place)));
-            return WatchTarget.semantic(wire);
+            return WatchTarget.semantic(toWire(semantic.query(), semantic.near()));
         }
         if (target instanceof WatchedTarget.Query query) {
             return WatchTarget.query(WireQuery.toWire(query.query()));
