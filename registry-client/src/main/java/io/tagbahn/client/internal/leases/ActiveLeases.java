@@ -28,7 +28,7 @@ final class ActiveLeases {
      * @throws Unreachable if the client is closed
      * @throws IllegalStateException if the instance already has one, or there are too many
      */
-    void add(InstanceId id, LeaseState lease) {
+    void add(LeaseState lease) {
         synchronized (leases) {
             if (closed) {
                 throw new Unreachable("the client is closed");
@@ -37,16 +37,16 @@ final class ActiveLeases {
                 throw new IllegalStateException("this client already has " + max
                         + " registrations; close some or raise lease.registrationsMax");
             }
-            if (leases.putIfAbsent(id, lease) != null) {
+            if (leases.putIfAbsent(lease.id, lease) != null) {
                 throw new IllegalStateException(
-                        id + " is already registered by this client; update its registration instead");
+                        lease.id + " is already registered by this client; update its registration instead");
             }
         }
     }
 
     /** Removes a registration, unless a later one has taken its id. */
-    void remove(InstanceId id, LeaseState lease) {
-        leases.remove(id, lease);
+    void remove(LeaseState lease) {
+        leases.remove(lease.id, lease);
     }
 
     @Nullable

@@ -35,7 +35,7 @@ final class Deregistrations {
             return CompletableFuture.completedFuture(null);
         }
         // Use the highest generation sent, so that a request still in flight cannot resurrect the instance.
-        CompletionStage<Void> call = calls.deregister(new LeaseRef(lease.handle.id(), lease.generationSent), timeout);
+        CompletionStage<Void> call = calls.deregister(new LeaseRef(lease.id, lease.generationSent), timeout);
         inFlight.add(call);
         return call.whenComplete((nothing, error) -> inFlight.remove(call));
     }
@@ -60,7 +60,7 @@ final class Deregistrations {
                         if (error != null) {
                             log.warn(
                                     "cannot deregister {}; its lease will expire: {}",
-                                    lease.wanted.instance().id().value(),
+                                    lease.id.value(),
                                     Futures.cause(error).getMessage());
                         }
                         running[0]--;

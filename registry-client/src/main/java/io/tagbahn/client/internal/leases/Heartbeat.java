@@ -131,7 +131,7 @@ public final class Heartbeat {
                     registrar.markLost(lease);
                 }
             } else if (lease.isProbing()) {
-                refs.add(new LeaseRef(lease.handle.id(), PROBE_GENERATION));
+                refs.add(new LeaseRef(lease.id, PROBE_GENERATION));
                 interval = min(interval, interval(lease.grant.orElseThrow()));
             }
         }

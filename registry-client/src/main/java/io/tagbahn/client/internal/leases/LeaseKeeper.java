@@ -78,12 +78,11 @@ public final class LeaseKeeper {
         Objects.requireNonNull(listener, "listener");
         LeaseData data = new LeaseData(instance, tags, generations.next());
         LeaseState lease = new LeaseState(state -> newHandle.apply(this, state), listener, callbacks.inOrder(), data);
-        Registration handle = lease.handle;
         lease.await(lease.wanted.generation(), lease.firstResponse());
-        leases.add(instance.id(), lease);
-        counters.observers.forEach(observer -> observer.opened(namespace(), handle));
+        leases.add(lease);
+        counters.observers.forEach(observer -> observer.opened(namespace(), lease.handle));
         timing.post(() -> registrar.send(lease));
-        return handle;
+        return lease.handle;
     }
 
     public CompletableFuture<LeaseGrant> update(LeaseState lease, Instance instance, List<Tag> tags) {
@@ -100,8 +99,7 @@ public final class LeaseKeeper {
 
     private CompletableFuture<LeaseGrant> update(LeaseState lease, Function<LeaseData, LeaseData> change) {
         CompletableFuture<LeaseGrant> result = new CompletableFuture<>();
-        boolean posted = timing.post(() -> registrar.update(lease, change, result));
-        if (!posted) {
+        if (!timing.post(() -> registrar.update(lease, change, result))) {
             result.completeExceptionally(new Unreachable("the client is closed"));
         }
         return result;
@@ -128,14 +126,11 @@ public final class LeaseKeeper {
      * deregistered in the background, because the request may have reached the registry after all.
      */
     public void abandon(LeaseState lease) {
-        leases.remove(lease.handle.id(), lease);
+        leases.remove(lease);
         CompletionStage<Void> deregistered = deregister(lease, writeTimeout());
         deregistered.whenComplete((nothing, error) -> {
             if (error != null) {
-                log.debug(
-                        "abandoned the registration of {}; it may remain until its lease expires",
-                        lease.handle.id(),
-                        error);
+                log.debug("abandoned the registration of {}; it may remain until its lease expires", lease.id, error);
             }
         });
     }

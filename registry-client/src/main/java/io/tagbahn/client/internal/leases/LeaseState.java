@@ -6,6 +6,7 @@ import io.tagbahn.client.RegistrationListener;
 import io.tagbahn.client.RegistrationState;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Tag;
@@ -40,6 +41,7 @@ public final class LeaseState {
     private final CompletableFuture<LeaseGrant> firstGrant = new CompletableFuture<>();
     private volatile View view;
 
+    final InstanceId id;
     public final Registration handle;
     final RegistrationListener listener;
     /** Delivers the listener's events in order. */
@@ -86,6 +88,7 @@ public final class LeaseState {
             RegistrationListener listener,
             Executor events,
             LeaseData wanted) {
+        this.id = wanted.instance().id();
         this.listener = listener;
         this.events = events;
         this.wanted = wanted;

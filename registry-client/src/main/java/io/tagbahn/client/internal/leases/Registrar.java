@@ -87,13 +87,12 @@ final class Registrar {
             // A generation from the clock would displace the successor.
             lease.wanted = wanted.withGeneration(lease.wanted.generation());
             lease.publish();
-            result.completeExceptionally(supersession(lease.handle.id(), lease.wanted.generation()));
+            result.completeExceptionally(supersession(lease.id, lease.wanted.generation()));
             return;
         }
         if (!lease.await(wanted.generation(), result)) {
             result.completeExceptionally(new Overloaded(
-                    LeaseState.UPDATES_WAITING_MAX + " updates of "
-                            + wanted.instance().id() + " are already pending; retry later",
+                    LeaseState.UPDATES_WAITING_MAX + " updates of " + lease.id + " are already pending; retry later",
                     Signal.RETRY_AFTER,
                     Optional.of(RETRY_MIN)));
             return;
@@ -161,13 +160,13 @@ final class Registrar {
         if (before == RegistrationState.REGISTERING) {
             log.info(
                     "registered {} with {}",
-                    sent.instance().id().value(),
+                    lease.id.value(),
                     Plural.of(sent.tags().size(), "tag"));
             grant.warnings()
                     .forEach(warning -> log.warn("{}: {}: {}", grant.instanceId(), warning.tag(), warning.message()));
             lease.events.execute(() -> lease.listener.onRegistered(lease.handle, grant));
         } else if (before == RegistrationState.LOST || before == RegistrationState.STANDBY) {
-            log.info("registered {} again", sent.instance().id().value());
+            log.info("registered {} again", lease.id.value());
             lease.events.execute(() -> lease.listener.onReregistered(lease.handle));
         }
         if (before == RegistrationState.STANDBY && !lease.wanted.equals(sent)) {
@@ -261,7 +260,7 @@ final class Registrar {
         Backoff backoff = new Backoff(RETRY_MIN, max.compareTo(RETRY_MIN) > 0 ? max : RETRY_MIN);
         Duration delay = retryAfter(error).plus(backoff.pause(lease.failures, timing.random()));
         if (lease.failures++ == 0) {
-            log.warn("cannot register {}; retrying: {}", sent.instance().id().value(), error.getMessage());
+            log.warn("cannot register {}; retrying: {}", lease.id.value(), error.getMessage());
         }
         scheduleRetry(lease, delay);
     }
@@ -271,7 +270,7 @@ final class Registrar {
         try {
             lease.retry = Optional.of(timing.timer().after(delay, () -> send(lease)));
         } catch (RejectedExecutionException e) {
-            log.debug("client closed while {} was waiting to register", lease.handle.id(), e);
+            log.debug("client closed while {} was waiting to register", lease.id, e);
         }
     }
 
@@ -283,18 +282,13 @@ final class Registrar {
     }
 
     private void refuse(LeaseState lease, RegistryException error) {
-        log.warn(
-                "registration of {} was rejected: {}",
-                lease.wanted.instance().id().value(),
-                error.getMessage());
+        log.warn("registration of {} was rejected: {}", lease.id.value(), error.getMessage());
         finish(lease, RegistrationState.REFUSED, error);
         lease.events.execute(() -> lease.listener.onRefused(lease.handle, error));
     }
 
     private void markSuperseded(LeaseState lease, StaleGeneration stale) {
-        log.warn(
-                "{} was superseded by another process",
-                lease.wanted.instance().id().value());
+        log.warn("{} was superseded by another process", lease.id.value());
         finish(lease, RegistrationState.SUPERSEDED, stale);
         lease.events.execute(() -> lease.listener.onSuperseded(lease.handle));
     }
@@ -308,9 +302,7 @@ final class Registrar {
         lease.publish();
         lease.fail(Long.MAX_VALUE, stale);
         if (isNew) {
-            log.info(
-                    "another process has registered {}; standing by",
-                    lease.handle.id().value());
+            log.info("another process has registered {}; standing by", lease.id.value());
             lease.events.execute(() -> lease.listener.onStandby(lease.handle));
         }
     }
@@ -327,12 +319,12 @@ final class Registrar {
         lease.publish();
         lease.fail(Long.MAX_VALUE, reason);
         lease.firstGrant().completeExceptionally(reason);
-        leases.remove(lease.wanted.instance().id(), lease);
+        leases.remove(lease);
     }
 
     private static RegistryException endedError(LeaseState lease) {
         return lease.state == RegistrationState.SUPERSEDED
-                ? supersession(lease.handle.id(), lease.generationSent)
+                ? supersession(lease.id, lease.generationSent)
                 : new Unreachable("the registration has ended: " + lease.state);
     }
 
@@ -410,8 +402,7 @@ final class Registrar {
         if (lease.state == RegistrationState.REGISTERED) {
             lease.state = RegistrationState.LOST;
             lease.publish();
-            log.warn(
-                    "lost the lease of {}; registering again", lease.handle.id().value());
+            log.warn("lost the lease of {}; registering again", lease.id.value());
             lease.events.execute(() -> lease.listener.onLost(lease.handle));
         }
     }
