@@ -23,19 +23,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Says why inference in the client selects the instances of a service, or does not. Confined to the thread of the tags. */
-final class SelectionExplanation {
-
-    private final NamespaceTags tags;
-    private final HostQuery query;
-    private final Set<InstanceId> selected;
-    private final ProviderRanking ranking;
-
-    SelectionExplanation(NamespaceTags tags, HostQuery query, Set<InstanceId> selected, ProviderRanking ranking) {
-        this.tags = tags;
-        this.query = query;
-        this.selected = selected;
-        this.ranking = ranking;
-    }
+record SelectionExplanation(NamespaceTags tags, HostQuery query, Set<InstanceId> selected, ProviderRanking ranking) {
 
     /** Asks the reasoner for all facts, and for those with the hosts' own predicates in case that is too much. */
     static void requestFacts(ReasonerRuns runs, HostQuery query, List<ListedInstance> hosts) {

@@ -17,15 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Looks up the instances of many tags in sequential batches. */
-final class TagHosts {
-
-    private final ClientContext runtime;
-    private final QueryDeadline deadline;
-
-    TagHosts(ClientContext runtime, QueryDeadline deadline) {
-        this.runtime = runtime;
-        this.deadline = deadline;
-    }
+record TagHosts(ClientContext runtime, QueryDeadline deadline) {
 
     /** Splits tags into batches that each fit in one call. */
     static List<List<String>> parts(ClientContext runtime, List<String> tags, int tagsMax) {

@@ -16,17 +16,12 @@ import org.slf4j.LoggerFactory;
  *
  * <p>That code may block, throw and make blocking client calls. The events of one listener are delivered in order, one at
  * a time, and different listeners run concurrently.
+ *
+ * @param executor must not block its caller
  */
-public final class Callbacks implements Executor {
+public record Callbacks(Executor executor) implements Executor {
 
     private static final Logger log = LoggerFactory.getLogger(Callbacks.class);
-
-    private final Executor executor;
-
-    /** @param executor must not block its caller */
-    public Callbacks(Executor executor) {
-        this.executor = executor;
-    }
 
     /**
      * Returns callbacks that run on an application's executor. That executor is application code too: it may block, run a

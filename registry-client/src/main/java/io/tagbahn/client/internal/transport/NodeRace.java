@@ -10,20 +10,12 @@ import java.util.concurrent.CompletionStage;
  * Finds a node that responds before a call with a long timeout is sent, because a silent node would use up half of that timeout. Only a
  * request for the status is hedged, never the call itself. Thread-safe.
  */
-final class NodeRace {
+record NodeRace(NodePicker nodes, Timing timing) {
 
     /** The default timeout of a write. */
     private static final Duration SHORT_TIMEOUT_MAX = Duration.ofSeconds(10);
 
     private static final Duration HEAD_START = Duration.ofMillis(500);
-
-    private final NodePicker nodes;
-    private final Timing timing;
-
-    NodeRace(NodePicker nodes, Timing timing) {
-        this.nodes = nodes;
-        this.timing = timing;
-    }
 
     boolean isNeeded(KnownNode picked, long timeoutNanos) {
         return timeoutNanos > SHORT_TIMEOUT_MAX.toNanos()
