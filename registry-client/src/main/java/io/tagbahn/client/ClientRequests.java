@@ -3,7 +3,6 @@ package io.tagbahn.client;
 
 import io.tagbahn.client.internal.transport.EntryPages;
 import io.tagbahn.client.internal.transport.LookupQuery;
-import io.tagbahn.client.internal.transport.QueryDeadline;
 import io.tagbahn.client.internal.transport.RegistryNode;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.HeartbeatResult;
@@ -69,9 +68,7 @@ final class ClientRequests {
     }
 
     CompletableFuture<NamesPage> fetchAllNames() {
-        InferenceConfig limits = runtime.config().inference();
-        return EntryPages.fetch(
-                runtime.calls(), Optional.empty(), limits.entriesMax(), new QueryDeadline(runtime.nanos(), limits));
+        return EntryPages.fetch(runtime.calls(), runtime.config().inference(), runtime.nanos());
     }
 
     CompletableFuture<LeaseGrant> sendRegistration(RegisterRequest request) {

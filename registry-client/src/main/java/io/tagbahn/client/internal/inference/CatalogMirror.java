@@ -6,7 +6,6 @@ import io.tagbahn.client.InferenceConfig;
 import io.tagbahn.client.internal.transport.EntryPages;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.PollingContext;
-import io.tagbahn.client.internal.transport.QueryDeadline;
 import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.client.internal.transport.RegistryNode;
 import io.tagbahn.model.CallContext;
@@ -465,11 +464,7 @@ public final class CatalogMirror {
 
     private CompletionStage<Void> listAll() {
         startOver();
-        return EntryPages.fetch(
-                        polling.calls(),
-                        Optional.empty(),
-                        config.entriesMax(),
-                        new QueryDeadline(polling.nanos(), config))
+        return EntryPages.fetch(polling.calls(), config, polling.nanos())
                 .thenCompose(page -> polling.calls().restarts().checked().thenApply(done -> page))
                 .thenCompose(
                         page -> replaceBy(entries.replace(Optional.empty()).add(page.names(), page.mayBeIncomplete())));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.transport;
 
+import io.tagbahn.client.InferenceConfig;
 import io.tagbahn.model.Criticality;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.NamesPage;
@@ -10,28 +11,26 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 
 /** Fetches all entries of the registry, page by page. */
 public final class EntryPages {
 
     private final RegistryCalls calls;
-    private final Optional<String> prefix;
     private final int entriesMax;
     private final QueryDeadline deadline;
     private final List<String> names = new ArrayList<>();
     private DegradedReason reason = DegradedReason.NONE;
 
-    private EntryPages(RegistryCalls calls, Optional<String> prefix, int entriesMax, QueryDeadline deadline) {
+    private EntryPages(RegistryCalls calls, InferenceConfig config, LongSupplier nanos) {
         this.calls = calls;
-        this.prefix = prefix;
-        this.entriesMax = entriesMax;
-        this.deadline = deadline;
+        this.entriesMax = config.entriesMax();
+        this.deadline = new QueryDeadline(nanos, config);
     }
 
     /** Returns all entries as one page. Fails as soon as one call fails. */
-    public static CompletableFuture<NamesPage> fetch(
-            RegistryCalls calls, Optional<String> prefix, int entriesMax, QueryDeadline deadline) {
-        return new EntryPages(calls, prefix, entriesMax, deadline).from(Optional.empty());
+    public static CompletableFuture<NamesPage> fetch(RegistryCalls calls, InferenceConfig config, LongSupplier nanos) {
+        return new EntryPages(calls, config, nanos).from(Optional.empty());
     }
 
     public static RegistryFault tooMany(int entriesMax) {
@@ -39,24 +38,21 @@ public final class EntryPages {
     }
 
     private CompletableFuture<NamesPage> from(Optional<String> cursor) {
-        return calls.call(
-                        deadline.ofCall(),
-                        Criticality.NORMAL,
-                        (node, context) -> node.serviceNames(prefix, OptionalInt.empty(), cursor, context))
-                .thenCompose(page -> {
-                    names.addAll(page.names());
-                    reason = reason.worst(page.degradedReason());
-                    if (names.size() > entriesMax) {
-                        return CompletableFuture.failedFuture(tooMany(entriesMax));
-                    }
-                    if (page.nextCursor().isEmpty()) {
-                        return CompletableFuture.completedFuture(new NamesPage(names, Optional.empty(), reason));
-                    }
-                    if (page.nextCursor().equals(cursor)) {
-                        return CompletableFuture.failedFuture(
-                                new RegistryFault("the registry returned the same page cursor twice"));
-                    }
-                    return from(page.nextCursor());
-                });
+        RegistryCalls.NodeCall<NamesPage> call =
+                (node, context) -> node.serviceNames(Optional.empty(), OptionalInt.empty(), cursor, context);
+        return calls.call(deadline.ofCall(), Criticality.NORMAL, call).thenCompose(page -> {
+            names.addAll(page.names());
+            reason = reason.worst(page.degradedReason());
+            if (names.size() > entriesMax) {
+                throw tooMany(entriesMax);
+            }
+            if (page.nextCursor().isEmpty()) {
+                return CompletableFuture.completedFuture(new NamesPage(names, Optional.empty(), reason));
+            }
+            if (page.nextCursor().equals(cursor)) {
+                throw new RegistryFault("the registry returned the same page cursor twice");
+            }
+            return from(page.nextCursor());
+        });
     }
 }
