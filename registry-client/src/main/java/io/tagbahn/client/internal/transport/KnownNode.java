@@ -31,15 +31,15 @@ final class KnownNode {
     /** Latencies below this are treated as equal, so that only the number of pending calls decides. */
     private static final double LATENCY_FLOOR_NANOS = 1e6;
 
-    /** The node's eligibility for calls. */
+    /** The node's eligibility for calls, best first. */
     enum Health {
         FINE,
+        /** The node reported overload. */
+        BUSY,
         /** The ejection time is over, and one call may probe the node. */
         PROBE_DUE,
         /** Ejected, or being probed. */
-        EJECTED,
-        /** The node reported overload. */
-        BUSY
+        EJECTED
     }
 
     /** The node's side of a partition, according to its last status. */

@@ -355,18 +355,9 @@ public final class NodePicker {
         return nodes.stream()
                 .min(Comparator.<KnownNode>comparingInt(known -> tried.contains(known) ? 1 : 0)
                         .thenComparing(known -> isAvoided(known, tried))
-                        .thenComparingInt(known -> rank(known.health(now)))
+                        .thenComparing(known -> known.health(now))
                         .thenComparingLong(KnownNode::pickedAtTurn))
                 .orElseThrow();
-    }
-
-    private static int rank(Health health) {
-        return switch (health) {
-            case FINE -> 0;
-            case BUSY -> 1;
-            case PROBE_DUE -> 2;
-            case EJECTED -> 3;
-        };
     }
 
     private void eject(Pick pick) {
