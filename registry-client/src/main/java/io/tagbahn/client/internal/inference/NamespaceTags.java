@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * The tags of one namespace, indexed under the current ontologies or under the reasoner's conclusions. An index and a copy both
  * answer from it. Confined to its {@link #thread}, except where noted.
  */
-public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns.Target {
+public final class NamespaceTags implements CatalogMirror.Listener {
 
     /** Follows the changes, on the tags' thread. */
     interface Listener {
@@ -37,7 +36,7 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
         /** Called before a change. Returns the entries to remove now, and must {@linkplain NamespaceTags#remove remove} the others later. */
         List<String> withhold(List<String> added, List<String> removed);
 
-        /** See {@link ReasonerRuns.Target#expectsRemovals}. */
+        /** Returns whether facts will probably be removed in a moment. */
         boolean expectsRemovals();
 
         /** Called after entries have been added to the index or removed from it. */
@@ -83,14 +82,9 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
         // A recorded listing would make this client look as if it depended on every service.
         this.entries = new CatalogMirror(
                 this.client.unrecorded().polling(), client.config().inference(), this);
-        this.runs = new ReasonerRuns(
-                client, thread, client.workers(ClientContext.Job.REASONER, ReasonerRuns.newWorker()), pace, this);
+        this.runs = new ReasonerRuns(client, thread, pace, this);
         this.selectors = new SelectorRuns(
-                client,
-                thread,
-                client.workers(ClientContext.Job.QUERIES, QueryQueue.newWorkers()),
-                runs,
-                selector -> listener.ifPresent(follower -> follower.providersChanged(selector)));
+                client, thread, runs, selector -> listener.ifPresent(follower -> follower.providersChanged(selector)));
         this.notifyTask = new CoalescingTask(thread, client.timer(), () -> listener.ifPresent(Listener::statusChanged));
         this.index = TagIndex.empty(Closure.empty()).withNames(entries::contains);
         this.indexOfGraph = index;
@@ -250,14 +244,8 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
         }
     }
 
-    @Override
-    public boolean expectsRemovals() {
+    boolean expectsRemovals() {
         return listener.filter(Listener::expectsRemovals).isPresent();
-    }
-
-    @Override
-    public OptionalLong behindSinceNanos() {
-        return entries.behindSinceNanos();
     }
 
     private void apply(List<String> added, List<String> removed) {
@@ -296,15 +284,15 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
                 added.stream().filter(tag -> !reduced.holds(tag)).toList(), List.of());
     }
 
-    @Override
-    public TagIndex runStarted() {
+    /** Returns the tags at the start of a run, which indexes them under its conclusions. */
+    TagIndex runStarted() {
         thread.assertCurrent();
         changedDuringRun = new HashMap<>();
         return index;
     }
 
-    @Override
-    public void runEnded(Optional<TagIndex> concluded) {
+    /** @param concluded empty if the run has failed */
+    void runEnded(Optional<TagIndex> concluded) {
         thread.assertCurrent();
         List<String> added = new ArrayList<>();
         List<String> removed = new ArrayList<>();
@@ -320,7 +308,7 @@ public final class NamespaceTags implements CatalogMirror.Listener, ReasonerRuns
         statusChanged();
     }
 
-    /** Thread-safe. */
+    /** Also leads to a call of {@link ReasonerRuns#use}, if anybody follows the conclusions. Thread-safe. */
     @Override
     public void statusChanged() {
         if (listener.isPresent()) {

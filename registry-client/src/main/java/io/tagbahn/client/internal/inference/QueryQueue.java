@@ -58,12 +58,12 @@ final class QueryQueue {
     @GuardedBy("this")
     private final List<String> runningTexts = new ArrayList<>();
 
-    QueryQueue(ClientContext client, ExecutorService workers) {
+    QueryQueue(ClientContext client) {
         this.client = client;
-        this.workers = workers;
+        this.workers = client.workers(ClientContext.Job.QUERIES, newWorkers());
     }
 
-    static ExecutorService newWorkers() {
+    private static ExecutorService newWorkers() {
         return new ThreadPoolExecutor(
                 0,
                 Integer.MAX_VALUE,

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -45,27 +44,8 @@ final class ReasonerRuns {
 
     private static final Logger log = LoggerFactory.getLogger(ReasonerRuns.class);
 
-    /** How long a run waits for {@linkplain Target#expectsRemovals removals}, so that a changed description needs only one run. */
+    /** How long a run waits for {@linkplain NamespaceTags#expectsRemovals removals}, so that a changed description needs only one run. */
     private static final Duration REMOVAL_WAIT = Duration.ofMillis(100);
-
-    /** The index to which the conclusions apply. */
-    interface Target {
-
-        /** Returns the tags at the start of a run, which indexes them under its conclusions. */
-        TagIndex runStarted();
-
-        /** @param concluded empty if the run has failed */
-        void runEnded(Optional<TagIndex> concluded);
-
-        /** Asks for a call of {@link ReasonerRuns#use}, if anybody follows the conclusions. */
-        void statusChanged();
-
-        /** Returns whether facts will probably be removed in a moment. */
-        boolean expectsRemovals();
-
-        /** See {@link CatalogMirror#behindSinceNanos}. */
-        OptionalLong behindSinceNanos();
-    }
 
     /** @param done completes when the run has ended, even if it has failed */
     private record Run(Backlog backlog, CompletableFuture<Void> done) {}
@@ -82,7 +62,7 @@ final class ReasonerRuns {
     private final ClientContext client;
     private final OwnerThread thread;
     private final ReasonerPace pace;
-    private final Target target;
+    private final NamespaceTags target;
     private final FactWarnings warnings;
     private final CoalescingTask startTask;
     private final Runnable closeAction = this::close;
@@ -120,10 +100,10 @@ final class ReasonerRuns {
      */
     private volatile long runToRepeat = -1;
 
-    ReasonerRuns(ClientContext client, OwnerThread thread, ExecutorService worker, ReasonerPace pace, Target target) {
+    ReasonerRuns(ClientContext client, OwnerThread thread, ReasonerPace pace, NamespaceTags target) {
         this.client = client;
         this.thread = thread;
-        this.worker = worker;
+        this.worker = client.workers(ClientContext.Job.REASONER, newWorker());
         this.pace = pace;
         this.target = target;
         this.demand = new FactDemand(client.nanos(), counts);
@@ -132,7 +112,7 @@ final class ReasonerRuns {
     }
 
     /** Creates the executor on which the reasoner runs. Its queue holds one task, because runs do not overlap. */
-    static ExecutorService newWorker() {
+    private static ExecutorService newWorker() {
         return new ThreadPoolExecutor(
                 0,
                 1,
@@ -309,7 +289,8 @@ final class ReasonerRuns {
 
     private void enqueue() {
         if (queued == null) {
-            queued = new Run(new Backlog(client.polling(), target.behindSinceNanos()), new CompletableFuture<>());
+            queued = new Run(
+                    new Backlog(client.polling(), target.entries().behindSinceNanos()), new CompletableFuture<>());
             startTask.request();
             target.statusChanged();
         }

@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -61,15 +60,10 @@ final class SelectorRuns {
     private int largestResult = 1;
 
     /** @param listener called with a selector whose result should be read again */
-    SelectorRuns(
-            ClientContext client,
-            OwnerThread thread,
-            ExecutorService workers,
-            ReasonerRuns reasoner,
-            Consumer<SparqlSelector> listener) {
+    SelectorRuns(ClientContext client, OwnerThread thread, ReasonerRuns reasoner, Consumer<SparqlSelector> listener) {
         this.client = client;
         this.thread = thread;
-        this.queue = new QueryQueue(client, workers);
+        this.queue = new QueryQueue(client);
         this.reasoner = reasoner;
         this.listener = listener;
     }
