@@ -274,8 +274,7 @@ public final class QueryReports {
                 .filter(selected -> usage.wasEverSent
                         || !(report.query() instanceof SparqlSelector selector
                                 && repeated.isRedundant(selector, selected, nowNanos)))
-                .map(selected -> writer.write(
-                        report.query(), selected.matches(), selected.lag().consulted()));
+                .map(selected -> writer.write(report.query(), selected));
         if (content.isEmpty() || content.equals(usage.sent)) {
             return CompletableFuture.completedFuture(null);
         }
@@ -285,21 +284,17 @@ public final class QueryReports {
             postpone(report);
             return CompletableFuture.completedFuture(null);
         }
-        usage.sent = content;
-        usage.wasEverSent = true;
         usage.sentNanos = nowNanos;
-        Duration idle = Duration.ofNanos(Math.max(0, nowNanos - usage.usedNanos));
-        return deliver(
-                new SelectionReport.Delivery(
-                        content.get().report(), content.get().services(), idle, nextReportMillis(usage)),
-                usage);
+        return deliver(content.get(), usage, Duration.ofNanos(Math.max(0, nowNanos - usage.usedNanos)));
     }
 
     /** Sends a selection even if it has not changed. Call it on the client's inference thread. */
     CompletableFuture<Void> resend(SparqlSelector selector, Selected selected, Duration idle) {
         Usage usage = usages.getOrDefault(selector, new Usage());
-        Content content =
-                writer.write(selector, selected.matches(), selected.lag().consulted());
+        return deliver(writer.write(selector, selected), usage, idle);
+    }
+
+    private CompletableFuture<Void> deliver(Content content, Usage usage, Duration idle) {
         usage.sent = Optional.of(content);
         usage.wasEverSent = true;
         return deliver(

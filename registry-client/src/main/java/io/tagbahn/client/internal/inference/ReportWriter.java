@@ -42,12 +42,13 @@ final class ReportWriter {
         this.ontologies = ontologies;
     }
 
-    Content write(HostQuery asked, List<SemanticMatch> matches, List<Consulted> consulted) {
+    Content write(HostQuery asked, QueryReports.Selected selected) {
+        List<Consulted> consulted = selected.lag().consulted();
         HostQuery query = asked instanceof MatchQuery match
                 ? new MatchQuery(match.pattern(), match.mode(), match.subjects(), false, MatchQuery.LIMIT_DEFAULT)
                 : asked;
         Set<String> tags = new LinkedHashSet<>();
-        matches.stream()
+        selected.matches().stream()
                 .filter(SemanticAnswers::canTakeCalls)
                 .limit(SelectionReport.ENTRIES_MAX)
                 .map(SemanticMatch::tag)
@@ -56,7 +57,7 @@ final class ReportWriter {
         for (int i = consulted.size() - 1; i >= 0 && tags.size() < SelectionReport.ENTRIES_MAX; i--) {
             tags.addAll(consulted.get(i).tags(query, tags));
         }
-        List<ServiceName> services = matches.stream()
+        List<ServiceName> services = selected.matches().stream()
                 .flatMap(match -> match.instances().stream())
                 .filter(Instance::canTakeCalls)
                 .map(Instance::serviceName)
