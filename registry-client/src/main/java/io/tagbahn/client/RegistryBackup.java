@@ -49,7 +49,7 @@ public final class RegistryBackup {
      * too old to report it. Deregistering that generation spares a registration that has changed since.
      */
     public List<RegisterRequest> persistentRegistrationsWithGenerations() {
-        return pages(runtime, cursor -> (node, context) -> node.backup().listPersistent(cursor, context)).stream()
+        return pages(runtime, cursor -> (node, context) -> node.admin().listPersistent(cursor, context)).stream()
                 .flatMap(List::stream)
                 .sorted(Comparator.comparing(request -> request.instance().id()))
                 .toList();
@@ -61,7 +61,7 @@ public final class RegistryBackup {
      */
     public AdminState exportAdminState() {
         List<AdminState> parts =
-                pages(runtime, cursor -> (node, context) -> node.backup().exportAdminState(cursor, context));
+                pages(runtime, cursor -> (node, context) -> node.admin().exportAdminState(cursor, context));
         Map<InstanceId, ServiceName> services = new HashMap<>();
         parts.forEach(part -> services.putAll(part.services()));
         return new AdminState(
@@ -105,7 +105,7 @@ public final class RegistryBackup {
                     state.weights().stream().skip(from).limit(step).toList(),
                     state.services());
             runtime.awaitWrite(
-                    runtime.calls().write((node, context) -> node.backup().importAdminState(part, context)));
+                    runtime.calls().write((node, context) -> node.admin().importAdminState(part, context)));
             from += step;
         } while (from < longest);
         // A node of an earlier release skips the weights without an error.
@@ -125,7 +125,7 @@ public final class RegistryBackup {
      */
     public byte[] exportConceptHistory() {
         return runtime.awaitWrite(
-                runtime.calls().write((node, context) -> node.backup().exportConceptHistory(context)));
+                runtime.calls().write((node, context) -> node.admin().exportConceptHistory(context)));
     }
 
     /**
@@ -135,6 +135,6 @@ public final class RegistryBackup {
      */
     public List<String> importConceptHistory(byte[] history) {
         return runtime.awaitWrite(
-                runtime.calls().write((node, context) -> node.backup().importConceptHistory(history, context)));
+                runtime.calls().write((node, context) -> node.admin().importConceptHistory(history, context)));
     }
 }

@@ -25,12 +25,12 @@ public final class RegistryNamespaces {
 
     /** Lists the namespaces that the token may use, sorted by name. */
     public List<NamespaceStatus> list() {
-        return call((node, context) -> node.access().listNamespaces(false, context));
+        return call((node, context) -> node.admin().listNamespaces(false, context));
     }
 
     /** Like {@link #list}, and also counts the instances of each namespace that the token may read in full. */
     public List<NamespaceStatus> listWithCounts() {
-        return call((node, context) -> node.access().listNamespaces(true, context));
+        return call((node, context) -> node.admin().listNamespaces(true, context));
     }
 
     /**
@@ -40,7 +40,7 @@ public final class RegistryNamespaces {
      *     InvalidArgument} if a fallback does not exist
      */
     public void put(NamespaceInfo definition) {
-        call((node, context) -> node.access().putNamespace(definition, context).thenApply(done -> true));
+        call((node, context) -> node.admin().putNamespace(definition, context).thenApply(done -> true));
     }
 
     /**
@@ -53,7 +53,7 @@ public final class RegistryNamespaces {
                     definitions.subList(from, Math.min(definitions.size(), from + NamespaceInfo.BATCH_MAX));
             try {
                 call((node, context) ->
-                        node.access().putNamespaces(batch, context).thenApply(done -> true));
+                        node.admin().putNamespaces(batch, context).thenApply(done -> true));
             } catch (RegistryFault e) {
                 if (!e.isUnknownMethod()) {
                     throw e;
@@ -71,13 +71,13 @@ public final class RegistryNamespaces {
      */
     public void delete(Namespace name) {
         call((node, context) ->
-                node.access().deleteNamespace(name, false, context).thenApply(done -> true));
+                node.admin().deleteNamespace(name, false, context).thenApply(done -> true));
     }
 
     /** Like {@link #delete}, but also deletes the namespace's instances. */
     public void deleteWithInstances(Namespace name) {
         call((node, context) ->
-                node.access().deleteNamespace(name, true, context).thenApply(done -> true));
+                node.admin().deleteNamespace(name, true, context).thenApply(done -> true));
     }
 
     private <T> T call(RegistryCalls.NodeCall<T> call) {

@@ -42,7 +42,7 @@ public final class RegistryTokens {
     }
 
     private CompletableFuture<NewToken> creating(TokenRequest request) {
-        return call((node, context) -> node.access().createToken(request, context));
+        return call((node, context) -> node.admin().createToken(request, context));
     }
 
     /** Lists the tokens that the caller may manage, including recently revoked ones. */
@@ -56,7 +56,7 @@ public final class RegistryTokens {
     }
 
     private CompletableFuture<List<TokenInfo>> listing() {
-        return call((node, context) -> node.access().listTokens(context));
+        return call((node, context) -> node.admin().listTokens(context));
     }
 
     /**
@@ -75,7 +75,7 @@ public final class RegistryTokens {
     }
 
     private CompletableFuture<List<String>> revoking(String id) {
-        return call((node, context) -> node.access().revokeToken(id, context));
+        return call((node, context) -> node.admin().revokeToken(id, context));
     }
 
     private <T> CompletableFuture<T> call(RegistryCalls.NodeCall<T> call) {

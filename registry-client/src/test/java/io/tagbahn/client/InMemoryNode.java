@@ -4,8 +4,7 @@ package io.tagbahn.client;
 import io.tagbahn.client.internal.transport.InventoryNode;
 import io.tagbahn.client.internal.transport.RegistryNode;
 import io.tagbahn.client.internal.transport.SemanticNode;
-import io.tagbahn.client.internal.transport.ThriftAccess;
-import io.tagbahn.client.internal.transport.ThriftBackup;
+import io.tagbahn.client.internal.transport.ThriftAdmin;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
@@ -160,17 +159,12 @@ public class InMemoryNode implements RegistryNode {
     }
 
     @Override
-    public ThriftBackup backup() {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
     public InventoryNode inventory() {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public ThriftAccess access() {
+    public ThriftAdmin admin() {
         throw new UnsupportedOperationException();
     }
 

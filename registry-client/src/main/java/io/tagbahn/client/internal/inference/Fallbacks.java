@@ -38,7 +38,7 @@ public final class Fallbacks {
     /** Fetches the fallback list of the client's namespace. The result is empty if only the registry can follow it. */
     public static CompletableFuture<Optional<List<Namespace>>> fetch(ClientContext runtime) {
         return runtime.calls()
-                .read((node, context) -> node.access()
+                .read((node, context) -> node.admin()
                         .listNamespaces(false, context)
                         .thenApply(usable -> listOf(
                                 context.token().isPresent()

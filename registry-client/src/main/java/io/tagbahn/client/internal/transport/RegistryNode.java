@@ -59,9 +59,7 @@ public interface RegistryNode {
     /** Returns this node's semantic, watch and ontology calls. */
     SemanticNode semantics();
 
-    ThriftAccess access();
-
-    ThriftBackup backup();
+    ThriftAdmin admin();
 
     /** Fails the calls in flight and closes the connections. Idempotent; returns in bounded time. */
     void close();

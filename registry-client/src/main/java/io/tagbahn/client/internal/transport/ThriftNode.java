@@ -174,11 +174,6 @@ public final class ThriftNode implements RegistryNode {
     }
 
     @Override
-    public ThriftBackup backup() {
-        return new ThriftBackup(channel);
-    }
-
-    @Override
     public InventoryNode inventory() {
         return new ThriftInventory(channel);
     }
@@ -203,8 +198,8 @@ public final class ThriftNode implements RegistryNode {
     }
 
     @Override
-    public ThriftAccess access() {
-        return new ThriftAccess(channel);
+    public ThriftAdmin admin() {
+        return new ThriftAdmin(channel);
     }
 
     @Override

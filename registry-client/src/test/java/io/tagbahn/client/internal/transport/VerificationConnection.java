@@ -92,17 +92,12 @@ record VerificationConnection(RegistryNode to) implements RegistryNode {
     }
 
     @Override
-    public ThriftBackup backup() {
-        throw new UnsupportedOperationException();
-    }
-
-    @Override
     public InventoryNode inventory() {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public ThriftAccess access() {
+    public ThriftAdmin admin() {
         throw new UnsupportedOperationException();
     }
 
