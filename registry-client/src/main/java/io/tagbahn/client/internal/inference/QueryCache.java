@@ -83,16 +83,14 @@ public final class QueryCache {
         }
     }
 
-    private void makeRoomForSelector() {
-        synchronized (this) {
-            List<LiveQuery> selectors = new ArrayList<>(byQuery.values());
-            selectors.removeIf(live -> !(live.query() instanceof SparqlSelector) || live.hasFollowers());
-            while (selectors.size() >= LIVE_SELECTORS_MAX
-                    || selectors.stream().mapToLong(LiveQuery::size).sum() > SELECTED_TAGS_MAX) {
-                LiveQuery oldest = Collections.min(selectors, Comparator.comparingLong(LiveQuery::usedNanos));
-                selectors.remove(oldest);
-                evict(oldest);
-            }
+    private synchronized void makeRoomForSelector() {
+        List<LiveQuery> selectors = new ArrayList<>(byQuery.values());
+        selectors.removeIf(live -> !(live.query() instanceof SparqlSelector) || live.hasFollowers());
+        while (selectors.size() >= LIVE_SELECTORS_MAX
+                || selectors.stream().mapToLong(LiveQuery::size).sum() > SELECTED_TAGS_MAX) {
+            LiveQuery oldest = Collections.min(selectors, Comparator.comparingLong(LiveQuery::usedNanos));
+            selectors.remove(oldest);
+            evict(oldest);
         }
     }
 

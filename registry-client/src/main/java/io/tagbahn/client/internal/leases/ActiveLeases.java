@@ -28,19 +28,17 @@ final class ActiveLeases {
      * @throws Unreachable if the client is closed
      * @throws IllegalStateException if the instance already has one, or there are too many
      */
-    void add(LeaseState lease) {
-        synchronized (leases) {
-            if (closed) {
-                throw new Unreachable("the client is closed");
-            }
-            if (leases.size() >= max) {
-                throw new IllegalStateException("this client already has " + max
-                        + " registrations; close some or raise lease.registrationsMax");
-            }
-            if (leases.putIfAbsent(lease.id, lease) != null) {
-                throw new IllegalStateException(
-                        lease.id + " is already registered by this client; update its registration instead");
-            }
+    synchronized void add(LeaseState lease) {
+        if (closed) {
+            throw new Unreachable("the client is closed");
+        }
+        if (leases.size() >= max) {
+            throw new IllegalStateException(
+                    "this client already has " + max + " registrations; close some or raise lease.registrationsMax");
+        }
+        if (leases.putIfAbsent(lease.id, lease) != null) {
+            throw new IllegalStateException(
+                    lease.id + " is already registered by this client; update its registration instead");
         }
     }
 
@@ -63,9 +61,7 @@ final class ActiveLeases {
     }
 
     /** Refuses further registrations. */
-    void close() {
-        synchronized (leases) {
-            closed = true;
-        }
+    synchronized void close() {
+        closed = true;
     }
 }
