@@ -21,10 +21,8 @@ record TagHosts(ClientContext runtime, QueryDeadline deadline) {
 
     /** Splits tags into batches that each fit in one call. */
     static List<List<String>> parts(ClientContext runtime, List<String> tags, int tagsMax) {
-        return TagParts.splitTexts(
-                tags,
-                Math.min(tagsMax, runtime.config().inference().tagsPerCallMax()),
-                runtime.config().connection().frameBytesMax());
+        int partMax = Math.min(tagsMax, runtime.config().inference().tagsPerCallMax());
+        return TagParts.split(tags, partMax, runtime.config().connection().frameBytesMax(), tag -> tag);
     }
 
     CompletableFuture<TagPeers> fetch(List<String> tags) {

@@ -38,7 +38,8 @@ record RegisteringCalls(RegistryCalls calls, RegistryClientConfig config, Timing
         List<List<Tag>> parts = TagParts.split(
                 data.tags(),
                 config.lease().tagsPerCallMax(),
-                config.connection().frameBytesMax());
+                config.connection().frameBytesMax(),
+                Tag::spelling);
         long deadlineNanos = timing.nowNanos() + config.call().writeTimeout().toNanos();
         return register(data, parts, 0, 0, deadlineNanos);
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.transport;
 
-import io.tagbahn.model.Tag;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,17 +17,12 @@ public final class TagParts {
 
     private TagParts() {}
 
-    /** Splits tags, preserving their order. An empty list yields one empty part; otherwise no part is empty. */
-    public static List<List<Tag>> split(List<Tag> tags, int tagsMax, int frameBytesMax) {
-        return split(tags, tagsMax, frameBytesMax, Tag::spelling);
-    }
-
-    /** Like {@link #split(List, int, int)}, for the tag strings of a discovery call. */
-    public static List<List<String>> splitTexts(List<String> texts, int textsMax, int frameBytesMax) {
-        return split(texts, textsMax, frameBytesMax, text -> text);
-    }
-
-    private static <T> List<List<T>> split(List<T> items, int itemsMax, int frameBytesMax, Function<T, String> text) {
+    /**
+     * Splits tags, preserving their order. An empty list yields one empty part; otherwise no part is empty.
+     *
+     * @param text returns a tag as it is sent
+     */
+    public static <T> List<List<T>> split(List<T> items, int itemsMax, int frameBytesMax, Function<T, String> text) {
         long bytesMax = Math.max(1, (long) frameBytesMax - RESERVED_BYTES);
         List<List<T>> parts = new ArrayList<>();
         int from = 0;

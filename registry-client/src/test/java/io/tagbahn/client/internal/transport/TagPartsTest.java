@@ -14,13 +14,13 @@ class TagPartsTest {
 
     @Test
     void noTagsAreOneEmptyPart() {
-        assertThat(TagParts.splitTexts(List.of(), 10, FRAME_BYTES)).containsExactly(List.of());
+        assertThat(TagParts.split(List.of(), 10, FRAME_BYTES, String::toString)).containsExactly(List.of());
     }
 
     @Test
     void partsRespectTheTagLimitAndKeepTheOrder() {
         List<String> texts = IntStream.range(0, 25).mapToObj(Integer::toString).toList();
-        List<List<String>> parts = TagParts.splitTexts(texts, 10, FRAME_BYTES);
+        List<List<String>> parts = TagParts.split(texts, 10, FRAME_BYTES, String::toString);
         assertThat(parts).extracting(List::size).containsExactly(10, 10, 5);
         assertThat(parts.stream().flatMap(List::stream)).containsExactlyElementsOf(texts);
     }
@@ -29,7 +29,7 @@ class TagPartsTest {
     void partsWithMultibyteCharactersFitIntoAFrame() {
         List<String> texts =
                 IntStream.range(0, 200).mapToObj(i -> "ü𝄞".repeat(i % 40)).toList();
-        List<List<String>> parts = TagParts.splitTexts(texts, 1_000, FRAME_BYTES);
+        List<List<String>> parts = TagParts.split(texts, 1_000, FRAME_BYTES, String::toString);
         assertThat(parts)
                 .hasSizeGreaterThan(20)
                 .allSatisfy(part -> assertThat(part.stream()
@@ -42,7 +42,7 @@ class TagPartsTest {
     @Test
     void oversizedTagGetsItsOwnPart() {
         List<String> texts = List.of("a", "b".repeat(5_000), "c");
-        assertThat(TagParts.splitTexts(texts, 10, FRAME_BYTES))
+        assertThat(TagParts.split(texts, 10, FRAME_BYTES, String::toString))
                 .extracting(List::size)
                 .containsExactly(1, 1, 1);
     }
