@@ -41,14 +41,14 @@ public final class Retainer<A> {
     public Optional<A> merge(A fresh, Optional<A> known) {
         Optional<A> kept = known.map(this::withoutWithdrawn)
                 .filter(each -> !query.hasMoved(fresh, each) && !query.covers(fresh, each));
-        follow(kept.map(each -> missing(each, ids(fresh))));
+        follow(kept.map(each -> missing(each, fresh)));
         return kept.map(each -> query.merge(fresh, each));
     }
 
     /** Like {@link #merge}, for a response that there are no instances. */
     Optional<A> keep(Optional<A> known) {
         Optional<A> kept = known.map(this::withoutWithdrawn).filter(each -> !query.isEmpty(each));
-        follow(kept.map(each -> missing(each, Set.of())));
+        follow(kept.map(each -> query.allInstances(each).toList()));
         return kept;
     }
 
@@ -63,16 +63,9 @@ public final class Retainer<A> {
         absence.ifPresent(each -> each.subscription.ask(missing.orElseThrow()));
     }
 
-    private Set<InstanceId> ids(A result) {
-        return query.instances(result).values().stream()
-                .flatMap(List::stream)
-                .map(Instance::id)
-                .collect(Collectors.toSet());
-    }
-
-    private List<Instance> missing(A known, Set<InstanceId> present) {
-        return query.instances(known).values().stream()
-                .flatMap(List::stream)
+    private List<Instance> missing(A known, A fresh) {
+        Set<InstanceId> present = query.allInstances(fresh).map(Instance::id).collect(Collectors.toSet());
+        return query.allInstances(known)
                 .filter(instance -> !present.contains(instance.id()))
                 .toList();
     }

@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A discovery query, used as the key of the {@link DiscoveryCache}.
@@ -251,6 +252,10 @@ public sealed interface LookupQuery<A>
         return all;
     }
 
+    default Stream<Instance> allInstances(A result) {
+        return instances(result).values().stream().flatMap(List::stream);
+    }
+
     /** Returns whether the fresh result contains every cached instance under the same name or tag. */
     default boolean covers(A fresh, A cached) {
         Map<String, List<Instance>> freshByEntry = instances(fresh);
@@ -264,10 +269,7 @@ public sealed interface LookupQuery<A>
 
     /** Returns the namespace that a result came from, unless it has no instances. */
     default Optional<Namespace> origin(A result) {
-        return instances(result).values().stream()
-                .flatMap(List::stream)
-                .findFirst()
-                .map(Instance::namespace);
+        return allInstances(result).findFirst().map(Instance::namespace);
     }
 
     /** Returns whether the fresh result comes from another namespace, as it does after a move to or from a fallback. */
