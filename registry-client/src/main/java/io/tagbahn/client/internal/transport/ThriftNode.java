@@ -46,30 +46,14 @@ import org.apache.thrift.TBase;
 import org.apache.thrift.TFieldIdEnum;
 import org.jspecify.annotations.Nullable;
 
-/** {@link RegistryNode} over Thrift. */
-public final class ThriftNode implements RegistryNode {
-
-    private final HostPort address;
-    private final ThriftChannel channel;
-    private final ThriftPolls longPolls;
-    private final SemanticNode semantics;
-
-    /**
-     * @param channel connection for ordinary calls
-     * @param longPolls connections for long polls, whose number and large responses would otherwise delay other calls,
-     *     especially heartbeats
-     */
-    public ThriftNode(HostPort address, ThriftChannel channel, ThriftPolls longPolls) {
-        this.address = address;
-        this.channel = channel;
-        this.longPolls = longPolls;
-        this.semantics = new ThriftSemantics(channel, longPolls);
-    }
-
-    @Override
-    public HostPort address() {
-        return address;
-    }
+/**
+ * {@link RegistryNode} over Thrift.
+ *
+ * @param channel connection for ordinary calls
+ * @param longPolls connections for long polls, whose number and large responses would otherwise delay other calls,
+ *     especially heartbeats
+ */
+public record ThriftNode(HostPort address, ThriftChannel channel, ThriftPolls longPolls) implements RegistryNode {
 
     @Override
     public CompletionStage<LeaseGrant> advertise(RegisterRequest request, CallContext context) {
@@ -194,7 +178,7 @@ public final class ThriftNode implements RegistryNode {
 
     @Override
     public SemanticNode semantics() {
-        return semantics;
+        return new ThriftSemantics(channel, longPolls);
     }
 
     @Override
