@@ -30,8 +30,8 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Sends calls to registry nodes with deadlines, throttling, failover and retries. No other layer retries a call.
@@ -108,7 +108,7 @@ final class CallDispatcher {
     private final Map<Criticality, AdaptiveThrottle> throttles = new EnumMap<>(Criticality.class);
 
     private final Set<Attempts<?>> waiting = ConcurrentHashMap.newKeySet(); // at most one per application call
-    private final AtomicInteger held = new AtomicInteger();
+    private final Semaphore holds = new Semaphore(HELD_MAX);
     private final AtomicBoolean closed = new AtomicBoolean();
 
     CallDispatcher(
@@ -237,23 +237,15 @@ final class CallDispatcher {
                 return false;
             }
             Duration delay = retryAfter.get().plus(backoff.pause(waits++, timing.random()));
-            if (delay.toNanos() >= leftNanos || !tryHold()) {
+            if (delay.toNanos() >= leftNanos || !holds.tryAcquire()) {
                 counters.heldBack.increment();
                 fail(lastError.orElseGet(() -> new Overloaded(
                         "not sent: the registry asked this client to retry later", Signal.RETRY_AFTER, retryAfter)));
             } else {
+                isHeld = true;
                 counters.held.increment();
                 resumeAfter(delay, new Unreachable("the client is closed"));
             }
-            return true;
-        }
-
-        private boolean tryHold() {
-            if (held.incrementAndGet() > HELD_MAX) {
-                held.decrementAndGet();
-                return false;
-            }
-            isHeld = true;
             return true;
         }
 
@@ -514,7 +506,7 @@ final class CallDispatcher {
         private void releaseHold() {
             if (isHeld) {
                 isHeld = false;
-                held.decrementAndGet();
+                holds.release();
             }
         }
 
