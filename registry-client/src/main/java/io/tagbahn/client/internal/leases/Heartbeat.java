@@ -200,13 +200,10 @@ public final class Heartbeat {
             failing = false;
             log.info("heartbeats have recovered");
         }
-        Optional<Duration> interval = Optional.empty();
-        for (LeaseState lease : leases.all()) {
-            if (lease.known || lease.isProbing()) {
-                Duration own = interval(lease.grant.orElseThrow());
-                interval = Optional.of(interval.isPresent() ? min(interval.get(), own) : own);
-            }
-        }
+        Optional<Duration> interval = leases.all().stream()
+                .filter(lease -> lease.known || lease.isProbing())
+                .map(lease -> interval(lease.grant.orElseThrow()))
+                .reduce(Heartbeat::min);
         if (dueNow) {
             schedule(INTERVAL_MIN);
         }
