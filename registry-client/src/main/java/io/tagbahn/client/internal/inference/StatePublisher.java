@@ -305,5 +305,6 @@ final class StatePublisher {
         updateTask.end();
         tickTask.end();
         changes.close();
+        vanished.close();
     }
 }

@@ -85,6 +85,11 @@ final class VanishedProviders {
         entries.remove(id);
     }
 
+    void close() {
+        retention.trust(List.of());
+        entries.clear();
+    }
+
     private void settle() {
         if (tags.runs().failure().isPresent()) {
             entries.values().forEach(entry -> entry.state().clear()); // the reasoner may lack memory
