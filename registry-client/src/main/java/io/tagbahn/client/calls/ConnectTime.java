@@ -15,7 +15,7 @@ final class ConnectTime {
     private volatile long failedNanos;
 
     synchronized void connected(long tookNanos) {
-        usualNanos = Math.max(tookNanos, (3 * usualNanos + tookNanos) / 4);
+        usualNanos = Math.max((double) tookNanos, (3 * usualNanos + tookNanos) / 4);
         failedNanos = 0;
     }
 
@@ -26,7 +26,7 @@ final class ConnectTime {
     /** @param similar stands in for this host if that has never connected */
     boolean fitsIn(long leftNanos, ConnectTime similar) {
         double known = usualNanos >= 0 ? usualNanos : similar.usualNanos;
-        return MARGIN * Math.max(failedNanos, known >= 0 ? known : ASSUMED_NANOS) <= leftNanos;
+        return MARGIN * Math.max((double) failedNanos, known >= 0 ? known : ASSUMED_NANOS) <= leftNanos;
     }
 
     /** Returns whether about this much time was not enough for an earlier attempt. */

@@ -147,7 +147,7 @@ final class CallerRetriesTest extends CallerFixture {
         log.setFilter(line -> !lines.add(line.getMessage()));
         try {
             for (int i = 0; i < 60; i++) {
-                call(caller, Idempotency.IDEMPOTENT, host -> failing(host, new NotSent("refused")));
+                var unused = call(caller, Idempotency.IDEMPOTENT, host -> failing(host, new NotSent("refused")));
                 time.pass(Duration.ofSeconds(1));
             }
         } finally {

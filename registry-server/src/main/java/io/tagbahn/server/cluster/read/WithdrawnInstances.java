@@ -57,8 +57,9 @@ public final class WithdrawnInstances {
 
     /** An instance that has asked to be hidden until its first probe fails no check. */
     private static boolean isWithdrawn(Change.RecordCopy record, boolean ignoresChecks) {
-        return ignoresChecks && record.verdict().isConfirmedFailure()
-                ? record.instance().status().stricter(record.override().status()) != InstanceStatus.UP
-                : !RecordBatch.isAvailable(record);
+        if (ignoresChecks && record.verdict().isConfirmedFailure()) {
+            return record.instance().status().stricter(record.override().status()) != InstanceStatus.UP;
+        }
+        return !RecordBatch.isAvailable(record);
     }
 }
