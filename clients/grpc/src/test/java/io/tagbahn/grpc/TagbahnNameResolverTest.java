@@ -23,6 +23,9 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Iri;
+import io.tagbahn.model.NoPeersAvailable;
+import io.tagbahn.model.RegisterMode;
+import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.Description;
@@ -40,11 +43,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -167,6 +172,27 @@ class TagbahnNameResolverTest {
 
         serve("books", "b", List.of(), Map.of());
         await().until(() -> answering(channel, 6).equals(Set.of("a", "b")));
+    }
+
+    @org.junit.jupiter.api.Tag("extended")
+    @Test
+    void lastInstanceGetsCallsAfterItsLeaseHasExpired() {
+        Server server = WhoService.start("a");
+        opened.add(server::shutdownNow);
+        Instance books = Instance.of(new ServiceName("books"), HostPort.parse("127.0.0.1:" + server.getPort()));
+        Consumer<Duration> register = lease -> registry.advertise(
+                new RegisterRequest(books, List.of(), Optional.of(lease), RegisterMode.REPLACE, OptionalLong.empty()));
+        register.accept(Duration.ofHours(1));
+
+        ManagedChannel channel = channel("tagbahn:///books");
+        assertThat(answering(channel, 1)).containsExactly("a");
+
+        register.accept(Duration.ofSeconds(1));
+        await().untilAsserted(() ->
+                assertThatThrownBy(() -> registry.discover("books")).isInstanceOf(NoPeersAvailable.class));
+
+        await().during(Duration.ofSeconds(1))
+                .untilAsserted(() -> assertThat(answering(channel, 1)).containsExactly("a"));
     }
 
     @Test

@@ -10,6 +10,9 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.TestClients;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.NoPeersAvailable;
+import io.tagbahn.model.RegisterMode;
+import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.semantics.Description;
 import io.tagbahn.server.node.RegistryCluster;
@@ -17,8 +20,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -102,6 +109,27 @@ class SelectionsTest {
                 acme.close();
                 await().until(() -> balancer.choose("cheapest").getHost().equals("giro.example"));
             }
+        }
+    }
+
+    @Test
+    void lastInstanceStaysAfterItsLeaseHasExpired() {
+        try (RegistryClient registry = TestClients.connect(cluster.addresses());
+                ConfigurableApplicationContext application =
+                        Shop.consumer(cluster.addresses(), "--tagbahn.read-timeout=1m")) {
+            Instance stock = Instance.of(new ServiceName("stock"), HostPort.parse("stock.example:80"));
+            Consumer<Duration> register = lease -> registry.advertise(new RegisterRequest(
+                    stock, List.of(), Optional.of(lease), RegisterMode.REPLACE, OptionalLong.empty()));
+            register.accept(Duration.ofHours(1));
+
+            LoadBalancerClient balancer = application.getBean(LoadBalancerClient.class);
+            await().until(() -> balancer.choose("stock") != null);
+
+            register.accept(Duration.ofSeconds(1));
+            await().untilAsserted(() ->
+                    assertThatThrownBy(() -> registry.discover("stock")).isInstanceOf(NoPeersAvailable.class));
+
+            await().during(Duration.ofSeconds(1)).until(() -> balancer.choose("stock") != null);
         }
     }
 

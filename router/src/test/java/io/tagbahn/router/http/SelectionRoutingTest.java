@@ -7,7 +7,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.NoPeersAvailable;
+import io.tagbahn.model.RegisterMode;
+import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.router.Router;
 import io.tagbahn.router.RouterConfig;
 import io.tagbahn.semantics.Description;
@@ -17,7 +21,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -66,12 +74,16 @@ final class SelectionRoutingTest {
         fixture.close();
     }
 
-    private Registration provide(RegistryClient registry, String name, int days, int fee) {
+    private static Description describe(String name, int days, int fee) {
         String facts = "@prefix : <https://shop.example/ns#> . :%s a :payment ; :settlementDays %d ; :fee %d ."
                 .formatted(name, days, fee);
-        Description description = Description.read("facts.ttl", facts.getBytes(StandardCharsets.UTF_8));
+        return Description.read("facts.ttl", facts.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Registration provide(RegistryClient registry, String name, int days, int fee) {
         int port = fixture.serve(request -> request.response().end(name));
-        return registry.register(ProxyFixture.instance(name, port), description.tags());
+        return registry.register(
+                ProxyFixture.instance(name, port), describe(name, days, fee).tags());
     }
 
     /** Replaces a file at once, so that the router never counts an empty version as a failure. */
@@ -104,6 +116,36 @@ final class SelectionRoutingTest {
         CompletableFuture<Void> left = CompletableFuture.runAsync(giro::close);
         awaitMove(router, "/cheapest", "giro", "acme");
         left.join();
+    }
+
+    @Test
+    void lastInstanceGetsRequestsAfterItsLeaseHasExpired() throws IOException {
+        Router router = fixture.router("""
+                routes:
+                  - match: {prefix: /cheapest}
+                    to: {sparql: cheapest.rq, bind: {maxDays: 0}}
+                  - to: {service: instant}
+                """);
+        Instance instant = ProxyFixture.instance(
+                "instant", fixture.serve(request -> request.response().end("instant")));
+        Consumer<Duration> register = lease -> fixture.registry.advertise(new RegisterRequest(
+                instant,
+                describe("instant", 0, 9).tags(),
+                Optional.of(lease),
+                RegisterMode.REPLACE,
+                OptionalLong.empty()));
+        register.accept(Duration.ofHours(1));
+        List<String> paths = List.of("/cheapest", "/other");
+        paths.forEach(
+                path -> await().until(() -> fixture.get(router, path).body().equals("instant")));
+
+        register.accept(Duration.ofSeconds(1));
+        await().untilAsserted(() ->
+                assertThatThrownBy(() -> fixture.registry.discover("instant")).isInstanceOf(NoPeersAvailable.class));
+
+        await().during(Duration.ofSeconds(2))
+                .untilAsserted(() -> assertThat(paths)
+                        .allMatch(path -> fixture.get(router, path).body().equals("instant")));
     }
 
     @Test
