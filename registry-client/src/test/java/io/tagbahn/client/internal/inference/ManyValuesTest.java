@@ -42,7 +42,8 @@ class ManyValuesTest {
 
         assertThat(client.node.recordReads).isBetween(10, 60);
         assertThat(updates.values())
-                .allMatch(update -> TestShop.ports(update.get().answer()).equals(List.of(1)));
+                .map(AtomicReference::get)
+                .allMatch(update -> TestShop.ports(update.answer()).equals(List.of(1)));
 
         client.node.register(1, offer("acme", 999));
         client.timer.run(Duration.ofSeconds(3));
