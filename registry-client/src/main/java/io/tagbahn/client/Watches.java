@@ -8,7 +8,6 @@ import io.tagbahn.client.internal.inference.LiveQuery;
 import io.tagbahn.client.internal.inference.RegistryCopy;
 import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.WatchUpdate;
-import io.tagbahn.client.internal.transport.WatchedTarget;
 import io.tagbahn.client.internal.watches.RetainingObserver;
 import io.tagbahn.client.internal.watches.SavingObserver;
 import io.tagbahn.client.internal.watches.WatchDelivery;
@@ -74,19 +73,15 @@ public final class Watches {
     public Watch watch(List<String> tags, WatchListener<TagPeers> listener) {
         List<String> requested = List.copyOf(tags);
         Tag.parseAll("serviceTags", requested);
-        return start(new WatchedTarget.Tags(requested), new LookupQuery.Tagged(requested), WatchUpdate::tags, listener);
+        return start(new LookupQuery.Tagged(requested), WatchUpdate::tags, listener);
     }
 
     public Watch watch(MatchQuery query, Optional<Locality> near, WatchListener<SemanticAnswer> listener) {
-        return start(
-                new WatchedTarget.Semantic(query, near),
-                new LookupQuery.Semantic(query, near),
-                WatchUpdate::semantic,
-                listener);
+        return start(new LookupQuery.Semantic(query, near), WatchUpdate::semantic, listener);
     }
 
     public Watch watch(InstanceQuery query, WatchListener<QueryResult> listener) {
-        return start(new WatchedTarget.Query(query), new LookupQuery.Ranked(query), WatchUpdate::query, listener);
+        return start(new LookupQuery.Ranked(query), WatchUpdate::query, listener);
     }
 
     /** Returns an object that decides which missing hosts stay. It runs on the client's callback executor, which must be serial. */
@@ -208,10 +203,7 @@ public final class Watches {
     }
 
     private <A> Watch start(
-            WatchedTarget target,
-            LookupQuery<A> query,
-            Function<WatchUpdate, Optional<A>> resultOf,
-            WatchListener<A> listener) {
+            LookupQuery<A> query, Function<WatchUpdate, Optional<A>> resultOf, WatchListener<A> listener) {
         WatchDelivery<A> delivery = new WatchDelivery<>(runtime.callbacks(), runtime.timer(), resultOf, listener);
         WatchLoop.Observer observer = delivery;
         if (retains) {
@@ -220,7 +212,7 @@ public final class Watches {
             observer = new SavingObserver<>(runtime, query, resultOf, delivery);
         }
         delivery.finishWith(runtime);
-        WatchLoop watch = new WatchLoop(runtime.polling(), target, observer);
+        WatchLoop watch = new WatchLoop(runtime.polling(), query, observer);
         runtime.reporting().onWatch().accept(watch);
         return new Watch(watch.start()::close);
     }

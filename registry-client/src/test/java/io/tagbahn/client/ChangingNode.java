@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.SemanticNode;
 import io.tagbahn.client.internal.transport.WatchDelta;
 import io.tagbahn.client.internal.transport.WatchUpdate;
-import io.tagbahn.client.internal.transport.WatchedTarget;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
 import io.tagbahn.model.CatalogRequest;
@@ -57,7 +57,7 @@ public class ChangingNode implements SemanticNode {
 
     @Override
     public CompletionStage<WatchUpdate> watch(
-            WatchedTarget target, Optional<String> token, boolean takesDelta, Duration wait, CallContext context) {
+            LookupQuery<?> target, Optional<String> token, boolean takesDelta, Duration wait, CallContext context) {
         offers.add(takesDelta);
         return answer(
                 token,

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tagbahn.client.internal.inference.CatalogMirror;
 import io.tagbahn.client.internal.transport.Callbacks;
 import io.tagbahn.client.internal.transport.CoalescingTask;
+import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.PollingContext;
 import io.tagbahn.client.internal.transport.RegistryNode;
 import io.tagbahn.client.internal.transport.WatchDelta;
 import io.tagbahn.client.internal.transport.WatchUpdate;
-import io.tagbahn.client.internal.transport.WatchedTarget;
 import io.tagbahn.client.internal.watches.WatchDelivery;
 import io.tagbahn.client.internal.watches.WatchLoop;
 import io.tagbahn.model.Instance;
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Consecutive long polls, in virtual time. */
 class LongPollingTest {
 
-    private static final WatchedTarget TARGET = new WatchedTarget.Tags(List.of("books"));
+    private static final LookupQuery<?> TARGET = new LookupQuery.Tagged(List.of("books"));
 
     private final SimulatedClient client = new SimulatedClient(RegistryClientConfig.defaults(), 3, 11);
     private final List<ChangingNode> nodes =

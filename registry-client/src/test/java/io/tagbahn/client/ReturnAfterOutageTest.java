@@ -7,7 +7,6 @@ import io.tagbahn.client.internal.transport.Callbacks;
 import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.NodeListRefresher;
 import io.tagbahn.client.internal.transport.WatchUpdate;
-import io.tagbahn.client.internal.transport.WatchedTarget;
 import io.tagbahn.client.internal.watches.WatchDelivery;
 import io.tagbahn.client.internal.watches.WatchLoop;
 import io.tagbahn.model.NotReady;
@@ -144,7 +143,7 @@ final class ReturnAfterOutageTest {
         for (SimulatedClient client : clients) {
             new WatchLoop(
                             client.loops,
-                            new WatchedTarget.Tags(List.of("books")),
+                            new LookupQuery.Tagged(List.of("books")),
                             new WatchDelivery<>(
                                     new Callbacks(new DirectExecutor()), timer, WatchUpdate::tags, result -> {}))
                     .start();

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.WatchUpdate;
-import io.tagbahn.client.internal.transport.WatchedTarget;
 import io.tagbahn.client.internal.watches.LatestResponse;
 import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.CallersQuery;
@@ -211,7 +211,7 @@ class SemanticCopyTest {
         AtomicBoolean notified = new AtomicBoolean();
         LatestResponse<TagPeers> held = new LatestResponse<>(
                 client().runtime(),
-                new WatchedTarget.Tags(List.of(NS + "Book")),
+                new LookupQuery.Tagged(List.of(NS + "Book")),
                 WatchUpdate::tags,
                 thread,
                 () -> notified.set(true));

@@ -5,10 +5,10 @@ import static io.tagbahn.testsupport.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.client.internal.transport.WatchDelta;
 import io.tagbahn.client.internal.transport.WatchUpdate;
-import io.tagbahn.client.internal.transport.WatchedTarget;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Freshness;
 import io.tagbahn.model.HostPort;
@@ -96,7 +96,7 @@ class WatchDeltaTest {
                             ClientRuntime.start(TestClients.patient(node).withToken(unlimited), Optional.empty());
                     ClientRuntime some =
                             ClientRuntime.start(TestClients.patient(node).withToken(limited), Optional.empty())) {
-                WatchedTarget target = new WatchedTarget.Semantic(MatchQuery.parse(ROOT), Optional.empty());
+                LookupQuery<?> target = new LookupQuery.Semantic(MatchQuery.parse(ROOT), Optional.empty());
                 Reader ofAll = new Reader(target, List.of(all));
                 Reader ofSome = new Reader(target, List.of(some));
                 for (int port = 1; port <= 8; port++) {
@@ -114,7 +114,7 @@ class WatchDeltaTest {
 
     @Test
     void assembledResultIsDegradedOnlyIfTheLatestResponseIs() {
-        WatchedTarget target = new WatchedTarget.Tags(List.of("shop"));
+        LookupQuery<?> target = new LookupQuery.Tagged(List.of("shop"));
         WatchDelta delta = new WatchDelta("token", 0, List.of());
         for (DegradedReason before : DegradedReason.values()) {
             for (DegradedReason after : DegradedReason.values()) {
@@ -163,17 +163,17 @@ class WatchDeltaTest {
         }
     }
 
-    private static Stream<WatchedTarget> targets() {
+    private static Stream<LookupQuery<?>> targets() {
         InstanceQuery.Builder query = InstanceQuery.builder().all(ROOT).prefer(concept(1), concept(2));
         return Stream.of(
-                new WatchedTarget.Tags(List.of("shop")),
-                new WatchedTarget.Tags(
+                new LookupQuery.Tagged(List.of("shop")),
+                new LookupQuery.Tagged(
                         List.of(concept(2), "shop", "<" + concept(2) + ">", "absent", concept(1), "shop")),
-                new WatchedTarget.Semantic(MatchQuery.parse(ROOT).explained(), Optional.empty()),
-                new WatchedTarget.Semantic(MatchQuery.parse(ROOT), Optional.of(zone(0))),
-                new WatchedTarget.Semantic(MatchQuery.parse(ROOT), Optional.of(zone(1))),
-                new WatchedTarget.Query(query.near(zone(2)).limit(12).build()),
-                new WatchedTarget.Query(
+                new LookupQuery.Semantic(MatchQuery.parse(ROOT).explained(), Optional.empty()),
+                new LookupQuery.Semantic(MatchQuery.parse(ROOT), Optional.of(zone(0))),
+                new LookupQuery.Semantic(MatchQuery.parse(ROOT), Optional.of(zone(1))),
+                new LookupQuery.Ranked(query.near(zone(2)).limit(12).build()),
+                new LookupQuery.Ranked(
                         query.rank(Rank.RELEVANCE).limit(100).explain(true).build()));
     }
 
@@ -256,13 +256,13 @@ class WatchDeltaTest {
 
     /** Follows one target, one poll at a time. */
     private final class Reader {
-        private final WatchedTarget target;
+        private final LookupQuery<?> target;
         private final List<ClientRuntime> nodes;
         private int node;
         private Optional<WatchUpdate> result = Optional.empty();
         private int deltas;
 
-        Reader(WatchedTarget target, List<ClientRuntime> nodes) {
+        Reader(LookupQuery<?> target, List<ClientRuntime> nodes) {
             this.target = target;
             this.nodes = nodes;
         }

@@ -4,8 +4,8 @@ package io.tagbahn.client.internal.inference;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.transport.Failures;
+import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.WatchUpdate;
-import io.tagbahn.client.internal.transport.WatchedTarget;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.client.internal.watches.LatestResponse;
 import io.tagbahn.concurrent.Futures;
@@ -89,7 +89,7 @@ final class HostWatches {
             this.isMergeable = isMergeable;
             members.addAll(batchTags);
             batchTags.forEach(tag -> tag.batch = this);
-            WatchedTarget target = new WatchedTarget.Tags(
+            LookupQuery<?> target = new LookupQuery.Tagged(
                     batchTags.stream().map(tag -> tag.spelling).toList());
             this.response = new LatestResponse<>(runtime, target, WatchUpdate::tags, thread, () -> onResponse(this));
         }

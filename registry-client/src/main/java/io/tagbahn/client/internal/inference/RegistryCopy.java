@@ -5,8 +5,8 @@ import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.internal.inference.QueryQueue.Urgency;
 import io.tagbahn.client.internal.transport.Failures;
+import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.WatchUpdate;
-import io.tagbahn.client.internal.transport.WatchedTarget;
 import io.tagbahn.client.internal.watches.ClientContext;
 import io.tagbahn.client.internal.watches.LatestResponse;
 import io.tagbahn.client.internal.watches.Poll;
@@ -372,7 +372,7 @@ public final class RegistryCopy {
         Delegation delegation = delegations.get(query);
         if (delegation == null || !delegation.sent().equals(sent)) {
             endDelegation(query);
-            WatchedTarget target = new WatchedTarget.Semantic(sent, Optional.empty());
+            LookupQuery<?> target = new LookupQuery.Semantic(sent, Optional.empty());
             delegation = new Delegation(
                     sent,
                     new LatestResponse<>(runtime, target, WatchUpdate::semantic, thread, () -> listener.accept(query)));

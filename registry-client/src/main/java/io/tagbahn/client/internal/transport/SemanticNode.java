@@ -37,7 +37,7 @@ public interface SemanticNode {
      * @param takesDelta whether the response may be a delta from that result
      */
     CompletionStage<WatchUpdate> watch(
-            WatchedTarget target, Optional<String> token, boolean takesDelta, Duration wait, CallContext context);
+            LookupQuery<?> target, Optional<String> token, boolean takesDelta, Duration wait, CallContext context);
 
     CompletionStage<OntologyReceipt> putOntology(OntologyFile file, ChangeOptions options, CallContext context);
 

@@ -133,7 +133,7 @@ public record ThriftSemantics(ThriftChannel channel, ThriftPolls longPolls) impl
 
     @Override
     public CompletionStage<WatchUpdate> watch(
-            WatchedTarget target, Optional<String> token, boolean takesDelta, Duration wait, CallContext context) {
+            LookupQuery<?> target, Optional<String> token, boolean takesDelta, Duration wait, CallContext context) {
         WatchQuery query = new WatchQuery(toWire(target))
                 .setDelta(takesDelta)
                 .setWaitMillis(wait.toMillis())
@@ -146,12 +146,12 @@ public record ThriftSemantics(ThriftChannel channel, ThriftPolls longPolls) impl
         return Futures.cancelling(poll, update);
     }
 
-    private static WatchUpdate fromWire(WatchedTarget target, WatchResult wire) {
+    private static WatchUpdate fromWire(LookupQuery<?> target, WatchResult wire) {
         return new WatchUpdate(
                 wire.getToken(),
                 Optional.ofNullable(wire.getTags()).map(WireDiscovery::fromWire),
                 Optional.ofNullable(wire.getSemantic()).map(ThriftSemantics::fromWire),
-                target instanceof WatchedTarget.Query watched && wire.isSetQuery()
+                target instanceof LookupQuery.Ranked watched && wire.isSetQuery()
                         ? Optional.of(fromWire(watched.query(), wire.getQuery()))
                         : Optional.empty(),
                 Optional.ofNullable(wire.getDelta()).map(ThriftSemantics::fromWire));
@@ -172,14 +172,14 @@ public record ThriftSemantics(ThriftChannel channel, ThriftPolls longPolls) impl
                 : error;
     }
 
-    private static WatchTarget toWire(WatchedTarget target) {
-        if (target instanceof WatchedTarget.Tags tags) {
+    private static WatchTarget toWire(LookupQuery<?> target) {
+        if (target instanceof LookupQuery.Tagged tags) {
             return WatchTarget.serviceTags(tags.tags());
         }
-        if (target instanceof WatchedTarget.Semantic semantic) {
+        if (target instanceof LookupQuery.Semantic semantic) {
             return WatchTarget.semantic(toWire(semantic.query(), semantic.near()));
         }
-        if (target instanceof WatchedTarget.Query query) {
+        if (target instanceof LookupQuery.Ranked query) {
             return WatchTarget.query(WireQuery.toWire(query.query()));
         }
         throw new IllegalArgumentException("unknown watch target: " + target);

@@ -38,13 +38,13 @@ public record WatchDelta(String base, int baseRows, List<Range> ranges) {
      * @param changes the response that carries this delta
      * @return empty if this delta does not fit the previous result
      */
-    public Optional<WatchUpdate> apply(WatchedTarget target, WatchUpdate previous, WatchUpdate changes) {
+    public Optional<WatchUpdate> apply(LookupQuery<?> target, WatchUpdate previous, WatchUpdate changes) {
         if (!base.equals(previous.token())) {
             return Optional.empty();
         }
         WatchUpdate whole = new WatchUpdate(
                 changes.token(),
-                target instanceof WatchedTarget.Tags watched
+                target instanceof LookupQuery.Tagged watched
                         ? previous.tags()
                                 .flatMap(before -> changes.tags().flatMap(sent -> apply(watched.tags(), before, sent)))
                         : Optional.empty(),

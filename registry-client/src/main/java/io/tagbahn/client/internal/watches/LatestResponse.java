@@ -3,8 +3,8 @@ package io.tagbahn.client.internal.watches;
 
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.internal.transport.CoalescingTask;
+import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.WatchUpdate;
-import io.tagbahn.client.internal.transport.WatchedTarget;
 import io.tagbahn.model.RegistryException;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -22,7 +22,7 @@ public final class LatestResponse<A> implements WatchLoop.Observer {
     /** Starts the watch. */
     public LatestResponse(
             ClientContext runtime,
-            WatchedTarget target,
+            LookupQuery<?> target,
             Function<WatchUpdate, Optional<A>> resultOf,
             Executor thread,
             Runnable listener) {

@@ -2,10 +2,10 @@
 package io.tagbahn.client.internal.watches;
 
 import io.tagbahn.client.internal.transport.Failures;
+import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.PollingContext;
 import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.client.internal.transport.WatchUpdate;
-import io.tagbahn.client.internal.transport.WatchedTarget;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
@@ -31,7 +31,7 @@ public final class WatchLoop {
     private static final Duration STAY = Duration.ofSeconds(25);
 
     private final PollingContext polling;
-    private final WatchedTarget target;
+    private final LookupQuery<?> target;
     private final Observer observer;
     private final RegistryCalls.NodeAffinity affinity = new RegistryCalls.NodeAffinity();
     private volatile Optional<String> token = Optional.empty();
@@ -58,7 +58,7 @@ public final class WatchLoop {
         default void closed() {}
     }
 
-    public WatchLoop(PollingContext polling, WatchedTarget target, Observer observer) {
+    public WatchLoop(PollingContext polling, LookupQuery<?> target, Observer observer) {
         this.polling = polling;
         this.target = target;
         this.observer = observer;
@@ -176,7 +176,7 @@ public final class WatchLoop {
         if (Failures.isInvalidRequest(error)
                 && error instanceof InvalidArgument invalid
                 && !invalid.field().equals("pattern")
-                && !(target instanceof WatchedTarget.Query)) {
+                && !(target instanceof LookupQuery.Ranked)) {
             closed = true; // a retry would fail the same way
             forgetFailure();
             return;

@@ -7,9 +7,9 @@ import io.tagbahn.client.InMemoryRegistry;
 import io.tagbahn.client.SimulatedClient;
 import io.tagbahn.client.SteppedTimer;
 import io.tagbahn.client.internal.transport.InventoryNode;
+import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.SemanticNode;
 import io.tagbahn.client.internal.transport.WatchUpdate;
-import io.tagbahn.client.internal.transport.WatchedTarget;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CallerList;
 import io.tagbahn.model.CallersQuery;
@@ -205,12 +205,12 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
         return new ChangingNode(timer) {
             @Override
             public CompletionStage<WatchUpdate> watch(
-                    WatchedTarget target,
+                    LookupQuery<?> target,
                     Optional<String> token,
                     boolean takesDelta,
                     Duration wait,
                     CallContext context) {
-                List<String> tags = ((WatchedTarget.Tags) target).tags();
+                List<String> tags = ((LookupQuery.Tagged) target).tags();
                 return tagDiscover(tags, context)
                         .thenCompose(peers -> delay(peers, watchLag.get()))
                         .thenApply(peers -> {
