@@ -5,7 +5,6 @@ import io.tagbahn.client.Ranking;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Where one call may go after its failed attempts.
@@ -42,15 +41,9 @@ record Failover(Set<String> executors, Set<TrackedHost> refusers, Set<TrackedHos
         return new Failover(executors, more, barred);
     }
 
-    /** Refusals extend a call only so that it can reach untried hosts, or one that it has to repeat because a limit allows no other. */
-    Failover withoutReturns(List<TrackedHost> tried, Ranking ranking) {
-        boolean isBound = executors.size() >= ranking.limit();
-        return new Failover(
-                executors,
-                refusers,
-                tried.stream()
-                        .filter(host -> !isBound || refusers.contains(host))
-                        .collect(Collectors.toSet()));
+    /** Without backups, refusals extend a call only so that it can reach the hosts that it has not tried. */
+    Failover withoutReturns(List<TrackedHost> tried) {
+        return new Failover(executors, refusers, Set.copyOf(tried));
     }
 
     /** A call that is idempotent at one provider is not idempotent across two, so the limit also bounds its executors. */

@@ -414,8 +414,9 @@ final class GuardedCall<T> {
             int refusers = failover.refusers().size();
             failover = failover.after(kind, chosen, hosts);
             boolean isNewRefusal = failover.refusers().size() > refusers;
-            if (made - declined >= context.config().retry().attemptsMax()) {
-                failover = failover.withoutReturns(tried, hosts.ranking());
+            if (hosts.backups().isEmpty()
+                    && made - declined >= context.config().retry().attemptsMax()) {
+                failover = failover.withoutReturns(tried);
             }
             retryOrFail(host, failed, isNewRefusal);
         }

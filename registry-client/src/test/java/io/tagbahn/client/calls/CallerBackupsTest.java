@@ -99,6 +99,17 @@ class CallerBackupsTest extends CallerFixture {
     }
 
     @Test
+    void callOutlastsAShortLossOfTheNetwork() {
+        deploy(1, 1, 1, 1);
+
+        assertThat(call(
+                        caller,
+                        Idempotency.NOT_IDEMPOTENT,
+                        host -> host.attempt() < 3 ? failing(host, new NotSent("no route")) : answering(host)))
+                .isCompletedWithValue("page");
+    }
+
+    @Test
     void callerWithoutRetriesMakesOneAttempt() {
         Caller single = caller(CallerConfig.defaults().withRetry(RetryConfig.none()));
         deploy(1, 1, 1);
