@@ -499,11 +499,15 @@ final class GuardedCall<T> {
 
     /** Returns whether the call gains by giving up a host that is still connecting. Thread-safe. */
     private boolean hasFasterHost(TrackedHost slow, Duration attemptTimeout) {
-        boolean isHopeless = slow.connectTime().hasExceeded(attemptTimeout.toNanos());
-        long leftNanos = left().toNanos();
+        long nowNanos = context.nanos().getAsLong();
         return context.config().retry().attemptsMax() > 1
-                && hasUntriedHost(other -> isHopeless
-                        || (other.isReachable() && other.connectTime().fitsIn(leftNanos, slow.connectTime())));
+                && hasUntriedHost(other -> slow.connectTime()
+                        .yieldsTo(
+                                other.connectTime(),
+                                other.isReachable(),
+                                attemptTimeout.toNanos(),
+                                deadlineNanos - nowNanos,
+                                nowNanos));
     }
 
     /** Returns whether the attempt that was started last is the last one allowed. */

@@ -93,7 +93,7 @@ final class HostFeedback {
         outcome = found;
         tookNanos = now - sentNanos;
         if (found.isFailure() && !isConnected) {
-            host.connectTime().failed(tookNanos);
+            host.connectTime().failed(tookNanos, now);
         }
         host.record(chosen.permit(), found, inFlight, sentNanos, now, timedOut);
         if (!found.isSuccess()) {

@@ -104,22 +104,53 @@ final class CallerTimeoutsTest extends CallerFixture {
     @CsvSource({"450, 350, 350, 0", "1000, 60000, 1, 0", "200, 60000, 1, 1", "450, 60000, 250, 1", "1000, 800, 800, 2"})
     void neitherSlowHandshakesNorDroppedPacketsKeepCallsFailing(
             int timeoutMillis, int bestMillis, int backupMillis, int lostMax) {
+        assertThat(lost(callerWithBackup(), 50, timeoutMillis, bestMillis, backupMillis))
+                .isLessThanOrEqualTo(lostMax);
+    }
+
+    @Test
+    void slowHandshakesSucceedAgainAfterAStall() {
+        Caller caller = callerWithBackup();
+        assertThat(lost(caller, 5, 450, 350, 350)).isZero();
+        assertThat(lost(caller, 4, 450, 2_000, 2_000)).isEqualTo(4);
+
+        assertThat(lost(caller, 30, 450, 350, 350)).isLessThanOrEqualTo(1);
+    }
+
+    @Test
+    void oldRefusalOfTheBackupDoesNotKeepCallsAtAHostThatDropsPackets() {
+        Caller caller = callerWithBackup();
+        CompletableFuture<String> early =
+                call(caller, Idempotency.IDEMPOTENT, host -> failing(host, new NotSent("refused")));
+        time.pass(Duration.ofSeconds(1));
+        assertThat(early).isCompletedExceptionally();
+        assertThat(lost(caller, 5, 2_000, 1, 1)).isZero();
+
+        assertThat(lost(caller, 20, 2_000, 60_000, 1)).isZero();
+    }
+
+    private Caller callerWithBackup() {
         Caller caller = caller(CallerConfig.defaults());
         List<Instance> hosts = TestingHosts.hosts(2);
         list.rank(new Ranking(1, Map.of(), List.of(hosts.subList(1, 2))));
         list.list(hosts);
+        return caller;
+    }
+
+    /** Makes one call after another, and returns how many have failed. */
+    private long lost(Caller caller, int count, int timeoutMillis, int bestMillis, int backupMillis) {
         List<CompletableFuture<String>> calls = new ArrayList<>();
-        for (int i = 0; i < 50; i++) {
-            Handshakes call =
-                    new Handshakes(host -> Duration.ofMillis(host.equals(hosts.get(0)) ? bestMillis : backupMillis));
+        for (int i = 0; i < count; i++) {
+            Handshakes call = new Handshakes(
+                    host -> Duration.ofMillis(host.equals(TestingHosts.host(0)) ? bestMillis : backupMillis));
             calls.add(caller.callAsync(Duration.ofMillis(timeoutMillis), Idempotency.IDEMPOTENT, call)
                     .toCompletableFuture());
             time.pass(Duration.ofMillis(timeoutMillis + 1));
         }
 
-        assertThat(calls)
-                .filteredOn(CompletableFuture::isCompletedExceptionally)
-                .hasSizeLessThanOrEqualTo(lostMax);
+        return calls.stream()
+                .filter(CompletableFuture::isCompletedExceptionally)
+                .count();
     }
 
     @Test
