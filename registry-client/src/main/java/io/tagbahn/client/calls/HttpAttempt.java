@@ -25,6 +25,8 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLHandshakeException;
@@ -158,26 +160,35 @@ final class HttpAttempt<T> implements BodyHandler<T> {
         } catch (IOException | ExecutionException | RuntimeException e) {
             fail(Futures.cause(e));
         } catch (InterruptedException e) {
-            wasAwaitingOwnBody = requestBody.isAwaitingSource();
-            fail(e);
-            throw e;
+            throw interrupted(e);
         }
         return status();
     }
 
-    /** Like {@link #send}, for a host name. The JDK would resolve it on the calling thread, where no timeout can end that. */
-    CompletionStage<Integer> sendAndWait(HttpClient client) throws InterruptedException {
-        CompletableFuture<Integer> status = sendAsync(client).toCompletableFuture();
-        try {
-            status.exceptionally(error -> 0).get();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("the wait never fails", e);
-        } catch (InterruptedException e) {
-            wasAwaitingOwnBody = requestBody.isAwaitingSource();
-            fail(e);
-            throw e;
+    /**
+     * Like {@link #send}, for a host name. The JDK would resolve it on the calling thread, where no timeout can end that. Another client
+     * still starts on that thread, because it may read its trace.
+     */
+    CompletionStage<Integer> sendAndWait(HttpClient client, Executor worker) throws InterruptedException {
+        if (isJdkClient) {
+            worker.execute(new FutureTask<>(() -> send(client)));
+        } else {
+            sendAsync(client);
         }
-        return status;
+        try {
+            outcome.get();
+        } catch (ExecutionException | CancellationException e) {
+            return status();
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+        return status();
+    }
+
+    private InterruptedException interrupted(InterruptedException interruption) {
+        wasAwaitingOwnBody = requestBody.isAwaitingSource();
+        fail(interruption);
+        return interruption;
     }
 
     /** The JDK completes its future in the common pool, which the application may have blocked. So a response does not wait for that future. */

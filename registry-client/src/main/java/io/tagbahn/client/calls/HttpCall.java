@@ -166,7 +166,9 @@ final class HttpCall<T> implements ProtocolCall<Integer> {
         if (!isBlocking) {
             return attempt.sendAsync(client);
         }
-        return host.address().host().address().isPresent() ? attempt.send(client) : attempt.sendAndWait(client);
+        return host.address().host().address().isPresent()
+                ? attempt.send(client)
+                : attempt.sendAndWait(client, transport.workers());
     }
 
     @Override

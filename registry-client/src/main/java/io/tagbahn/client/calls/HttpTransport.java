@@ -5,9 +5,11 @@ import io.tagbahn.concurrent.Threads;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,35 +27,34 @@ final class HttpTransport {
 
     private final Optional<Duration> clientsConnectTimeout;
 
-    /** The threads of a client that ends with the caller. */
-    private final Optional<ThreadPoolExecutor> workers;
+    private final boolean ownsClient;
+
+    /** Runs the blocking requests to host names, and the tasks of a client that ends with the caller. */
+    private final ThreadPoolExecutor workers = new ThreadPoolExecutor(
+            0, Integer.MAX_VALUE, 1, TimeUnit.MINUTES, new SynchronousQueue<>(), Threads.daemon("tagbahn-caller-http"));
 
     /** Null once closed, because only the garbage collector can end a client before Java 21. */
     private volatile @Nullable HttpClient client;
 
-    private HttpTransport(HttpClient client, Optional<ThreadPoolExecutor> workers) {
-        this.client = client;
-        this.clientsConnectTimeout = client.connectTimeout();
-        this.workers = workers;
+    private HttpTransport(Function<Executor, HttpClient> factory, boolean ownsClient) {
+        HttpClient created = factory.apply(workers);
+        this.client = created;
+        this.clientsConnectTimeout = created.connectTimeout();
+        this.ownsClient = ownsClient;
     }
 
     /** The client uses no proxy, because the JVM's exceptions name services, and not the addresses that replace them. */
     static HttpTransport create(HttpClient.Builder builder) {
-        ThreadPoolExecutor workers = new ThreadPoolExecutor(
-                0,
-                Integer.MAX_VALUE,
-                1,
-                TimeUnit.MINUTES,
-                new SynchronousQueue<>(),
-                Threads.daemon("tagbahn-caller-http"));
-        builder.version(HttpClient.Version.HTTP_1_1)
-                .proxy(HttpClient.Builder.NO_PROXY)
-                .executor(workers);
-        return new HttpTransport(builder.build(), Optional.of(workers));
+        builder.version(HttpClient.Version.HTTP_1_1).proxy(HttpClient.Builder.NO_PROXY);
+        return new HttpTransport(workers -> builder.executor(workers).build(), /* ownsClient= */ true);
     }
 
     static HttpTransport supplied(HttpClient client) {
-        return new HttpTransport(client, Optional.empty());
+        return new HttpTransport(workers -> client, /* ownsClient= */ false);
+    }
+
+    Executor workers() {
+        return workers;
     }
 
     /** Returns whether an object is a part of the JDK's HTTP client, whose behaviour is known. */
@@ -89,8 +90,8 @@ final class HttpTransport {
     void close() {
         HttpClient open = client;
         client = null;
-        workers.ifPresent(pool -> pool.setKeepAliveTime(1, TimeUnit.MILLISECONDS));
-        if (open != null && workers.isPresent() && Runtime.version().feature() >= 21) {
+        workers.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+        if (open != null && ownsClient && Runtime.version().feature() >= 21) {
             try {
                 HttpClient.class.getMethod("shutdown").invoke(open);
             } catch (ReflectiveOperationException e) {

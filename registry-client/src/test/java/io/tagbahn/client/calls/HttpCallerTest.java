@@ -449,6 +449,11 @@ final class HttpCallerTest {
 
     @Test
     void blockedCommonPoolLosesNoCall() throws Exception {
+        if (!isAsync) {
+            // A refused connection to a host name must not wait for the pool either.
+            hosts.add(Instance.of(new ServiceName("books"), HostPort.parse("localhost:" + FreePorts.next()))
+                    .withLocality(TestingHosts.zone("near")));
+        }
         HttpCaller caller = callerOf(responding(429, ""), responding(200, "ok"));
         int workers = ForkJoinPool.getCommonPoolParallelism();
         CountDownLatch blocked = new CountDownLatch(workers);
@@ -465,7 +470,7 @@ final class HttpCallerTest {
             HttpResponse<String> response = send(caller, request("PUT"), BodyHandlers.ofString());
 
             assertThat(response.body()).isEqualTo("ok");
-            assertThat(response.uri()).hasPort(hosts.get(1).port());
+            assertThat(response.uri()).hasPort(hosts.get(hosts.size() - 1).port());
         } finally {
             released.release(workers);
         }
