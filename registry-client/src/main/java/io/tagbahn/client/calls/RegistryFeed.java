@@ -170,9 +170,11 @@ final class RegistryFeed implements HostFeed {
         }
     }
 
-    /** A host cannot lose its name, and a copy reports the hosts that no longer match. */
+    /** A name needs no tags, and a copy reports the hosts that no longer match. */
     private Duration patienceWith(ListedInstance record, boolean hasReturned) {
-        if (source.isPresent() || target instanceof CallTarget.Named) {
+        if (source.isPresent()
+                || (target instanceof CallTarget.Named named
+                        && named.name().equals(record.instance().serviceName()))) {
             return Limits.TIME_MAX;
         }
         return hasReturned ? RETURNING_MAX : UNLISTED_MAX;

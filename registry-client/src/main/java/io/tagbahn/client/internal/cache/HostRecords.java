@@ -28,7 +28,8 @@ import java.util.function.UnaryOperator;
  * @param hidden the hosts that are registered, but whose status is not {@code UP}
  * @param unknown the hosts whose records could not be read
  */
-public record HostRecords(Map<InstanceId, ListedInstance> available, Set<InstanceId> hidden, Set<InstanceId> unknown) {
+public record HostRecords(
+        Map<InstanceId, ListedInstance> available, Map<InstanceId, ListedInstance> hidden, Set<InstanceId> unknown) {
 
     /** The most ids that a node accepts in one call. */
     private static final int IDS_PER_CALL = 100;
@@ -36,7 +37,7 @@ public record HostRecords(Map<InstanceId, ListedInstance> available, Set<Instanc
     /** @param scope adapts the context of each call */
     public static CompletableFuture<HostRecords> read(
             RegistryCalls calls, UnaryOperator<CallContext> scope, List<InstanceId> ids) {
-        HostRecords records = new HostRecords(new LinkedHashMap<>(), new HashSet<>(), new HashSet<>());
+        HostRecords records = new HostRecords(new LinkedHashMap<>(), new LinkedHashMap<>(), new HashSet<>());
         return inParts(
                         ids,
                         IDS_PER_CALL,
@@ -72,7 +73,7 @@ public record HostRecords(Map<InstanceId, ListedInstance> available, Set<Instanc
             if (host.instance().status() == InstanceStatus.UP && asked.contains(id)) {
                 available.put(id, host);
             } else {
-                hidden.add(id);
+                hidden.put(id, host);
             }
         }
     }

@@ -6,6 +6,7 @@ import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.transport.PollingContext;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.ListedInstance;
 import java.time.Duration;
 import java.util.Collection;
@@ -73,6 +74,8 @@ public final class HostRetention {
 
         State state = State.RETAINED;
         boolean hasVanished;
+        /** The tags of its first record. */
+        Optional<List<String>> tags = Optional.empty();
 
         Absence(Instance host, long nowNanos, long untilNanos) {
             this.host = host;
@@ -190,6 +193,8 @@ public final class HostRetention {
         Absence absence = new Absence(host, now(), untilNanos);
         absence.state = State.DORMANT;
         absence.hasVanished = true;
+        absence.tags = Optional.of(List.of()); // the user judges each record
+
         absences.put(host.id(), absence);
         review();
     }
@@ -286,13 +291,26 @@ public final class HostRetention {
         if (absence.state == State.RECALLED && absence.hasVanished) {
             absence.state = State.RETAINED;
         }
-        Optional.ofNullable(report.records().available().get(absence.host.id()))
-                .filter(record -> isComplete && failingSinceNanos.isEmpty())
-                .map(record ->
-                        now() + patience.with(record, absence.hasVanished).toNanos())
-                .filter(untilNanos -> untilNanos - absence.untilNanos < 0)
-                .ifPresent(untilNanos -> absence.untilNanos = untilNanos);
+        Optional.ofNullable((finding == Finding.AVAILABLE
+                                ? report.records().available()
+                                : report.records().hidden())
+                        .get(absence.host.id()))
+                .ifPresent(record -> shorten(absence, record));
         return finding != Finding.WITHDRAWN && (finding != Finding.AVAILABLE || absence.state == State.RETAINED);
+    }
+
+    private void shorten(Absence absence, ListedInstance record) {
+        absence.tags = absence.tags.or(() -> Optional.of(record.tags()));
+        boolean mayHaveChanged = record.instance().status() == InstanceStatus.UP
+                || !absence.tags.get().equals(record.tags());
+        if (record.instance().weight() == 0) {
+            absence.untilNanos = now();
+        } else if (mayHaveChanged && isComplete && failingSinceNanos.isEmpty()) {
+            absence.untilNanos = now()
+                    + Math.min(
+                            absence.untilNanos - now(),
+                            patience.with(record, absence.hasVanished).toNanos());
+        }
     }
 
     private boolean hasFailedRecently() {

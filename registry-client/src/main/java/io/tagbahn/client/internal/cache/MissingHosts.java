@@ -82,7 +82,7 @@ public final class MissingHosts {
                 return Finding.WITHDRAWN;
             } else if (records.available().containsKey(id)) {
                 return Finding.AVAILABLE;
-            } else if (records.hidden().contains(id)) {
+            } else if (records.hidden().containsKey(id)) {
                 return Finding.FAILING;
             }
             return records.unknown().contains(id) ? Finding.UNKNOWN : Finding.ABSENT;
@@ -201,7 +201,7 @@ public final class MissingHosts {
         /** Never fails. If the registry cannot tell, the hosts stay until their grace period ends. */
         private CompletionStage<Report> fetch(Set<InstanceId> ids) {
             long askedNanos = now();
-            HostRecords unread = new HostRecords(Map.of(), Set.of(), ids);
+            HostRecords unread = new HostRecords(Map.of(), Map.of(), ids);
             CompletableFuture<HostRecords> read = key.readsRecords()
                     ? HostRecords.read(polling.calls(), this::scope, List.copyOf(ids))
                             .exceptionally(error -> unread)

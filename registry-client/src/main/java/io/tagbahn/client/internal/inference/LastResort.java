@@ -3,7 +3,6 @@ package io.tagbahn.client.internal.inference;
 
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.internal.inference.LiveQuery.Update;
-import io.tagbahn.client.internal.inference.QueryQueue.Urgency;
 import io.tagbahn.client.internal.transport.LookupQuery;
 import io.tagbahn.client.internal.transport.PollingContext;
 import io.tagbahn.client.internal.transport.SemanticAnswers;
@@ -61,8 +60,8 @@ final class LastResort {
         if (rankingSinceNanos.isEmpty() && !rankedHosts.equals(vanished)) {
             rankedHosts = vanished;
             rankingSinceNanos = OptionalLong.of(polling.nanos().getAsLong());
-            ranking = data.selectVanished(
-                    selector, vanished.isEmpty() ? Duration.ZERO : data.gracePeriod(), Urgency.AWAITED);
+            ranking =
+                    data.selectVanished(selector, vanished.isEmpty() ? Duration.ZERO : data.gracePeriod(), () -> true);
             var unused = ranking.thenRun(listener);
         }
         last = present.lacksHost() ? last.flatMap(former -> among(former, vanished)) : Optional.of(present);

@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Answers a selector once, without following it. Values such as an amount never come again, so a copy follows a set of values only
@@ -68,15 +69,16 @@ public final class NewValues {
      */
     public CompletableFuture<Optional<LiveQuery.Update>> selectForCall(
             SparqlSelector selector, Duration gracePeriod, boolean isWaiting, Lag lag) {
-        Urgency urgency = isWaiting ? Urgency.REFRESH : Urgency.AWAITED;
-        CompletableFuture<Optional<LiveQuery.Update>> query = select(selector, urgency, lag);
-        return Futures.cancelling(
-                query,
-                query.thenCompose(
-                        found -> found.filter(LiveQuery.Update::lacksHost).isEmpty()
-                                ? CompletableFuture.completedFuture(found)
-                                : data.selectVanished(selector, gracePeriod, urgency)
-                                        .thenApply(vanished -> vanished.or(() -> found))));
+        CompletableFuture<Optional<LiveQuery.Update>> query =
+                select(selector, isWaiting ? Urgency.REFRESH : Urgency.AWAITED, lag);
+        AtomicBoolean isWanted = new AtomicBoolean(true);
+        CompletableFuture<Optional<LiveQuery.Update>> hosts = query.thenCompose(
+                found -> found.filter(LiveQuery.Update::lacksHost).isEmpty()
+                        ? CompletableFuture.completedFuture(found)
+                        : data.selectVanished(selector, gracePeriod, isWanted::get)
+                                .thenApply(vanished -> vanished.or(() -> found)));
+        var unused = hosts.whenComplete((found, error) -> isWanted.set(false));
+        return Futures.cancelling(query, hosts);
     }
 
     private CompletableFuture<Optional<LiveQuery.Update>> select(SparqlSelector selector, Urgency urgency, Lag lag) {

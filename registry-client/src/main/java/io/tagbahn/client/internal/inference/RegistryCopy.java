@@ -252,7 +252,7 @@ public final class RegistryCopy {
 
     /** Returns the vanished hosts that a selector would choose, from the first namespace that has any. It never fails. Thread-safe. */
     CompletableFuture<Optional<LiveQuery.Update>> selectVanished(
-            SparqlSelector selector, Duration time, Urgency urgency) {
+            SparqlSelector selector, Duration time, BooleanSupplier isWanted) {
         CompletableFuture<Optional<Inferred>> first = CompletableFuture.completedFuture(Optional.empty());
         for (VanishedProviders next : Stream.concat(
                         Stream.of(own),
@@ -261,7 +261,7 @@ public final class RegistryCopy {
                 .toList()) {
             first = first.thenCompose(found -> found.isPresent()
                     ? CompletableFuture.completedFuture(found)
-                    : next.select(selector, time, urgency));
+                    : next.select(selector, time, isWanted));
         }
         return first.exceptionally(error -> Optional.empty())
                 .thenApply(found -> found.map(hosts -> new LiveQuery.Update(

@@ -277,6 +277,7 @@ final class StatePublisher {
                 tags.entries().degradedReason(),
                 lag);
         state = Optional.of(after);
+        vanished.dropReturned(after, changes);
         return before.filter(known -> known.tags().equals(after.tags())
                         && known.hosts().equals(after.hosts())
                         && known.lag().marksLike(lag))

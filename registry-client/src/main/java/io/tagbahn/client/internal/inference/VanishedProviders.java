@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -28,7 +29,25 @@ import java.util.stream.Stream;
  * heap is needed. {@link HostRetention} decides whether the host stays. Confined to the copy's thread, except where noted.
  */
 final class VanishedProviders {
-    private record Entry(Instance host, Set<String> tags, long leftNanos, SoftReference<ProviderState> state) {}
+    /** The most queries that one search adds to a call that has found no host. */
+    private static final int SEARCHES_MAX = 3;
+
+    private record Entry(Instance host, Set<String> tags, long leftNanos, SoftReference<ProviderState> state) {
+        boolean isDescribedIn(ProviderState other) {
+            ProviderState own = state.get();
+            return tags.stream()
+                    .allMatch(tag -> other.tags().index().holds(tag)
+                            || own == null
+                            || !own.tags().index().holds(tag));
+        }
+
+        boolean isListedIn(ProviderState other) {
+            return isDescribedIn(other)
+                    && tags.stream()
+                            .allMatch(tag -> other.hostsOf(tag).found().instances().stream()
+                                    .anyMatch(listed -> listed.id().equals(host.id())));
+        }
+    }
 
     private final NamespaceTags tags;
     private final Runnable listener;
@@ -85,6 +104,13 @@ final class VanishedProviders {
         entries.remove(id);
     }
 
+    /** Forgets the hosts that have returned, and about which the present state therefore decides. */
+    void dropReturned(ProviderState present, ProviderChanges changes) {
+        entries.values().stream()
+                .filter(entry -> changes.moveOf(entry.host().id()).isEmpty() && entry.isListedIn(present))
+                .forEach(entry -> remove(entry.host().id()));
+    }
+
     void close() {
         retention.trust(List.of());
         entries.clear();
@@ -113,7 +139,8 @@ final class VanishedProviders {
     }
 
     /** Returns the ranking of the vanished hosts, or empty if the selector chooses none of them. Thread-safe. */
-    CompletableFuture<Optional<Inferred>> select(SparqlSelector selector, Duration gracePeriod, Urgency urgency) {
+    CompletableFuture<Optional<Inferred>> select(
+            SparqlSelector selector, Duration gracePeriod, BooleanSupplier isWanted) {
         if (within(gracePeriod).findAny().isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
@@ -122,7 +149,12 @@ final class VanishedProviders {
                 .thenComposeAsync(start -> recall(), tags.thread())
                 .thenCompose(done -> tags.selectors()
                         .queue()
-                        .submit(selector.text(), urgency, () -> search(selector, gracePeriod, askedNanos)));
+                        .submit(
+                                selector.text(),
+                                Urgency.REFRESH,
+                                () -> isWanted.getAsBoolean()
+                                        ? search(selector, gracePeriod, askedNanos)
+                                        : Optional.<Inferred>empty()));
     }
 
     private CompletableFuture<Void> recall() {
@@ -135,7 +167,23 @@ final class VanishedProviders {
         return confirmed;
     }
 
-    /** Begins with the oldest state, which usually has the providers that vanished later too. */
+    /** Returns the oldest state, which usually has the providers that vanished later too, and the newest of those that add a provider. */
+    private static List<ProviderState> statesOf(List<Entry> vanished, SparqlSelector selector) {
+        List<ProviderState> states = new ArrayList<>();
+        for (Entry entry : vanished) {
+            ProviderState state = entry.state().get();
+            if (state != null
+                    && state.graph().queried().containsAll(selector.predicates())
+                    && states.stream().noneMatch(entry::isDescribedIn)) {
+                if (states.size() == SEARCHES_MAX) {
+                    states.remove(1);
+                }
+                states.add(state);
+            }
+        }
+        return states;
+    }
+
     private Optional<Inferred> search(SparqlSelector selector, Duration gracePeriod, long askedNanos) {
         List<Entry> vanished = entriesWithin(gracePeriod)
                 .sorted(Comparator.comparingLong(entry -> entry.leftNanos() - askedNanos))
@@ -144,19 +192,7 @@ final class VanishedProviders {
         vanished.forEach(entry -> entry.tags()
                 .forEach(tag ->
                         byTag.computeIfAbsent(tag, first -> new ArrayList<>()).add(entry.host())));
-        List<ProviderState> searched = new ArrayList<>();
-        for (Entry entry : vanished) {
-            ProviderState state = entry.state().get();
-            if (state == null
-                    || !state.graph().queried().containsAll(selector.predicates())
-                    || searched.stream()
-                            .anyMatch(older ->
-                                    older.graph().run() == state.graph().run()
-                                            || entry.tags().stream()
-                                                    .allMatch(older.tags().index()::holds))) {
-                continue;
-            }
-            searched.add(state);
+        for (ProviderState state : statesOf(vanished, selector)) {
             ProviderScan scan = new ProviderScan(
                     selector,
                     tags.selectors().select(selector, state.graph().facts(), askedNanos),

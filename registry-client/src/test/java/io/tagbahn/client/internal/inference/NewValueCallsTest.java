@@ -32,6 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A caller whose values never repeat, in virtual time. */
 @Tag("extended")
@@ -152,6 +154,39 @@ class NewValueCallsTest {
 
         assertThat(call(0, PATIENCE, Duration.ofMillis(10))).isCompletedExceptionally();
         assertThat(List.of(call(), call(), call())).allMatch(call -> call.join().port() == 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0, 1", "false, 0, 1", "false, 100, 50"})
+    void hostThatHasFailedACheckGetsNoCallOnceItNoLongerQualifies(boolean recovers, int weight, int fee) {
+        deregister(2);
+        node.failCheck(1);
+        timer.run(SECOND);
+        assertThat(call()).isCompletedWithValueMatching(host -> host.port() == 1);
+
+        if (recovers) {
+            node.register(1, TestShop.offer("acme", 1));
+            timer.run(SECOND);
+        }
+        node.register(SimulatedClient.instance("pay", 1).withWeight(weight), TestShop.offer("acme", fee));
+        if (!recovers) {
+            node.failCheck(1);
+        }
+        timer.run(SECOND);
+
+        assertThat(call()).isCompletedExceptionally();
+    }
+
+    @Test
+    void latestOfManyVanishedProvidersStillGetsCalls() {
+        for (int port = 10; port < 30; port++) {
+            node.register(port, TestShop.offer("p" + port, port < 29 ? port : 0));
+            timer.run(Duration.ofMillis(500));
+            node.remove(port);
+            timer.run(Duration.ofMillis(500));
+        }
+
+        assertThat(call(0, SECOND, SECOND)).isCompletedWithValueMatching(host -> host.port() == 29);
     }
 
     @Test
