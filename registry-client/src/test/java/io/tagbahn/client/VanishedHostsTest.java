@@ -24,6 +24,8 @@ import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
@@ -249,6 +251,23 @@ class VanishedHostsTest {
         } else {
             operator.deregister(lease);
         }
+        awaitAll(NONE);
+    }
+
+    @Test
+    void tokenThatMayNotReadAFallbackTellsItsWithdrawnHostsFromTheVanishedOnes() {
+        Namespace prod = new Namespace("prod");
+        operator.namespaces().put(new NamespaceInfo(prod, List.of(Namespace.DEFAULT)));
+        TokenRequest request =
+                TokenRequest.of(TokenRule.parse("read namespace=prod"), Optional.empty(), Optional.empty());
+        follow("tag in a fallback", connect(operator.tokens().create(request).token()), CallTarget.tagged(CARD));
+        register(host(1), 1, HOUR);
+        awaitAll(1);
+        LeaseRef lease = register(host(1), 1, Duration.ofSeconds(1));
+
+        vanishWithoutALostCall(List.of(1));
+        operator.deregister(lease);
+
         awaitAll(NONE);
     }
 

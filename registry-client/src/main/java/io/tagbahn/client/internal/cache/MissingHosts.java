@@ -147,6 +147,7 @@ public final class MissingHosts {
         private Duration pause = PAUSE_MIN;
         private long endedNanos = now() - PAUSE_MAX.toNanos();
         private volatile long refusedUntilNanos = now();
+        private volatile long recordsRefusedUntilNanos = now();
         private boolean isReading;
         private boolean isScheduled;
         /** Counts the scheduled reads, of which only the last one runs. */
@@ -202,9 +203,12 @@ public final class MissingHosts {
         private CompletionStage<Report> fetch(Set<InstanceId> ids) {
             long askedNanos = now();
             HostRecords unread = new HostRecords(Map.of(), Map.of(), ids);
-            CompletableFuture<HostRecords> read = key.readsRecords()
+            CompletableFuture<HostRecords> read = key.readsRecords() && askedNanos - recordsRefusedUntilNanos >= 0
                     ? HostRecords.read(polling.calls(), this::scope, List.copyOf(ids))
-                            .exceptionally(error -> unread)
+                            .exceptionally(error -> {
+                                recordsRefusedUntilNanos = pauseAfter(error);
+                                return unread;
+                            })
                     : CompletableFuture.completedFuture(unread);
             return read.thenCompose(records -> addWithdrawn(askedNanos, ids, records));
         }
@@ -220,8 +224,8 @@ public final class MissingHosts {
                     .thenAccept(withdrawn::addAll);
             return HostRecords.inParts(ids, RegistryInventory.WITHDRAWN_IDS_MAX, call)
                     .handle((done, error) -> {
-                        if (error != null && isRefusal(Failures.of(error))) {
-                            refusedUntilNanos = now() + REFUSED_PAUSE.toNanos();
+                        if (error != null) {
+                            refusedUntilNanos = pauseAfter(error);
                         }
                         return new Report(
                                 key.namespace(), askedNanos, asked, records, withdrawn, !isRefused && error == null);
@@ -233,8 +237,12 @@ public final class MissingHosts {
         }
     }
 
-    private static boolean isRefusal(RegistryException error) {
-        return Failures.isNotAllowed(error) || (error instanceof RegistryFault fault && fault.isUnknownMethod());
+    /** Returns when to ask again. */
+    private long pauseAfter(Throwable failure) {
+        RegistryException error = Failures.of(failure);
+        boolean isRefusal =
+                Failures.isNotAllowed(error) || (error instanceof RegistryFault fault && fault.isUnknownMethod());
+        return now() + (isRefusal ? REFUSED_PAUSE.toNanos() : 0);
     }
 
     private long now() {

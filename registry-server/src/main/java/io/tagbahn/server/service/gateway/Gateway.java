@@ -5,6 +5,7 @@ import io.tagbahn.model.CallContext;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceChange;
 import io.tagbahn.model.InstanceQuery;
+import io.tagbahn.model.Namespace;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.semantics.SelectionReport;
 import io.tagbahn.server.access.Permissions;
@@ -99,6 +100,11 @@ public final class Gateway {
     /** Returns the long polls. */
     public Watches watches() {
         return new Watches(guard, caller, context);
+    }
+
+    /** Returns the records of a fallback of the caller's namespace, under the limits of that namespace. */
+    public Records recordsInFallback(Namespace fallback) {
+        return new Records(guard, caller.inFallback(fallback), context);
     }
 
     /** Returns the reads of whole registrations, whatever their status. */

@@ -10,7 +10,9 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.ListedOverride;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
+import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Page;
+import io.tagbahn.model.Scope;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.ServiceSummary;
 import io.tagbahn.model.ServicesPage;
@@ -229,11 +231,35 @@ public final class RegistrationsService {
      * @return fails with {@link InvalidArgument}
      */
     public CompletionStage<List<InstanceId>> withdrawn(List<String> ids, boolean ignoresChecks, CallContext context) {
-        return guard.admit(context, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
+        Optional<Namespace> borrower;
+        try {
+            borrower = ignoresChecks ? borrowerOf(context) : Optional.empty();
+        } catch (NotReady e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        CallContext admitted = borrower.map(context::withNamespace).orElse(context);
+        return guard.admit(admitted, Permissions.READ, RequestGuard.READ_DEADLINE_DEFAULT, (deadlineNanos, gateway) -> {
             checkCount(ids, REGISTRATIONS_PER_PAGE_MAX);
-            return gateway.records()
-                    .withdrawn(ids.stream().map(InstanceId::new).toList(), ignoresChecks, deadlineNanos);
+            Records records = borrower.isPresent()
+                    ? gateway.recordsInFallback(context.namespace().orElseThrow())
+                    : gateway.records();
+            return records.withdrawn(ids.stream().map(InstanceId::new).toList(), ignoresChecks, deadlineNanos);
         });
+    }
+
+    /** Returns a namespace through whose fallback list the caller gets the instances of the requested one, unless it may read that itself. */
+    private Optional<Namespace> borrowerOf(CallContext context) {
+        try {
+            Principal caller = guard.caller(context);
+            if (context.namespace().isEmpty() || caller.has(Scope.READ)) {
+                return Optional.empty();
+            }
+            return guard.readableNamespaces(context).stream()
+                    .filter(own -> guard.namespaces().fallback(own).contains(caller.namespace()))
+                    .findFirst();
+        } catch (Unauthorized e) {
+            return Optional.empty(); // the admission reports it
+        }
     }
 
     /**
