@@ -70,8 +70,8 @@ public final class Caller implements AutoCloseable {
     private volatile boolean closed;
     private volatile Scheduler.Scheduled nextSweep = () -> {};
 
-    private Caller(ContextFactory made, HostFeed feed, Runnable end) {
-        this.context = made.with(() -> closed);
+    private Caller(Function<BooleanSupplier, CallerContext> withClosedFlag, HostFeed feed, Runnable end) {
+        this.context = withClosedFlag.apply(() -> closed);
         this.feed = feed;
         this.values = new ValueRosters(context, feed);
         afterClose(end);
@@ -85,11 +85,6 @@ public final class Caller implements AutoCloseable {
 
     private void afterClose(Runnable action) {
         var unused = ended.thenRun(action);
-    }
-
-    /** Builds the context once the caller can supply its closed flag. */
-    private interface ContextFactory {
-        CallerContext with(BooleanSupplier isClosed);
     }
 
     /**

@@ -19,7 +19,6 @@ import java.util.random.RandomGenerator;
 /**
  * The state that all calls of one {@link Caller} share.
  *
- * @param waitMax how long a call may wait for a bulkhead slot
  * @param catchUpSlots limits the calls that wait for a copy
  * @param kinds classifies the exception of a failed attempt
  * @param timer runs the caller's own work, and never application code
@@ -33,7 +32,7 @@ record CallerContext(
         HostRoster roster,
         HostPicker picker,
         Optional<Bulkhead> bulkhead,
-        Duration waitMax,
+
         Semaphore catchUpSlots,
         Optional<Throttles> throttles,
         RetryBudget budget,
@@ -80,7 +79,6 @@ record CallerContext(
                 new HostRoster(config, nanos, counters, pool),
                 new HostPicker(config, bulkhead, pool.probes(), nanos, random),
                 bulkhead,
-                config.bulkhead().map(BulkheadConfig::waitMax).orElse(Duration.ZERO),
                 new Semaphore(GuardedCall.CATCH_UP_WAITERS_MAX),
                 config.throttle()
                         ? Optional.of(new Throttles(() -> AdaptiveThrottle.standard(nanos, random)))

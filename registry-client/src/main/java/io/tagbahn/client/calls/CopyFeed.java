@@ -46,7 +46,7 @@ final class CopyFeed implements HostFeed {
         }
         this.own = query instanceof SparqlSelector selector && !selector.isComplete()
                 ? Optional.empty()
-                : Optional.of(new RegistryFeed(copy, query, Policy.CALLS, gracePeriod, () -> true, warningLog));
+                : Optional.of(follow(query, () -> true));
     }
 
     @Override
@@ -79,8 +79,9 @@ final class CopyFeed implements HostFeed {
     }
 
     @Override
-    public HostFeed forSelector(SparqlSelector selector, BooleanSupplier isInUse) {
-        return new RegistryFeed(copy, selector, Policy.CALLS, gracePeriod, isInUse, warningLog);
+    public HostFeed follow(HostQuery query, BooleanSupplier isInUse) {
+        return new RegistryFeed(
+                new RegistryFeed.CopySource(copy, query, isInUse), Policy.CALLS, gracePeriod, warningLog);
     }
 
     @Override

@@ -158,7 +158,7 @@ final class GuardedCall<T> {
             step.run();
             return;
         }
-        Duration wait = shorter(context.waitMax(), left());
+        Duration wait = shorter(context.config().bulkhead().orElseThrow().waitMax(), left());
         Scheduler.Scheduled over = timer.after(wait, () -> {
             if (!given.isDone()) {
                 refuse(
@@ -471,9 +471,8 @@ final class GuardedCall<T> {
         boolean crowded = kind == FailureKind.REJECTED
                 && throttle.map(each -> each.refusedShare() > 0).orElse(true);
         // A call that reached no host has added no load, and many may be waiting for a host that has just stopped.
-        boolean free = kind == FailureKind.NOT_SENT && elsewhere;
+        boolean free = failsOver || (kind == FailureKind.NOT_SENT && elsewhere);
         boolean granted = free
-                || failsOver
                 || (crowded
                         ? context.budget().tryRetryWithinShare()
                         : context.budget().tryRetry());

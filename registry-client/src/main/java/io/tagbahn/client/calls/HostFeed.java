@@ -5,6 +5,7 @@ import io.tagbahn.client.Watches;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
 import java.util.Optional;
@@ -26,7 +27,7 @@ interface HostFeed extends AutoCloseable {
         default void ended(RegistryException why) {}
     }
 
-    /** @throws InvalidArgument if {@link #forSelector} cannot follow the selector */
+    /** @throws InvalidArgument if {@link #follow} cannot follow the selector */
     default void requireRunnable(SparqlSelector selector) {
         throw new InvalidArgument(
                 "selector",
@@ -34,7 +35,7 @@ interface HostFeed extends AutoCloseable {
     }
 
     /**
-     * Selects the hosts for the values of one call, without following them. The result is empty if they need {@link #forSelector}.
+     * Selects the hosts for the values of one call, without following them. The result is empty if they need {@link #follow}.
      *
      * @param use any but the first is no further use of the values
      */
@@ -58,8 +59,8 @@ interface HostFeed extends AutoCloseable {
     }
 
     /** Returns a new feed for the selector of a call, which {@link #requireRunnable} has accepted. */
-    default HostFeed forSelector(SparqlSelector selector, BooleanSupplier isInUse) {
-        throw new IllegalStateException("cannot follow " + selector);
+    default HostFeed follow(HostQuery query, BooleanSupplier isInUse) {
+        throw new IllegalStateException("cannot follow " + query);
     }
 
     /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.client.Ranking;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,7 @@ final class HostGroups {
         }
         List<HostSet.Tier> tiers = new ArrayList<>();
         byTier.forEach((tier, members) -> tiers.add(new HostSet.Tier(members, turnOf.apply(tier))));
-        return new HostSet(true, tiers, new HostSet.Tier(all, turnOfAll), new HostSet.Tier(ejected, turnOfAll));
+        HostSet.Tier outliers = new HostSet.Tier(ejected, turnOfAll);
+        return new HostSet(true, tiers, new HostSet.Tier(all, turnOfAll), outliers, List.of(), Ranking.NONE);
     }
 }

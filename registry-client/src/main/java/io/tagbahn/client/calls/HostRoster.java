@@ -277,8 +277,7 @@ class HostRoster implements HostFeed.Sink {
             tier.forEach(byDistance::add);
             backupSets.add(byDistance.snapshot(pool::turnOf, pool.turnOfAll()));
         }
-        HostSet now = groups.snapshot(pool::turnOf, pool.turnOfAll()).withBackups(backupSets, ranking);
-        hosts = now;
+        hosts = groups.snapshot(pool::turnOf, pool.turnOfAll()).withBackups(backupSets, ranking);
         first.complete(this);
     }
 

@@ -27,14 +27,10 @@ record HostSet(boolean known, List<Tier> tiers, Tier all, Tier ejected, List<Hos
     /** The number of distances: node, zone, region, elsewhere. */
     static final int TIERS = 4;
 
-    static final HostSet UNKNOWN = new HostSet(false, List.of(), Tier.NONE, Tier.NONE);
+    static final HostSet UNKNOWN = new HostSet(false, List.of(), Tier.NONE, Tier.NONE, List.of(), Ranking.NONE);
 
     HostSet {
         tiers = List.copyOf(tiers);
-    }
-
-    HostSet(boolean known, List<Tier> tiers, Tier all, Tier ejected) {
-        this(known, tiers, all, ejected, List.of(), Ranking.NONE);
     }
 
     HostSet withBackups(List<HostSet> newBackups, Ranking newRanking) {

@@ -58,32 +58,29 @@ final class HttpWarmUp {
         }
         hasRun = true;
         try {
-            requireLoopback();
-            sendRequests(ThrowawayTls.newContext());
+            InetAddress loopback = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
+            requireReachable(loopback);
+            sendRequests(loopback, ThrowawayTls.newContext());
         } catch (GeneralSecurityException | IOException | RuntimeException e) {
             log.info("cannot warm up the HTTP client, so its first request will take longer: {}", Causes.describe(e));
         }
     }
 
     /** A firewall may drop the packets, which would block the application for the whole timeout. */
-    private static void requireLoopback() throws IOException {
-        try (ServerSocket server = new ServerSocket(0, 1, loopback());
+    private static void requireReachable(InetAddress loopback) throws IOException {
+        try (ServerSocket server = new ServerSocket(0, 1, loopback);
                 Socket client = new Socket(Proxy.NO_PROXY)) {
             client.connect(server.getLocalSocketAddress(), CONNECT_MILLIS_MAX);
         }
     }
 
-    private static InetAddress loopback() throws IOException {
-        return InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
-    }
-
-    private static void sendRequests(SSLContext tls) throws IOException {
+    private static void sendRequests(InetAddress loopback, SSLContext tls) throws IOException {
         SSLParameters parameters = new SSLParameters();
         parameters.setServerNames(List.of(new SNIHostName(ThrowawayTls.HOST)));
         HttpRequest request = HttpRequest.newBuilder(URI.create("https://" + NAME + "/"))
                 .POST(BodyPublishers.ofString(String.valueOf(BODY)))
                 .build();
-        try (ServerSocket server = tls.getServerSocketFactory().createServerSocket(0, 1, loopback());
+        try (ServerSocket server = tls.getServerSocketFactory().createServerSocket(0, 1, loopback);
                 HttpCaller caller = new HttpCaller(
                         callerOf(server),
                         HttpTransport.create(

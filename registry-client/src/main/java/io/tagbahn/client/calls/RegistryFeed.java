@@ -45,8 +45,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Feeds host lists from a registry watch, so that calls need no lookup of their own. The lists include the hosts that {@link
- * HostRetention} keeps. The sink's events arrive one at a time,
- * on threads that the application's listeners and executor cannot hold up. The sink must therefore run no application code.
+ * HostRetention} keeps. The sink's events arrive one at a time, on threads that the application's listeners and executor cannot hold up.
+ * The sink must therefore run no application code.
  */
 final class RegistryFeed implements HostFeed {
 
@@ -57,7 +57,7 @@ final class RegistryFeed implements HostFeed {
     /** The same for a host that has vanished and returned, and whose watch may be behind. */
     private static final Duration RETURNING_MAX = Duration.ofSeconds(5);
 
-    private record CopySource(SemanticCopy copy, HostQuery query, BooleanSupplier isInUse) {}
+    record CopySource(SemanticCopy copy, HostQuery query, BooleanSupplier isInUse) {}
 
     private final RegistryClient registry;
     private final CallTarget target;
@@ -99,24 +99,12 @@ final class RegistryFeed implements HostFeed {
     }
 
     RegistryFeed(SemanticCopy copy, HostQuery query, Policy policy, Duration gracePeriod) {
-        this(copy, query, policy, gracePeriod, () -> true, new TermWarningLog());
+        this(new CopySource(copy, query, () -> true), policy, gracePeriod, new TermWarningLog());
     }
 
-    RegistryFeed(
-            SemanticCopy copy,
-            HostQuery query,
-            Policy policy,
-            Duration gracePeriod,
-            BooleanSupplier isInUse,
-            TermWarningLog warningLog) {
-        this(
-                Watches.clientOf(copy),
-                targetOf(query),
-                Optional.of(new CopySource(copy, query, isInUse)),
-                policy,
-                gracePeriod,
-                warningLog);
-        Watches.requireRunnable(copy, query);
+    RegistryFeed(CopySource from, Policy policy, Duration gracePeriod, TermWarningLog warningLog) {
+        this(Watches.clientOf(from.copy()), targetOf(from.query()), Optional.of(from), policy, gracePeriod, warningLog);
+        Watches.requireRunnable(from.copy(), from.query());
     }
 
     private RegistryFeed(

@@ -278,24 +278,16 @@ final class TrackedHost {
         return permit;
     }
 
-    /**
-     * Records the end of an attempt. Call it exactly once per permit.
-     *
-     * @param timedOut whether the attempt used up its timeout
-     */
-    void settle(long permit, Outcome outcome, long sentNanos, long nowNanos, boolean timedOut) {
-        record(permit, outcome, release(), sentNanos, nowNanos, timedOut);
-    }
-
-    /** The first half of {@link #settle}: stops counting an attempt as in flight, and returns how many there were. */
+    /** Stops counting an attempt as in flight, and returns how many there were. */
     int release() {
         return pending.getAndDecrement();
     }
 
     /**
-     * The second half of {@link #settle}.
+     * Records the end of an attempt. Call it exactly once per permit.
      *
      * @param under the result of {@link #release}
+     * @param timedOut whether the attempt used up its timeout
      */
     void record(long permit, Outcome outcome, int under, long sentNanos, long nowNanos, boolean timedOut) {
         boolean recovering = isFailing();

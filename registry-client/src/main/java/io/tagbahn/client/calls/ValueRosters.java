@@ -216,7 +216,7 @@ final class ValueRosters {
 
         void start() {
             feed = Optional.of(
-                    source.forSelector(selector, () -> context.nanos().getAsLong() - usedNanos < IN_USE_FOR.toNanos()));
+                    source.follow(selector, () -> context.nanos().getAsLong() - usedNanos < IN_USE_FOR.toNanos()));
             roster.catchUpWhile(feed.get()::isCatchingUp);
             feed.get().start(roster);
         }

@@ -64,7 +64,14 @@ public class HostChoiceMicro {
         HostPicker.Chosen chosen =
                 choice.choose(roster.hosts(), List.of(), Failover.NONE).orElseThrow();
         long now = System.nanoTime();
-        chosen.host().settle(chosen.permit(), TrackedHost.Outcome.ANSWER, now - 1_000_000, now, false);
+        chosen.host()
+                .record(
+                        chosen.permit(),
+                        TrackedHost.Outcome.ANSWER,
+                        chosen.host().release(),
+                        now - 1_000_000,
+                        now,
+                        false);
         return chosen;
     }
 

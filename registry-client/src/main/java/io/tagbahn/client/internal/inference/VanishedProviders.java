@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -77,26 +79,20 @@ final class VanishedProviders {
 
     /** Notes a departure. The watches may report the tags of one host in several. */
     void add(HostMove move, ProviderState state, Duration gracePeriod) {
-        if (tags.client().nanos().getAsLong() - move.changedNanos() >= gracePeriod.toNanos()) {
+        long leftNanos = move.changedNanos();
+        if (tags.client().nanos().getAsLong() - leftNanos >= gracePeriod.toNanos()) {
             return;
         }
         Instance host = move.instance();
-        Entry entry = entries.merge(
-                host.id(),
-                new Entry(
-                        host,
-                        move.claimedTags().collect(Collectors.toSet()),
-                        move.changedNanos(),
-                        new SoftReference<>(state)),
-                (first, next) -> next.leftNanos() - first.leftNanos() > HostMove.STALLED_MAX.toNanos()
-                        ? next
-                        : new Entry(
-                                host,
-                                Stream.concat(first.tags().stream(), next.tags().stream())
-                                        .collect(Collectors.toSet()),
-                                next.leftNanos(),
-                                first.state()));
-        retention.vanished(host, entry.leftNanos() + gracePeriod.toNanos());
+        Set<String> formerTags = move.claimedTags().collect(Collectors.toCollection(HashSet::new));
+        SoftReference<ProviderState> formerState = new SoftReference<>(state);
+        Entry earlier = entries.get(host.id());
+        if (earlier != null && leftNanos - earlier.leftNanos() <= HostMove.STALLED_MAX.toNanos()) {
+            formerTags.addAll(earlier.tags());
+            formerState = earlier.state();
+        }
+        entries.put(host.id(), new Entry(host, formerTags, leftNanos, formerState));
+        retention.vanished(host, leftNanos + gracePeriod.toNanos());
     }
 
     void remove(InstanceId id) {
@@ -145,16 +141,11 @@ final class VanishedProviders {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         long askedNanos = tags.client().nanos().getAsLong();
+        Supplier<Optional<Inferred>> search =
+                () -> isWanted.getAsBoolean() ? search(selector, gracePeriod, askedNanos) : Optional.empty();
         return CompletableFuture.completedFuture(null)
                 .thenComposeAsync(start -> recall(), tags.thread())
-                .thenCompose(done -> tags.selectors()
-                        .queue()
-                        .submit(
-                                selector.text(),
-                                Urgency.REFRESH,
-                                () -> isWanted.getAsBoolean()
-                                        ? search(selector, gracePeriod, askedNanos)
-                                        : Optional.<Inferred>empty()));
+                .thenCompose(done -> tags.selectors().queue().submit(selector.text(), Urgency.REFRESH, search));
     }
 
     private CompletableFuture<Void> recall() {
