@@ -255,14 +255,11 @@ final class NamespaceCopy implements NamespaceTags.Listener {
         selections.keySet().forEach(listener);
     }
 
-    /** Returns whether the state of the selectors has a host, or remembers that it has vanished. Thread-safe. */
+    /** Returns whether the state of the selectors has a host. Thread-safe. */
     boolean lists(Instance host) {
         return states.flatMap(known -> known.changes().watches().find(host.id()))
-                        .filter(found -> found.address().equals(host.address()))
-                        .isPresent()
-                || vanished().stream()
-                        .flatMap(known -> known.within(gracePeriod.get()))
-                        .anyMatch(host.id()::equals);
+                .filter(found -> found.address().equals(host.address()))
+                .isPresent();
     }
 
     void close() {
