@@ -201,12 +201,9 @@ public final class HostRetention {
 
     /** Retains the dormant hosts once the registry has confirmed that they were not withdrawn. */
     public void recall() {
-        absences.values()
-                .removeIf(absence -> absence.state == State.DORMANT
-                        && !absence.hasVanished
-                        && now() - absence.askedNanos >= UNCHECKED_MAX.toNanos());
         for (Absence absence : absences.values()) {
-            if (absence.state == State.DORMANT) {
+            boolean isVerifiable = absence.hasVanished || now() - absence.askedNanos < UNCHECKED_MAX.toNanos();
+            if (absence.state == State.DORMANT && isVerifiable) {
                 absence.state = State.RECALLED;
                 absence.askedNanos = now();
             }

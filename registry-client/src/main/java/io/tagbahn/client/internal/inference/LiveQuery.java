@@ -332,10 +332,8 @@ public final class LiveQuery {
                 && runtime.nanos().getAsLong() - failedNanos.getAsLong() < gracePeriod.toNanos();
         boolean mayLackHosts =
                 (query instanceof MatchQuery || hasSavedHosts) && (isRecovering || (hasFollowers() && followsFailure));
-        if (mayLackHosts
-                || (query instanceof MatchQuery
-                        && hasFollowers()
-                        && fresh.matches().isEmpty())) {
+        boolean lacksHosts = query instanceof MatchQuery && fresh.matches().isEmpty();
+        if (mayLackHosts || (lacksHosts && hasFollowers())) {
             followed.result().ifPresent(earlier -> retained.retain(earlier, gracePeriod));
         } else {
             retained.clear();

@@ -3,6 +3,7 @@ package io.tagbahn.client.internal.inference;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.SemanticAnswer;
+import io.tagbahn.client.internal.inference.LiveQuery.Update;
 import io.tagbahn.client.internal.inference.QueryQueue.Urgency;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.LookupQuery;
@@ -58,7 +59,7 @@ public final class NewValues {
     }
 
     /** Returns the marked answer and its ranking. Fails only with {@link InvalidArgument}, if the query does. Cancelling it skips the query. */
-    public CompletableFuture<Optional<LiveQuery.Update>> select(SparqlSelector selector, Lag lag) {
+    public CompletableFuture<Optional<Update>> select(SparqlSelector selector, Lag lag) {
         return select(selector, Urgency.AWAITED, lag);
     }
 
@@ -67,13 +68,13 @@ public final class NewValues {
      *
      * @param isWaiting whether the call has found no host before, and so must not delay those that have had no answer
      */
-    public CompletableFuture<Optional<LiveQuery.Update>> selectForCall(
+    public CompletableFuture<Optional<Update>> selectForCall(
             SparqlSelector selector, Duration gracePeriod, boolean isWaiting, Lag lag) {
-        CompletableFuture<Optional<LiveQuery.Update>> query =
+        CompletableFuture<Optional<Update>> query =
                 select(selector, isWaiting ? Urgency.REFRESH : Urgency.AWAITED, lag);
         AtomicBoolean isWanted = new AtomicBoolean(true);
-        CompletableFuture<Optional<LiveQuery.Update>> hosts = query.thenCompose(
-                found -> found.filter(LiveQuery.Update::lacksHost).isEmpty()
+        CompletableFuture<Optional<Update>> hosts =
+                query.thenCompose(found -> found.filter(Update::lacksHost).isEmpty()
                         ? CompletableFuture.completedFuture(found)
                         : data.selectVanished(selector, gracePeriod, isWanted::get)
                                 .thenApply(vanished -> vanished.or(() -> found)));
@@ -81,9 +82,9 @@ public final class NewValues {
         return Futures.cancelling(query, hosts);
     }
 
-    private CompletableFuture<Optional<LiveQuery.Update>> select(SparqlSelector selector, Urgency urgency, Lag lag) {
+    private CompletableFuture<Optional<Update>> select(SparqlSelector selector, Urgency urgency, Lag lag) {
         CompletableFuture<Optional<Inferred>> query = data.selectOnce(selector, urgency, lag);
-        CompletableFuture<Optional<LiveQuery.Update>> update = query.exceptionally(error -> {
+        CompletableFuture<Optional<Update>> update = query.exceptionally(error -> {
                     if (Failures.isInvalidRequest(Failures.of(error))) {
                         throw Failures.of(error);
                     }
@@ -95,7 +96,7 @@ public final class NewValues {
         return Futures.cancelling(query, update);
     }
 
-    private LiveQuery.Update use(SparqlSelector selector, Inferred found, Lag lag) {
+    private Update use(SparqlSelector selector, Inferred found, Lag lag) {
         SemanticAnswer answer = found.answer();
         data.selectionLog().selected(selector, found.ranking().orElseThrow().selectedProviders());
         recent.remember(selector, runtime.nanos().getAsLong());
@@ -108,7 +109,7 @@ public final class NewValues {
                 SavedRankings.save(runtime, key, selector, found);
             }
         }
-        return new LiveQuery.Update(
+        return new Update(
                 lag.mark(answer, ontologies.latest().failure(), runtime),
                 found.ranking().orElseThrow().forCalls(selector),
                 Set.of());

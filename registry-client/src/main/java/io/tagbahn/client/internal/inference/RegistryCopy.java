@@ -20,11 +20,9 @@ import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.MatchQuery;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -32,8 +30,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -74,7 +70,7 @@ public final class RegistryCopy {
     private final AtomicLong graphChanges = new AtomicLong();
     private final AtomicLong stateChanges = new AtomicLong();
     /** The longest time for which a caller has retained vanished hosts. */
-    private final AtomicReference<Duration> gracePeriod = new AtomicReference<>(Duration.ZERO);
+    private volatile Duration gracePeriod = Duration.ZERO;
 
     /** Since when the tags or the ontologies have been unreadable. */
     private volatile OptionalLong failingSinceNanos = OptionalLong.empty();
@@ -235,12 +231,12 @@ public final class RegistryCopy {
     }
 
     /** Remembers the hosts that vanish for at least this long. Thread-safe. */
-    public void retainFor(Duration time) {
-        gracePeriod.accumulateAndGet(time, BinaryOperator.maxBy(Comparator.naturalOrder()));
+    public synchronized void retainFor(Duration time) {
+        gracePeriod = time.compareTo(gracePeriod) > 0 ? time : gracePeriod;
     }
 
     Duration gracePeriod() {
-        return Objects.requireNonNull(gracePeriod.get());
+        return gracePeriod;
     }
 
     /** Returns the hosts of selectors that have vanished within a time. Thread-safe. */
@@ -254,9 +250,8 @@ public final class RegistryCopy {
     CompletableFuture<Optional<LiveQuery.Update>> selectVanished(
             SparqlSelector selector, Duration time, BooleanSupplier isWanted) {
         CompletableFuture<Optional<Inferred>> first = CompletableFuture.completedFuture(Optional.empty());
-        for (VanishedProviders next : Stream.concat(
-                        Stream.of(own),
-                        fallbackNames().stream().flatMap(name -> Stream.ofNullable(fallbacks.get(name))))
+        Stream<NamespaceCopy> others = fallbackNames().stream().flatMap(name -> Stream.ofNullable(fallbacks.get(name)));
+        for (VanishedProviders next : Stream.concat(Stream.of(own), others)
                 .flatMap(copy -> copy.vanished().stream())
                 .toList()) {
             first = first.thenCompose(found -> found.isPresent()
