@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.client.calls.ProtocolCall.Connecting;
 import io.tagbahn.client.calls.TrackedHost.Outcome;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.concurrent.Scheduler;
@@ -75,17 +76,7 @@ final class CallAttempt<T> {
             previous.feedback.callMovedOn();
         }
         if (function instanceof ProtocolCall<T> protocol) {
-            protocol.beforeAttempt(new ProtocolCall.Connecting() {
-                @Override
-                public boolean hasAlternative() {
-                    return hasAlternative.getAsBoolean();
-                }
-
-                @Override
-                public void established() {
-                    feedback.connected(/* isTimed= */ true);
-                }
-            });
+            protocol.beforeAttempt(new Connecting(hasAlternative, () -> feedback.connected(/* isTimed= */ true)));
         }
         if (!feedback.isHostReachable()) {
             context.timer().after(CONNECTED_AFTER, this::assumeConnection);

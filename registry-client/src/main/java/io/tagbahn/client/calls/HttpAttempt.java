@@ -111,9 +111,11 @@ final class HttpAttempt<T> implements BodyHandler<T> {
     void startTimers(Duration timeout, HttpTransport transport, ProtocolCall.Connecting connection) {
         cancelAtEnd(context.callTimer().after(timeout, () -> fail(timedOut(timeout))));
         if (isJdkClient) {
-            requestBody.onFirstUse(connection::established);
+            requestBody.onFirstUse(connection.onEstablished());
             limitConnecting(
-                    transport.connectTimeout(timeout, /* hasAlternative= */ true), timeout, connection::hasAlternative);
+                    transport.connectTimeout(timeout, /* hasAlternative= */ true),
+                    timeout,
+                    connection.hasAlternative());
             limitConnecting(transport.connectTimeout(timeout, /* hasAlternative= */ false), timeout, () -> true);
         }
     }

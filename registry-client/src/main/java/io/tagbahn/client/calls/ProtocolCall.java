@@ -4,6 +4,7 @@ package io.tagbahn.client.calls;
 import io.tagbahn.annotation.Internal;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * A call whose function knows more about its attempts than their exceptions say.
@@ -14,13 +15,12 @@ import java.util.Optional;
 @Internal
 public interface ProtocolCall<T> extends AsyncHostCall<T> {
 
-    /** What an attempt asks and tells about its connection. Thread-safe. */
-    interface Connecting {
-        /** Returns whether another host could probably take the call in the remaining time. */
-        boolean hasAlternative();
-
-        void established();
-    }
+    /**
+     * What an attempt asks and tells about its connection, on any thread.
+     *
+     * @param hasAlternative whether another host could probably take the call in the remaining time
+     */
+    record Connecting(BooleanSupplier hasAlternative, Runnable onEstablished) {}
 
     /** Called before each attempt. */
     default void beforeAttempt(Connecting connection) {}
@@ -45,7 +45,7 @@ public interface ProtocolCall<T> extends AsyncHostCall<T> {
         return false;
     }
 
-    /** Returns whether the attempt that has just failed may be repeated. */
+    /** Returns whether the attempt that has just failed may be repeated. That can change, as when a body outgrows its replay buffer. */
     boolean mayRetry(FailureKind kind);
 
     /** Returns whether the attempt that has just failed is repeated only if an untried host is left. */

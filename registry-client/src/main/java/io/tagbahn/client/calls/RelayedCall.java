@@ -19,15 +19,6 @@ public interface RelayedCall<T> extends ProtocolCall<T> {
     Scheduler loop();
 
     /**
-     * Returns whether the attempt that has just failed may be repeated. The answer can change during a call, for example
-     * when a request body outgrows its replay buffer.
-     *
-     * @param kind {@link FailureKind#NOT_SENT}, {@link FailureKind#REJECTED} or {@link FailureKind#HOST_FAILED}
-     */
-    @Override
-    boolean mayRetry(FailureKind kind);
-
-    /**
      * Returns whether a healthy host declined the attempt that has just failed with {@link NotSent}, as an HTTP/2 server
      * does when it renews a connection. Such an attempt counts neither against the host nor against the call's attempts.
      */

@@ -69,7 +69,7 @@ final class CallerTimeoutsTest extends CallerFixture {
 
         @Override
         public void beforeAttempt(Connecting connection) {
-            onConnected = connection::established;
+            onConnected = connection.onEstablished();
         }
 
         @Override

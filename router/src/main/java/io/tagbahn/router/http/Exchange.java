@@ -151,7 +151,7 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
 
     @Override
     public void beforeAttempt(Connecting connection) {
-        onConnected = connection::established;
+        onConnected = connection.onEstablished();
     }
 
     @Override

@@ -150,7 +150,7 @@ final class CallRelay extends IncomingCall implements RelayedCall<Void> {
 
     @Override
     public void beforeAttempt(Connecting next) {
-        onConnected = next::established;
+        onConnected = next.onEstablished();
     }
 
     @Override
