@@ -95,6 +95,10 @@ class OutageAgreementTest {
         node = TestNodes.start(folder.resolve("start-" + starts++), port, Map.of("node.drain", "0s"));
 
         operator = RegistryClient.connect(TestClients.patient(node));
+        putOntology();
+    }
+
+    private void putOntology() {
         byte[] turtle = "<urn:card> <http://www.w3.org/2000/01/rdf-schema#subClassOf> <urn:payment> ."
                 .getBytes(StandardCharsets.UTF_8);
         operator.ontologies().put(new OntologyFile(new Iri("urn:shop"), RdfFormat.TURTLE, turtle));
@@ -154,6 +158,31 @@ class OutageAgreementTest {
         register(2);
         link.restore();
         awaitAll(Marks.NONE, 2);
+    }
+
+    @Test
+    void copyKeepsAnOntologyThatARestartHasLostButNotOneThatIsRemovedLater() {
+        RegistryClient client = connect(KeptConfig.defaults().withRefillTime(Duration.ofHours(1)));
+        SemanticCopy copy = open(SemanticCopy.of(client));
+        SemanticIndex index = SemanticIndex.over(client);
+        assertThat(List.of(copy.discover(PAYMENT), index.discover(PAYMENT)))
+                .allMatch(answer -> answer.instances().size() == 4);
+        String version = copy.ontologyVersion();
+
+        link.cut();
+        restartEmptyNode();
+        operator.ontologies().remove(new Iri("urn:shop"));
+        register(1, 2, 3, 4, 5);
+        link.restore();
+        await().ignoreExceptionsInstanceOf(RegistryException.class)
+                .until(() -> index.discover(PAYMENT).instances().size() == 5
+                        && copy.discover(PAYMENT).instances().size() == 5);
+        assertThat(copy.ontologyVersion()).isEqualTo(version);
+
+        putOntology();
+        assertThat(index.discover(PAYMENT).instances()).hasSize(5);
+        operator.ontologies().remove(new Iri("urn:shop"));
+        await().until(() -> !index.discover(PAYMENT).ontologyVersion().equals(version));
     }
 
     @Test

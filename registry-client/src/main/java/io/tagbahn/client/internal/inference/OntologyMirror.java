@@ -84,6 +84,9 @@ public final class OntologyMirror implements OntologySource {
     /** Tracks how long the oldest unfinished update has been pending. */
     private volatile Optional<Backlog> backlog = Optional.empty();
 
+    /** When the registry last had the version of the documents. */
+    private volatile long confirmedNanos;
+
     private volatile Compiled latest = Compiled.NONE;
 
     public OntologyMirror(ClientContext runtime, Optional<Reasoning> reasoning) {
@@ -141,6 +144,7 @@ public final class OntologyMirror implements OntologySource {
                 return update;
             }
             if (update.isDone() && documentsVersion.equals(Optional.of(reported)) && !isRetryDue()) {
+                confirmedNanos = runtime.nanos().getAsLong();
                 return CompletableFuture.completedFuture(latest);
             }
             if (update.isDone()) {
@@ -183,6 +187,9 @@ public final class OntologyMirror implements OntologySource {
 
     /** Starts again if a listed document is gone and the list has changed. */
     private CompletableFuture<Void> fetchAndCompile(NodeAffinity source, List<OntologyInfo> infos, String reported) {
+        if (mayHaveLostDocuments(infos)) {
+            return CompletableFuture.completedFuture(null);
+        }
         OntologyBudget budget = reasoning.isPresent() ? OntologyBudget.forReasoner() : OntologyBudget.forClosure();
         return fetch(source, infos, budget)
                 .thenAcceptAsync(fetched -> compile(fetched, reported, budget), compiler)
@@ -196,6 +203,16 @@ public final class OntologyMirror implements OntologySource {
                                     now -> now.equals(infos) ? failed : fetchAndCompile(source, now, reported),
                                     compiler);
                 });
+    }
+
+    /** A registry that has restarted without its data gets as much time to regain its ontologies as its hosts. */
+    private boolean mayHaveLostDocuments(List<OntologyInfo> infos) {
+        long restartNanos = runtime.calls().restarts().lastRestartNanos().orElse(confirmedNanos);
+        long sinceNanos = runtime.nanos().getAsLong() - restartNanos;
+        List<String> listed = infos.stream().map(info -> info.iri().value()).toList();
+        return restartNanos - confirmedNanos > 0
+                && sinceNanos < runtime.config().kept().refillTime().toNanos()
+                && !listed.containsAll(documents.keySet());
     }
 
     private CompletableFuture<List<OntologyInfo>> list(NodeAffinity source) {
@@ -251,6 +268,7 @@ public final class OntologyMirror implements OntologySource {
         scope = scopeOf(ontologies, reported);
         String version = Closure.versionOf(ontologies, scope);
         documents = fetched;
+        confirmedNanos = runtime.nanos().getAsLong();
         if (isRetry || !documentsVersion.equals(Optional.of(version))) {
             try {
                 latest = reasoning.isPresent()
