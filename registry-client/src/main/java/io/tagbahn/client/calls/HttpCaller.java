@@ -63,8 +63,8 @@ public final class HttpCaller implements AutoCloseable {
     }
 
     /**
-     * Wraps a caller, with a client that stays open when this object closes. The client needs no connect timeout. If it has one that is
-     * shorter than a call's remaining time, that timeout applies, and can end a request that has just been sent.
+     * Wraps a caller, with a client that stays open when this object closes. Only a client that wraps the JDK's needs a connect timeout. One that is
+     * shorter than a call's remaining time applies, and can end a request that has just been sent.
      */
     public static HttpCaller of(Caller caller, HttpClient client) {
         Objects.requireNonNull(caller, "caller");
