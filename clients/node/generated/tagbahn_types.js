@@ -7888,19 +7888,19 @@ const ChangeInstancesResult = module.exports.ChangeInstancesResult = class {
 const WithdrawnQuery = module.exports.WithdrawnQuery = class {
   constructor(args) {
     this.instanceIds = null;
-    this.ignoreChecks = null;
     this.context = null;
+    this.ignoreChecks = null;
     if (args) {
       if (args.instanceIds !== undefined && args.instanceIds !== null) {
         this.instanceIds = Thrift.copyList(args.instanceIds, [null]);
       } else {
         throw new Thrift.TProtocolException(Thrift.TProtocolExceptionType.UNKNOWN, 'Required field instanceIds is unset!');
       }
-      if (args.ignoreChecks !== undefined && args.ignoreChecks !== null) {
-        this.ignoreChecks = args.ignoreChecks;
-      }
       if (args.context !== undefined && args.context !== null) {
         this.context = new ttypes.CallContext(args.context);
+      }
+      if (args.ignoreChecks !== undefined && args.ignoreChecks !== null) {
+        this.ignoreChecks = args.ignoreChecks;
       }
     }
   }
@@ -7930,17 +7930,17 @@ const WithdrawnQuery = module.exports.WithdrawnQuery = class {
           input.skip(ftype);
         }
         break;
-        case 2:
-        if (ftype == Thrift.Type.BOOL) {
-          this.ignoreChecks = input.readBool();
-        } else {
-          input.skip(ftype);
-        }
-        break;
         case 10:
         if (ftype == Thrift.Type.STRUCT) {
           this.context = new ttypes.CallContext();
           this.context[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 11:
+        if (ftype == Thrift.Type.BOOL) {
+          this.ignoreChecks = input.readBool();
         } else {
           input.skip(ftype);
         }
@@ -7968,14 +7968,14 @@ const WithdrawnQuery = module.exports.WithdrawnQuery = class {
       output.writeListEnd();
       output.writeFieldEnd();
     }
-    if (this.ignoreChecks !== null && this.ignoreChecks !== undefined) {
-      output.writeFieldBegin('ignoreChecks', Thrift.Type.BOOL, 2);
-      output.writeBool(this.ignoreChecks);
-      output.writeFieldEnd();
-    }
     if (this.context !== null && this.context !== undefined) {
       output.writeFieldBegin('context', Thrift.Type.STRUCT, 10);
       this.context[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.ignoreChecks !== null && this.ignoreChecks !== undefined) {
+      output.writeFieldBegin('ignoreChecks', Thrift.Type.BOOL, 11);
+      output.writeBool(this.ignoreChecks);
       output.writeFieldEnd();
     }
     output.writeFieldStop();

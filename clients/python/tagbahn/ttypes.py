@@ -7464,17 +7464,18 @@ class WithdrawnQuery(object):
     """
     Attributes:
      - instanceIds: At most 1000.
-     - ignoreChecks: Leave out the instances that only fail a health check. Nodes before 0.8.0 ignore this field.
      - context
+     - ignoreChecks: Whether to leave out the instances that only fail a health check. With either value, a limited token learns of every id that has left,
+    and may ask about the fallbacks of its namespace. Nodes before 0.8.0 ignore this field.
 
     """
     thrift_spec = None
 
 
-    def __init__(self, instanceIds = None, ignoreChecks = None, context = None,):
+    def __init__(self, instanceIds = None, context = None, ignoreChecks = None,):
         self.instanceIds = instanceIds
-        self.ignoreChecks = ignoreChecks
         self.context = context
+        self.ignoreChecks = ignoreChecks
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -7495,15 +7496,15 @@ class WithdrawnQuery(object):
                     iprot.readListEnd()
                 else:
                     iprot.skip(ftype)
-            elif fid == 2:
-                if ftype == TType.BOOL:
-                    self.ignoreChecks = iprot.readBool()
-                else:
-                    iprot.skip(ftype)
             elif fid == 10:
                 if ftype == TType.STRUCT:
                     self.context = CallContext()
                     self.context.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 11:
+                if ftype == TType.BOOL:
+                    self.ignoreChecks = iprot.readBool()
                 else:
                     iprot.skip(ftype)
             else:
@@ -7524,13 +7525,13 @@ class WithdrawnQuery(object):
                 oprot.writeString(iter357.encode('utf-8') if sys.version_info[0] == 2 else iter357)
             oprot.writeListEnd()
             oprot.writeFieldEnd()
-        if self.ignoreChecks is not None:
-            oprot.writeFieldBegin('ignoreChecks', TType.BOOL, 2)
-            oprot.writeBool(self.ignoreChecks)
-            oprot.writeFieldEnd()
         if self.context is not None:
             oprot.writeFieldBegin('context', TType.STRUCT, 10)
             self.context.write(oprot)
+            oprot.writeFieldEnd()
+        if self.ignoreChecks is not None:
+            oprot.writeFieldBegin('ignoreChecks', TType.BOOL, 11)
+            oprot.writeBool(self.ignoreChecks)
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
@@ -12513,7 +12514,7 @@ all_structs.append(WithdrawnQuery)
 WithdrawnQuery.thrift_spec = (
     None,  # 0
     (1, TType.LIST, 'instanceIds', (TType.STRING, 'UTF8', False), None, ),  # 1
-    (2, TType.BOOL, 'ignoreChecks', None, None, ),  # 2
+    None,  # 2
     None,  # 3
     None,  # 4
     None,  # 5
@@ -12522,6 +12523,7 @@ WithdrawnQuery.thrift_spec = (
     None,  # 8
     None,  # 9
     (10, TType.STRUCT, 'context', [CallContext, None], None, ),  # 10
+    (11, TType.BOOL, 'ignoreChecks', None, None, ),  # 11
 )
 all_structs.append(CatalogQuery)
 CatalogQuery.thrift_spec = (

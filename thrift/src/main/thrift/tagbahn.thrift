@@ -852,9 +852,12 @@ struct ChangeInstancesResult {
 struct WithdrawnQuery {
   /** At most 1000. */
   1: required list<string> instanceIds
-  /** Leave out the instances that only fail a health check. Nodes before 0.8.0 ignore this field. */
-  2: optional bool ignoreChecks
   10: optional CallContext context
+  /**
+   * Whether to leave out the instances that only fail a health check. With either value, a limited token learns of every id that has left,
+   * and may ask about the fallbacks of its namespace. Nodes before 0.8.0 ignore this field.
+   */
+  11: optional bool ignoreChecks
 }
 
 // ---------------------------------------------------------------- catalog and watches

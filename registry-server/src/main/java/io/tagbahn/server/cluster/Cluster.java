@@ -466,8 +466,12 @@ public final class Cluster implements AutoCloseable {
 
     /** Returns those of the instances that were deregistered or are not {@code UP}. See {@link WithdrawnInstances}. */
     public CompletionStage<List<InstanceId>> withdrawn(
-            List<InstanceId> ids, Predicate<Change.RecordCopy> visible, boolean ignoresChecks, long deadlineNanos) {
-        return WithdrawnInstances.among(ids, visible, ignoresChecks, view(), peers, deadlineNanos);
+            List<InstanceId> ids,
+            Predicate<Change.RecordCopy> visible,
+            Predicate<InstanceId> visibleId,
+            boolean ignoresChecks,
+            long deadlineNanos) {
+        return WithdrawnInstances.among(ids, visible, visibleId, ignoresChecks, view(), peers, deadlineNanos);
     }
 
     /** Returns a reader of the additions and removals of entries in the whole cluster. */

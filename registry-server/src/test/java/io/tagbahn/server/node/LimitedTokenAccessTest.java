@@ -51,9 +51,6 @@ class LimitedTokenAccessTest extends AccessFixture {
         List.of("1", "3").forEach(operator::setStatus);
         assertThat(operator.findWithdrawn("1", "2", "3", "unknown")).containsExactly("1", "3");
         assertThat(books.findWithdrawn("1", "2", "3", "unknown")).containsExactly("1");
-
-        operator.deregister("2", System.currentTimeMillis() + 1_000);
-        assertThat(books.findWithdrawn("1", "2", "3", "unknown")).containsExactly("1", "2");
     }
 
     @Test

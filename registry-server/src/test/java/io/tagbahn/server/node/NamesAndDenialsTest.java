@@ -177,6 +177,16 @@ final class NamesAndDenialsTest {
         assertThat(withdrawn.apply(allowed("read namespace=vault name=web")))
                 .contains("web/gone:1")
                 .doesNotContain("payroll");
+
+        // A caller asks with the new field, because it must stop calling a host that it has found by a tag.
+        WithdrawnQuery ofCaller = new WithdrawnQuery(List.copyOf(services.keySet())).setIgnoreChecks(false);
+        assertThat(succeed(allowed("read namespace=vault name=web")
+                                .thrift(
+                                        "findWithdrawn",
+                                        context -> new Discovery.findWithdrawn_args(ofCaller.setContext(context)),
+                                        Discovery.findWithdrawn_result::new))
+                        .text())
+                .contains(services.keySet());
     }
 
     @Test

@@ -25,12 +25,14 @@ public final class WithdrawnInstances {
     /**
      * Asks the homes of the instances. A home that does not respond only makes the result shorter.
      *
-     * @param visible selects the registered instances that the result may name; nothing shows whose the other ids were
+     * @param visible selects the registered instances that the result may name
+     * @param visibleId selects the ids that the result may name although no registration is left to show whose they were
      * @param ignoresChecks whether to leave out the instances that only fail a health check
      */
     public static CompletionStage<List<InstanceId>> among(
             List<InstanceId> ids,
             Predicate<Change.RecordCopy> visible,
+            Predicate<InstanceId> visibleId,
             boolean ignoresChecks,
             ClusterView view,
             Replicas peers,
@@ -48,6 +50,7 @@ public final class WithdrawnInstances {
             Set<InstanceId> withdrawn = new HashSet<>(batch.deregistered());
             batch.absent().stream().filter(overridden::contains).forEach(withdrawn::add);
 
+            withdrawn.removeIf(visibleId.negate());
             batch.present().stream()
                     .filter(record -> isWithdrawn(record, ignoresChecks) && visible.test(record))
                     .forEach(record -> withdrawn.add(record.id()));

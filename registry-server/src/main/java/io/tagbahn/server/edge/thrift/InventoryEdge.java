@@ -15,6 +15,7 @@ import io.tagbahn.server.service.lookup.CallersService;
 import io.tagbahn.server.service.lookup.RegistrationsService;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.ListInstancesQuery;
+import io.tagbahn.thrift.WithdrawnQuery;
 import io.tagbahn.wire.WireCallers;
 import io.tagbahn.wire.WireInventory;
 import io.tagbahn.wire.WireOverrides;
@@ -68,7 +69,9 @@ final class InventoryEdge {
                 (arguments, call) -> registrations
                         .withdrawn(
                                 arguments.getQuery().getInstanceIds(),
-                                arguments.getQuery().isIgnoreChecks(),
+                                Optional.of(arguments.getQuery())
+                                        .filter(WithdrawnQuery::isSetIgnoreChecks)
+                                        .map(WithdrawnQuery::isIgnoreChecks),
                                 admission.admit(arguments.getQuery().getContext(), call))
                         .thenApply(ids -> ids.stream().map(InstanceId::value).toList()));
         service.method(

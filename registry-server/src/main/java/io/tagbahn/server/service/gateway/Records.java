@@ -212,11 +212,13 @@ public final class Records {
 
     /** Returns those of the instances that were recently deregistered or whose status is not {@code UP}. */
     public CompletionStage<List<InstanceId>> withdrawn(
-            List<InstanceId> ids, boolean ignoresChecks, long deadlineNanos) {
+            List<InstanceId> ids, Optional<Boolean> ignoresChecks, long deadlineNanos) {
+        Predicate<InstanceId> isVisibleId =
+                key -> ignoresChecks.isPresent() || guard.visibility(caller).showsId(StoreKeys.plain(key));
         List<InstanceId> keys =
                 ids.stream().map(id -> StoreKeys.key(caller.namespace(), id)).toList();
         return cluster()
-                .withdrawn(keys, isVisible(), ignoresChecks, deadlineNanos)
+                .withdrawn(keys, isVisible(), isVisibleId, ignoresChecks.orElse(false), deadlineNanos)
                 .thenApply(found -> found.stream().map(StoreKeys::plain).toList());
     }
 

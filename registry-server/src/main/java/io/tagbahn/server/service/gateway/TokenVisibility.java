@@ -2,6 +2,9 @@
 package io.tagbahn.server.service.gateway;
 
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.InvalidServiceName;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.Scope;
 import io.tagbahn.semantics.Closure;
@@ -54,6 +57,24 @@ final class TokenVisibility implements Visibility, RegistrationFilter {
     /** Returns true if a listing of tags and service names may include the entry. */
     boolean lists(String entry) {
         return Permissions.mayRead(caller, entry, closure);
+    }
+
+    /**
+     * Returns true if the token may learn about an instance of which only the id is left. For a limited token, the id must
+     * begin with a visible service, as in {@code cards/host:port}, Eureka's {@code cards/ID} and Consul's {@code cards@NODE}.
+     */
+    boolean showsId(InstanceId id) {
+        if (!isLimited()) {
+            return true;
+        }
+        String text = id.value();
+        int end = text.indexOf('/') >= 0 ? text.lastIndexOf('/') : text.lastIndexOf('@');
+        String service = text.substring(0, Math.max(0, end));
+        try {
+            return Permissions.mayReadOn(caller, service, closure.get()).test(service);
+        } catch (InvalidArgument | InvalidServiceName e) {
+            return false; // the id does not begin with a name
+        }
     }
 
     /** Returns true if the token may see the instances that have this service and these tags. */

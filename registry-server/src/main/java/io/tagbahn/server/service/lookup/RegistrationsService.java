@@ -227,13 +227,15 @@ public final class RegistrationsService {
     /**
      * Returns those of the instances that were recently deregistered or whose status is not {@code UP}.
      *
-     * @param ignoresChecks whether to leave out the instances that only fail a health check
+     * @param ignoresChecks whether to leave out the instances that only fail a health check. If it is empty, a limited token learns only
+     *     of the ids that begin with a visible service
      * @return fails with {@link InvalidArgument}
      */
-    public CompletionStage<List<InstanceId>> withdrawn(List<String> ids, boolean ignoresChecks, CallContext context) {
+    public CompletionStage<List<InstanceId>> withdrawn(
+            List<String> ids, Optional<Boolean> ignoresChecks, CallContext context) {
         Optional<Namespace> borrower;
         try {
-            borrower = ignoresChecks ? borrowerOf(context) : Optional.empty();
+            borrower = ignoresChecks.isPresent() ? borrowerOf(context) : Optional.empty();
         } catch (NotReady e) {
             return CompletableFuture.failedFuture(e);
         }
