@@ -291,10 +291,9 @@ final class GuardedCall<T> {
         HostSet hosts = roster.hosts();
         offered = hosts;
         if (hosts.size() == 0) {
-            if (awaitsNewerHosts(0)) {
-                return;
+            if (!awaitsNewerHosts(0)) {
+                fail(new NoHosts("no host of " + destination.target() + " is available"));
             }
-            fail(new NoHosts("no host of " + destination.target() + " is available"));
             return;
         }
         if (made == 0) {

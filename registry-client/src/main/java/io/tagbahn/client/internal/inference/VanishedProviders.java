@@ -104,6 +104,7 @@ final class VanishedProviders {
     void dropReturned(ProviderState present, ProviderChanges changes) {
         entries.values().stream()
                 .filter(entry -> changes.moveOf(entry.host().id()).isEmpty() && entry.isListedIn(present))
+                .filter(entry -> entry.tags().stream().allMatch(tags.entries()::contains)) // a watch may be behind
                 .forEach(entry -> remove(entry.host().id()));
     }
 
