@@ -78,7 +78,7 @@ final class CallAttempt<T> {
         if (function instanceof ProtocolCall<T> protocol) {
             protocol.beforeAttempt(new Connecting(hasAlternative, () -> feedback.connected(/* isTimed= */ true)));
         }
-        if (!feedback.isHostReachable()) {
+        if (!feedback.host.isReachable()) {
             context.timer().after(CONNECTED_AFTER, this::assumeConnection);
         }
         CompletionStage<T> made;

@@ -74,17 +74,13 @@ public final class Caller implements AutoCloseable {
         this.context = withClosedFlag.apply(() -> closed);
         this.feed = feed;
         this.values = new ValueRosters(context, feed);
-        afterClose(end);
+        var unused = ended.thenRun(end);
     }
 
     /** Returns whether a switch of the JDK is on, which it also is if its system property is empty. */
     static boolean isEnabledInJdk(String property) {
         String value = System.getProperty(property, "false");
         return value.isEmpty() || Boolean.parseBoolean(value);
-    }
-
-    private void afterClose(Runnable action) {
-        var unused = ended.thenRun(action);
     }
 
     /**
@@ -139,7 +135,7 @@ public final class Caller implements AutoCloseable {
         SharedCopy shared = SharedCopy.acquire(Objects.requireNonNull(registry, "registry"));
         try {
             Caller caller = of(shared.copy(), selector, config);
-            caller.afterClose(shared::release);
+            var unused = caller.ended.thenRun(shared::release);
             return caller;
         } catch (RuntimeException e) {
             shared.release();
@@ -254,21 +250,6 @@ public final class Caller implements AutoCloseable {
             threads.release();
         };
         return started(feed, target, config, kinds, listener, timer, callbacks, end, System::nanoTime, RANDOM);
-    }
-
-    /** Creates a caller on a timer that it does not own. */
-    static Caller sharing(Scheduler timer, HostFeed feed, CallTarget target, CallerConfig config) {
-        return started(
-                feed,
-                target,
-                config,
-                FailureKind::of,
-                CallListener.NONE,
-                timer,
-                Runnable::run,
-                () -> {},
-                System::nanoTime,
-                RANDOM);
     }
 
     static Caller started(

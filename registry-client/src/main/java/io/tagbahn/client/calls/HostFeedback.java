@@ -20,7 +20,7 @@ final class HostFeedback {
 
     private final CallerContext context;
     private final HostPicker.Chosen chosen;
-    private final TrackedHost host;
+    final TrackedHost host;
     private final HostSet hosts;
     private final long sentNanos;
     private final long pausedBeforeNanos;
@@ -72,10 +72,6 @@ final class HostFeedback {
                 host.connectTime().connected(elapsedNanos());
             }
         }
-    }
-
-    boolean isHostReachable() {
-        return host.isReachable();
     }
 
     /** Stops counting the attempt as in flight. Returns true only the first time, after which exactly one outcome must be recorded. */

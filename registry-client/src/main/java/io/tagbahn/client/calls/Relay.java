@@ -43,7 +43,17 @@ public final class Relay implements AutoCloseable {
     private Relay(
             RegistryFeed feed, CallTarget target, CallerConfig config, Predicate<Instance> usable, Scheduler timer) {
         this.feed = feed;
-        this.caller = Caller.sharing(timer, new UsableHosts(feed, usable), target, config);
+        this.caller = Caller.started(
+                new UsableHosts(feed, usable),
+                target,
+                config,
+                FailureKind::of,
+                CallListener.NONE,
+                timer,
+                Runnable::run,
+                () -> {},
+                System::nanoTime,
+                Caller.RANDOM);
     }
 
     /**

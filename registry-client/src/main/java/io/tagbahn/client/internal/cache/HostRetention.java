@@ -191,7 +191,9 @@ public final class HostRetention {
     /** Remembers a host that is known to have vanished, for a user that has no list, and calls {@link #recall} if it needs one. */
     public void vanished(Instance host, long untilNanos) {
         Absence absence = new Absence(host, now(), untilNanos);
-        absence.state = State.DORMANT;
+        absence.state = Optional.ofNullable(absences.get(host.id()))
+                .map(known -> known.state)
+                .orElse(State.DORMANT);
         absence.hasVanished = true;
         absence.tags = Optional.of(List.of()); // the user judges each record
 

@@ -81,6 +81,13 @@ final class ProviderChanges {
         return Optional.ofNullable(moves.get(id));
     }
 
+    boolean isCurrent(String tag, InstanceId id) {
+        return tags.entries().contains(tag)
+                && watches.isWatched(tag)
+                && !watches.omits(tag, id)
+                && !moves.containsKey(id);
+    }
+
     Map<String, List<HostMove>> movesBy(Function<HostMove, Stream<String>> keys) {
         Map<String, List<HostMove>> groups = new HashMap<>();
         for (HostMove move : moves.values()) {

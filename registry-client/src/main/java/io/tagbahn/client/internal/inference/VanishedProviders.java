@@ -42,19 +42,13 @@ final class VanishedProviders {
                             || own == null
                             || !own.tags().index().holds(tag));
         }
-
-        boolean isListedIn(ProviderState other) {
-            return isDescribedIn(other)
-                    && tags.stream()
-                            .allMatch(tag -> other.hostsOf(tag).found().instances().stream()
-                                    .anyMatch(listed -> listed.id().equals(host.id())));
-        }
     }
 
     private final NamespaceTags tags;
     private final Runnable listener;
     private final HostRetention retention;
     private final Map<InstanceId, Entry> entries = new ConcurrentHashMap<>();
+    private Map<InstanceId, Long> returnedNanos = Map.of();
     private CompletableFuture<Void> confirmed = CompletableFuture.completedFuture(null);
 
     /** @param listener called after a host has been dropped */
@@ -100,12 +94,20 @@ final class VanishedProviders {
         entries.remove(id);
     }
 
-    /** Forgets the hosts that have returned, and about which the present state therefore decides. */
+    /** Forgets the hosts that have returned, once the present state has read that and so decides about them. */
     void dropReturned(ProviderState present, ProviderChanges changes) {
-        entries.values().stream()
-                .filter(entry -> changes.moveOf(entry.host().id()).isEmpty() && entry.isListedIn(present))
-                .filter(entry -> entry.tags().stream().allMatch(tags.entries()::contains)) // a watch may be behind
-                .forEach(entry -> remove(entry.host().id()));
+        Map<InstanceId, Long> earlier = returnedNanos;
+        long nowNanos = tags.client().nanos().getAsLong();
+        returnedNanos = entries.values().stream()
+                .filter(entry -> entry.tags().stream()
+                        .allMatch(tag -> changes.isCurrent(tag, entry.host().id())))
+                .map(entry -> entry.host().id())
+                .collect(Collectors.toMap(id -> id, id -> earlier.getOrDefault(id, nowNanos)));
+        returnedNanos.forEach((id, nanos) -> {
+            if (!present.lag().lacksChangeFrom(nanos)) {
+                remove(id);
+            }
+        });
     }
 
     void close() {
