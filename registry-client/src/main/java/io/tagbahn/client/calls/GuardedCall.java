@@ -455,14 +455,10 @@ final class GuardedCall<T> {
                 && awaitsNewerHosts(1)) {
             return;
         }
-        if (isLastAttempt() || (!elsewhere && failover.barred().containsAll(tried))) {
-            result.completeExceptionally(failed.toError(destination.target()));
-            return;
-        }
         Duration pause = elsewhere && kind != FailureKind.HOST_FAILED
                 ? Duration.ZERO
                 : context.backoff().pause(made - failovers - 1, context.random());
-        if (left().compareTo(pause) <= 0) {
+        if (isLastAttempt() || (!elsewhere && failover.barred().containsAll(tried)) || left().compareTo(pause) <= 0) {
             result.completeExceptionally(failed.toError(destination.target()));
             return;
         }

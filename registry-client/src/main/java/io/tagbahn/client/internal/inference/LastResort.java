@@ -49,7 +49,7 @@ final class LastResort {
         this.listener = listener;
     }
 
-    /** Notes the selector's present result, and returns whether what {@link #orElse} makes of it may have changed. */
+    /** Notes the selector's present result, and returns whether {@link #hostsFor} may have changed. */
     boolean update(Update present) {
         boolean wasInUse = isInUse;
         Set<InstanceId> vanished = present.lacksHost() ? data.vanishedWithin(data.gracePeriod()) : Set.of();
@@ -76,11 +76,9 @@ final class LastResort {
         return isInUse || wasInUse;
     }
 
-    /** Returns the vanished hosts as a stale result if they are needed, and otherwise the present result. */
-    Update orElse(Update present, Duration gracePeriod) {
-        return last.filter(former -> isInUse)
-                .flatMap(former -> among(former, data.vanishedWithin(gracePeriod)))
-                .orElse(present);
+    /** Returns the vanished hosts as a stale result, if they are needed. */
+    Optional<Update> hostsFor(Duration gracePeriod) {
+        return last.filter(former -> isInUse).flatMap(former -> among(former, data.vanishedWithin(gracePeriod)));
     }
 
     private Optional<Update> among(Update former, Set<InstanceId> hosts) {

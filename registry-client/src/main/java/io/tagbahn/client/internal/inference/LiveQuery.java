@@ -222,6 +222,8 @@ public final class LiveQuery {
             } else if (answer.isPresent()) {
                 report(new Selected(answer.get().examined().matches(), next));
                 publish(answer.get());
+            } else if (state == State.SERVING && updateLastResort()) {
+                followers.keySet().forEach(this::deliver);
             }
             waitingSinceNanos = answer.isPresent() || state == State.LOADING
                     ? OptionalLong.empty()
@@ -296,7 +298,7 @@ public final class LiveQuery {
         state = State.SERVING;
         followers.replaceAll((follower, isCurrent) -> {
             if (hasChanged || !isCurrent) {
-                follower.delivery().deliver(updateFor(follower), Optional.empty());
+                deliver(follower);
             }
             return true;
         });
@@ -341,6 +343,10 @@ public final class LiveQuery {
         return retained.update(fresh, examined, isRecovering);
     }
 
+    private void deliver(Follower follower) {
+        follower.delivery().deliver(updateFor(follower), Optional.empty());
+    }
+
     private boolean updateLastResort() {
         return hasFollowers()
                 && lastResort.flatMap(hosts -> update().map(hosts::update)).orElse(false);
@@ -351,9 +357,9 @@ public final class LiveQuery {
     }
 
     private Optional<Update> updateFor(Follower follower) {
-        return update().map(present -> lastResort
-                .map(hosts -> hosts.orElse(present, follower.gracePeriod()))
-                .orElse(present));
+        return lastResort
+                .flatMap(hosts -> hosts.hostsFor(follower.gracePeriod()))
+                .or(this::update);
     }
 
     public void close() {
