@@ -271,8 +271,10 @@ class DeploySimulationTest {
                 timer.after(callTime, () -> response.complete(port));
                 return response;
             }
-            if (!last.hasCrashed
-                    && nowNanos - Math.max(last.untilNanos, heardLeavingNanos.getOrDefault(port, nowNanos)) > SECOND) {
+            long heardNanos = heardLeavingNanos.getOrDefault(port, nowNanos);
+            // The client may have learned from a lookup that a hidden host has returned, and not yet that it has left.
+            boolean isOutdated = heardNanos < last.hiddenUntilNanos && last.hiddenUntilNanos <= last.untilNanos;
+            if (!last.hasCrashed && !isOutdated && nowNanos - Math.max(last.untilNanos, heardNanos) > SECOND) {
                 violate("a call went to " + port + ", which has left");
             }
             return CompletableFuture.failedFuture(new NotSent("refused"));
