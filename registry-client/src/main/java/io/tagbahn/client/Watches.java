@@ -2,7 +2,6 @@
 package io.tagbahn.client;
 
 import io.tagbahn.annotation.Internal;
-import io.tagbahn.client.internal.cache.HostRetention;
 import io.tagbahn.client.internal.inference.Lag;
 import io.tagbahn.client.internal.inference.LiveQuery;
 import io.tagbahn.client.internal.inference.RegistryCopy;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.client.HostRetention.Policy;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.Watch;
 import io.tagbahn.client.Watches;
-import io.tagbahn.client.internal.cache.HostRetention.Policy;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Instance;
 import io.tagbahn.semantics.HostQuery;

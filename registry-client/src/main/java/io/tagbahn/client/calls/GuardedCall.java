@@ -458,7 +458,8 @@ final class GuardedCall<T> {
         Duration pause = elsewhere && kind != FailureKind.HOST_FAILED
                 ? Duration.ZERO
                 : context.backoff().pause(made - failovers - 1, context.random());
-        if (isLastAttempt() || (!elsewhere && failover.barred().containsAll(tried)) || left().compareTo(pause) <= 0) {
+        boolean isLast = made - declined - failovers >= context.config().retry().attemptsMax();
+        if (isLast || (!elsewhere && failover.barred().containsAll(tried)) || left().compareTo(pause) <= 0) {
             result.completeExceptionally(failed.toError(destination.target()));
             return;
         }
@@ -502,11 +503,6 @@ final class GuardedCall<T> {
                                 attemptTimeout.toNanos(),
                                 deadlineNanos - nowNanos,
                                 nowNanos));
-    }
-
-    /** Returns whether the attempt that was started last is the last one allowed. */
-    private boolean isLastAttempt() {
-        return made - declined - failovers >= context.config().retry().attemptsMax();
     }
 
     /** A proxy or an HTTP caller passes a rejection on instead of repeating the call on the same host; its client may retry. */

@@ -152,7 +152,7 @@ final class HostFeedback {
         // helps nobody.
         if (isLast
                 && outcome == Outcome.REJECTION
-                && (hosts.backups().isEmpty() ? hasHealthyPeer() : hasAcceptingPeer())) {
+                && (hosts.backups().isEmpty() ? hosts.anyMatch(other -> other.isHealthy(now())) : hasAcceptingPeer())) {
             host.recordLostCall(chosen.permit());
         }
     }
@@ -167,10 +167,5 @@ final class HostFeedback {
         return hosts.anyMatch(other -> other.isAvailable(now)
                 && !other.equals(host)
                 && !(other.isRefusing() && other.limit().wasOverloaded(now)));
-    }
-
-    private boolean hasHealthyPeer() {
-        long now = now();
-        return hosts.anyMatch(other -> other.isHealthy(now));
     }
 }

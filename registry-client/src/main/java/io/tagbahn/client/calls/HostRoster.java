@@ -2,8 +2,8 @@
 package io.tagbahn.client.calls;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.tagbahn.client.InstanceChanges;
 import io.tagbahn.client.Ranking;
-import io.tagbahn.client.internal.cache.InstanceChanges;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;

@@ -2,11 +2,11 @@
 package io.tagbahn.client.calls;
 
 import io.tagbahn.annotation.Internal;
+import io.tagbahn.client.HostRetention.Policy;
 import io.tagbahn.client.Ranking;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.Watches;
-import io.tagbahn.client.internal.cache.HostRetention.Policy;
 import io.tagbahn.concurrent.SerialExecutor;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.RegistryException;

@@ -2,8 +2,7 @@
 package io.tagbahn.client.calls;
 
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** Validates configuration values. Errors name the key, the allowed range and the value. */
 final class Limits {
@@ -13,9 +12,9 @@ final class Limits {
 
     private Limits() {}
 
-    /** Returns the timeout of one call. Beyond a century, its deadline would overflow, and it never ends either way. */
+    /** Returns the timeout of one call. Beyond 73 years, its deadline would overflow, and it never ends either way. */
     static Duration usable(Duration timeout) {
-        return timeout.isNegative() ? Duration.ZERO : Collections.min(List.of(timeout, Duration.ofDays(36_500)));
+        return Duration.ofNanos(Math.min(Math.max(0, TimeUnit.NANOSECONDS.convert(timeout)), Long.MAX_VALUE / 4));
     }
 
     static void check(String key, Duration value, Duration min, Duration max) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.client.HostRetention;
+import io.tagbahn.client.HostRetention.Policy;
 import io.tagbahn.client.Ranking;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticAnswer;
@@ -8,8 +10,6 @@ import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.Watch;
 import io.tagbahn.client.WatchListener;
 import io.tagbahn.client.Watches;
-import io.tagbahn.client.internal.cache.HostRetention;
-import io.tagbahn.client.internal.cache.HostRetention.Policy;
 import io.tagbahn.concurrent.SerialExecutor;
 import io.tagbahn.model.Degradable;
 import io.tagbahn.model.Instance;

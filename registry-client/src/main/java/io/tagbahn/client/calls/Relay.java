@@ -2,10 +2,10 @@
 package io.tagbahn.client.calls;
 
 import io.tagbahn.annotation.Internal;
+import io.tagbahn.client.HostRetention.Policy;
 import io.tagbahn.client.Ranking;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticCopy;
-import io.tagbahn.client.internal.cache.HostRetention.Policy;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.client.InstanceChanges;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.Watch;
 import io.tagbahn.client.WatchListener;
 import io.tagbahn.client.Watches;
-import io.tagbahn.client.internal.cache.InstanceChanges;
 import io.tagbahn.model.Availability;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceQuery;

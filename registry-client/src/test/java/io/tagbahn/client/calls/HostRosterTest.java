@@ -3,8 +3,8 @@ package io.tagbahn.client.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.client.InstanceChanges;
 import io.tagbahn.client.Ranking;
-import io.tagbahn.client.internal.cache.InstanceChanges;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Locality;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.calls;
 
+import io.tagbahn.client.HostRetention;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.SteppedTimer;
-import io.tagbahn.client.internal.cache.HostRetention;
 import io.tagbahn.semantics.HostQuery;
 import java.util.Random;
 

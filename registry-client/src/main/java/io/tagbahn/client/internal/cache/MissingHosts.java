@@ -71,7 +71,7 @@ public final class MissingHosts {
             Set<InstanceId> withdrawn,
             boolean knowsWithdrawals) {
         /** @param changedNanos an earlier read says nothing about the host */
-        boolean covers(InstanceId id, long changedNanos) {
+        public boolean covers(InstanceId id, long changedNanos) {
             return askedNanos - changedNanos >= 0 && asked.contains(id);
         }
 

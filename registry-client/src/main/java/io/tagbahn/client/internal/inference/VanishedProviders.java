@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
-import io.tagbahn.client.internal.cache.HostRetention;
+import io.tagbahn.client.HostRetention;
 import io.tagbahn.client.internal.inference.ProviderState.Hosts;
 import io.tagbahn.client.internal.inference.QueryQueue.Urgency;
 import io.tagbahn.model.Instance;

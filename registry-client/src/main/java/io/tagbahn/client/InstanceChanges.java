@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.client.internal.cache;
+package io.tagbahn.client;
 
+import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.Instance;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,10 @@ import java.util.Optional;
  *
  * <p>A watch repeats the objects of unchanged instances. The lists are therefore compared by reference, which is many times
  * faster than reading every instance.
+ *
+ * @hidden
  */
+@Internal
 public record InstanceChanges(List<Instance> removed, List<Instance> added) {
 
     /** Beyond this number of changes, processing the whole list is about as fast. */

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tagbahn.client.internal.cache;
+package io.tagbahn.client;
 
+import io.tagbahn.annotation.Internal;
+import io.tagbahn.client.internal.cache.MissingHosts;
 import io.tagbahn.client.internal.cache.MissingHosts.Finding;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.transport.PollingContext;
@@ -30,7 +32,10 @@ import java.util.stream.Stream;
  * </ul>
  *
  * <p>The registry is asked about a host only while that host is needed, so an ordinary deploy costs no request.
+ *
+ * @hidden
  */
+@Internal
 public final class HostRetention {
     /** A shorter run of failures is not treated as a possible restart. */
     public static final Duration OUTAGE_MIN = Duration.ofSeconds(2);
