@@ -60,6 +60,7 @@ public final class Caller implements AutoCloseable {
 
     static final RandomGenerator RANDOM = () -> ThreadLocalRandom.current().nextLong();
     static final InstantSource CLOCK = InstantSource.system();
+    static final LongSupplier TICKER = System::nanoTime;
 
     private final CallerContext context;
     private final HostFeed feed;
@@ -249,7 +250,7 @@ public final class Caller implements AutoCloseable {
             timer.close();
             threads.release();
         };
-        return started(feed, target, config, kinds, listener, timer, callbacks, end, System::nanoTime, RANDOM);
+        return started(feed, target, config, kinds, listener, timer, callbacks, end, TICKER, RANDOM);
     }
 
     static Caller started(

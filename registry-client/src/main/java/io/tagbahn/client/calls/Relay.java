@@ -52,7 +52,7 @@ public final class Relay implements AutoCloseable {
                 timer,
                 Runnable::run,
                 () -> {},
-                System::nanoTime,
+                Caller.TICKER,
                 Caller.RANDOM);
     }
 
