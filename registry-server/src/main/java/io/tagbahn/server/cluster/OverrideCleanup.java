@@ -152,8 +152,7 @@ public final class OverrideCleanup {
                 .filter(copy -> !store.contains(copy.id())
                         && store.overrides().newest(copy.id()).equals(copy.override()))
                 .findFirst();
-        first.ifPresent(copy -> store.overrides()
-                .merge(new OverrideCopy(copy.id(), copy.override().cleared(0), 0), now));
+        first.ifPresent(copy -> store.overrides().evict(copy.id(), now));
         return first;
     }
 }

@@ -3,9 +3,12 @@ package io.tagbahn.server.replication;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.server.limits.HeapShare;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.store.ContentHash;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,18 +22,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Hints {
 
-    /** Average entries allowed per hint; this bounds the memory used for one node. */
-    private static final int ENTRIES_PER_HINT = 50;
+    /** The memory of a hint's objects, apart from their text. */
+    private static final int HINT_BYTES = 512;
+
+    private static final int ENTRY_BYTES = 48;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final int perNodeMax;
-    private final long entriesPerNodeMax;
     private final long ttlNanos;
     private final Map<String, NodeHints> byNode = new LinkedHashMap<>();
     private volatile int count;
 
-    private record Hint(Change change, long sinceNanos) {}
+    private record Hint(Change change, long sinceNanos, long bytes) {
+
+        Hint(Change change, long sinceNanos) {
+            this(change, sinceNanos, HINT_BYTES + (long) ENTRY_BYTES * entries(change) + BatchLimits.bytesOf(change));
+        }
+    }
 
     /**
      * Creates an empty queue.
@@ -43,25 +52,24 @@ public final class Hints {
             throw new IllegalArgumentException("perNodeMax must be at least 1, got " + perNodeMax);
         }
         this.perNodeMax = perNodeMax;
-        this.entriesPerNodeMax = (long) perNodeMax * ENTRIES_PER_HINT;
         this.ttlNanos = ttlNanos;
     }
 
     /** The hints for one node, oldest first. */
     private static final class NodeHints {
         private final LinkedHashMap<InstanceId, Hint> hints = new LinkedHashMap<>();
-        private long entries;
+        private long bytes;
 
         void put(Hint hint) {
             hints.put(hint.change().id(), hint);
-            entries += entries(hint.change());
+            bytes += hint.bytes();
         }
 
         @Nullable
         Hint remove(InstanceId id) {
             Hint removed = hints.remove(id);
             if (removed != null) {
-                entries -= entries(removed.change());
+                bytes -= removed.bytes();
             }
             return removed;
         }
@@ -81,10 +89,22 @@ public final class Hints {
         NodeHints of = byNode.computeIfAbsent(node, unused -> new NodeHints());
         Hint known = of.remove(change.id());
         of.put(known != null && supersedes(known.change(), change) ? known : new Hint(change, nowNanos));
-        while (of.hints.size() > perNodeMax || (of.entries > entriesPerNodeMax && of.hints.size() > 1)) {
+        if (of.hints.size() > perNodeMax) {
             of.removeOldest();
         }
+        evictBeyondHeapShare();
         recount();
+    }
+
+    /** The node with the most bytes loses its oldest hint, so that a long outage of one node costs the others none. */
+    private void evictBeyondHeapShare() {
+        long bytes = byNode.values().stream().mapToLong(of -> of.bytes).sum();
+        while (bytes > HeapShare.HINTS.bytesMax()) {
+            bytes -= Collections.max(byNode.values(), Comparator.comparingLong(of -> of.bytes))
+                    .removeOldest()
+                    .bytes();
+        }
+        byNode.values().removeIf(of -> of.hints.isEmpty());
     }
 
     /**

@@ -4,6 +4,7 @@ package io.tagbahn.server.store;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.StoreKeys;
+import io.tagbahn.server.limits.HeapShare;
 import io.tagbahn.server.protocol.RetaggedInstances;
 import io.tagbahn.server.protocol.RetaggedInstances.Drop;
 import java.time.Duration;
@@ -66,11 +67,13 @@ public final class FormerPostings {
     private final Deque<Link> oldestFirst = new ArrayDeque<>();
     private final List<Removal> untimed = new ArrayList<>();
 
-    /** For each namespace, the latest removal that has lost a posting to {@link #POSTINGS_MAX}. */
+    /** For each namespace, the latest removal that has lost a posting to the limits. */
     private final Map<Namespace, Removal> unlisted = new ConcurrentHashMap<>();
 
     private final Consumer<List<String>> onEnded;
     private volatile long tickedNanos;
+    /** The total length of the entries in {@link #oldestFirst}. */
+    private long chars;
 
     /** @param onEnded gets the entries whose last former posting has been discarded */
     FormerPostings(Consumer<List<String>> onEnded) {
@@ -91,6 +94,7 @@ public final class FormerPostings {
             }
             newestByEntry.put(entry, link);
             oldestFirst.addLast(link);
+            chars += entry.length();
         }
         discardOld();
     }
@@ -108,8 +112,9 @@ public final class FormerPostings {
 
     private void discardOld() {
         List<String> removed = new ArrayList<>();
-        while (oldestFirst.size() > POSTINGS_MAX || (!oldestFirst.isEmpty() && isOld(oldestFirst.getFirst().removal))) {
+        while (isOverLimit() || (!oldestFirst.isEmpty() && isOld(oldestFirst.getFirst().removal))) {
             Link link = oldestFirst.removeFirst();
+            chars -= link.entry.length();
             if (!isOld(link.removal)) {
                 unlisted.put(StoreKeys.namespace(link.removal.id), link.removal);
             }
@@ -124,6 +129,10 @@ public final class FormerPostings {
         if (!removed.isEmpty()) {
             onEnded.accept(removed);
         }
+    }
+
+    private boolean isOverLimit() {
+        return oldestFirst.size() > POSTINGS_MAX || chars > HeapShare.FORMER_POSTINGS.bytesMax();
     }
 
     private boolean isOld(Removal removal) {

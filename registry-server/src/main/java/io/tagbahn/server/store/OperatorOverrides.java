@@ -8,6 +8,8 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.StoreKeys;
+import io.tagbahn.server.limits.HeapShare;
+import io.tagbahn.server.limits.SharedLimit;
 import io.tagbahn.server.protocol.OperatorOverride;
 import io.tagbahn.server.protocol.OverrideChange;
 import io.tagbahn.server.protocol.OverrideCopy;
@@ -44,6 +46,12 @@ public final class OperatorOverrides {
 
     private static final String LIMIT_SETTING = "limits.operator-statuses";
 
+    /** The memory of an override apart from its text: its objects here, and those with which it is saved. */
+    private static final int OVERRIDE_BYTES = 512;
+
+    /** The text is also in the copy of its file, and in the next version of that file while it is written. */
+    private static final int BYTES_PER_TEXT_BYTE = 4;
+
     /** Caps the absence that a file or another node reports, so that it fits into nanoseconds. */
     private static final long ABSENT_MILLIS_MAX = Duration.ofDays(3_650).toMillis();
 
@@ -63,6 +71,10 @@ public final class OperatorOverrides {
             return !override.isInEffect();
         }
 
+        long bytes() {
+            return bytesOf(id, override);
+        }
+
         long hash() {
             long hash = ContentHash.mixed(ContentHash.of(id.value()), override.version());
             hash = ContentHash.mixed(hash, ContentHash.of(override.status() + override.reason()));
@@ -76,6 +88,19 @@ public final class OperatorOverrides {
         }
     }
 
+    /**
+     * Memory that evictions have freed in a namespace, and that no write has taken yet. A write may take it even if stored or
+     * replicated overrides exceed the limit, because it would otherwise evict the whole excess.
+     */
+    private record Room(Namespace namespace, long bytes) {
+
+        static final Room NONE = new Room(Namespace.DEFAULT, 0);
+
+        long bytesIn(Namespace other) {
+            return namespace.equals(other) ? bytes : 0;
+        }
+    }
+
     private final NavigableMap<InstanceId, Entry> entries = new TreeMap<>();
 
     /** The overrides in effect, for readers on other threads. */
@@ -85,9 +110,11 @@ public final class OperatorOverrides {
     /** The number of overrides in effect in each namespace that has any. */
     private final Map<Namespace, Integer> inEffect = new HashMap<>();
 
+    private final SharedLimit memory = new SharedLimit(HeapShare.OVERRIDES.bytesMax());
     private final int countMax;
     private final Predicate<InstanceId> isStored;
     private final Consumer<InstanceId> listener;
+    private Room evicted = Room.NONE;
     private int clearedCount;
     private long digest;
     private long changes;
@@ -153,7 +180,7 @@ public final class OperatorOverrides {
      * Checks the limit before a client's write. Copies are exempt: a node that dropped one would return a drained
      * instance.
      *
-     * @throws InvalidArgument if the write would exceed the limit on overrides
+     * @throws InvalidArgument if the write would exceed the limit on the number or the memory of overrides
      */
     public void checkLimit(OverrideChange change) {
         InstanceId id = change.id();
@@ -166,6 +193,42 @@ public final class OperatorOverrides {
                                     + " back to UP and clear their weights, or raise " + LIMIT_SETTING)
                     .dueTo(ErrorCause.OVERRIDE_LIMIT);
         }
+        if (change.sets()) {
+            checkMemory(change);
+        }
+    }
+
+    private void checkMemory(OverrideChange change) {
+        InstanceId id = change.id();
+        Namespace namespace = StoreKeys.namespace(id);
+        OperatorOverride known = newest(id);
+        long growth = bytesOf(id, known.merge(change.at(known.latestVersion() + 1))) - bytesOf(id, known);
+        if (growth > evicted.bytesIn(namespace) && !memory.allows(namespace, growth)) {
+            throw new InvalidArgument(
+                            "instanceId",
+                            "overrides have reached their limit of " + HeapShare.OVERRIDES.describe()
+                                    + "; set some instances back to UP and clear their weights, or raise the heap with -Xmx")
+                    .dueTo(ErrorCause.OVERRIDE_LIMIT);
+        }
+    }
+
+    /** Leaves out the service, which a client's write does not name, and tombstones, which have their own limit. */
+    private static long bytesOf(InstanceId id, OperatorOverride override) {
+        WeightOverride weight = override.weight();
+        long textBytes = Utf8.length(id.value())
+                + Utf8.length(override.reason())
+                + Utf8.length(override.author())
+                + Utf8.length(weight.reason())
+                + Utf8.length(weight.author());
+        return override.isInEffect() ? OVERRIDE_BYTES + BYTES_PER_TEXT_BYTE * textBytes : 0;
+    }
+
+    /** Clears an instance's override to make room for another one in its namespace. */
+    public void evict(InstanceId id, Now now) {
+        Namespace namespace = StoreKeys.namespace(id);
+        OperatorOverride known = newest(id);
+        merge(new OverrideCopy(id, known.cleared(0), 0), now);
+        evicted = new Room(namespace, evicted.bytesIn(namespace) + bytesOf(id, known));
     }
 
     /** Returns true for the error of {@link #checkLimit}. */
@@ -194,11 +257,16 @@ public final class OperatorOverrides {
     }
 
     private void put(Entry entry) {
+        long growth = entry.bytes() - bytesOf(entry.id(), newest(entry.id()));
         remove(entry.id());
         entries.put(entry.id(), entry);
         digest += entry.hash();
         changes++;
         Namespace namespace = StoreKeys.namespace(entry.id());
+        memory.add(namespace, growth);
+        if (growth > 0 && evicted.bytesIn(namespace) > 0) {
+            evicted = new Room(namespace, Math.max(0, evicted.bytes() - growth));
+        }
         if (entry.isCleared()) {
             cleared.computeIfAbsent(namespace, first -> new TreeSet<>(OLDEST_FIRST))
                     .add(entry);

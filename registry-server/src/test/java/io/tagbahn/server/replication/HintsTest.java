@@ -7,10 +7,12 @@ import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.ServiceName;
+import io.tagbahn.server.limits.HeapShare;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.OperatorOverride;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -76,16 +78,35 @@ class HintsTest {
     }
 
     @Test
-    void countAndSizeLimitsDropTheOldestHints() {
+    void countLimitDropsTheOldestHints() {
         for (int i = 0; i < 5; i++) {
             hints.add("n", record("i" + i, 1, 1), 0);
         }
         assertThat(hints.count()).isEqualTo(3);
-        hints.add("n", record("long", 1, 1_000), 0);
 
         assertThat(hints.take("n", 10, BYTES_MAX, 0))
                 .extracting(change -> change.id().value())
-                .containsExactly("long");
+                .containsExactly("i2", "i3", "i4");
+    }
+
+    @Test
+    void nodeWithTheMostBytesLosesItsOldestHintsBeyondTheShareOfTheHeap() {
+        Hints many = new Hints(Integer.MAX_VALUE, 60 * SECOND);
+        Map<String, String> metadata = Map.of("notes", "x".repeat(60_000));
+        int fitting = (int) (HeapShare.HINTS.bytesMax() / 60_000);
+        many.add("quiet", record("small", 1, 1), 0);
+        for (int i = 0; i <= 2 * fitting; i++) {
+            Instance large = instance("i" + i).withMetadata(metadata);
+            many.add(
+                    "down", new Change.RecordCopy(large, List.of("s"), 1, 30_000, 30_000, OperatorOverride.NONE, 0), 0);
+        }
+
+        assertThat(many.count()).isBetween(fitting / 4, fitting + 1);
+        assertThat(many.hasAny("quiet")).isTrue();
+        assertThat(many.take("down", Integer.MAX_VALUE, Long.MAX_VALUE, 0))
+                .extracting(change -> change.id().value())
+                .doesNotContain("i0")
+                .endsWith("i" + 2 * fitting);
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.function.Function;
 
 /** The text format of the tables' files: a header, one line per row, and a last line with the number of rows. */
@@ -16,9 +17,10 @@ final class CountedLines {
     private CountedLines() {}
 
     static String format(String header, List<String> rows) {
-        StringBuilder text = new StringBuilder(header).append('\n');
-        rows.forEach(row -> text.append(row).append('\n'));
-        return text.append(end(rows.size())).append('\n').toString();
+        // Unlike a growing buffer, a joiner allocates the text only once.
+        StringJoiner text = new StringJoiner("\n", "", "\n").add(header);
+        rows.forEach(text::add);
+        return text.add(end(rows.size())).toString();
     }
 
     /**
