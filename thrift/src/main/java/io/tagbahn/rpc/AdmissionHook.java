@@ -37,6 +37,14 @@ public interface AdmissionHook {
         Optional<? extends TSerializable> reject(String method, long waitedNanos, long nowNanos);
 
         /**
+         * Returns the response for a large request for which there is no memory. Empty exempts the method: its requests are
+         * neither counted nor rejected.
+         */
+        default Optional<? extends TSerializable> outOfMemoryResponse(String method) {
+            return Optional.empty();
+        }
+
+        /**
          * Reports that an admitted call did not complete immediately and now waits for something other than this loop.
          */
         default void onWait(String method) {}

@@ -16,6 +16,8 @@ final class CallInFlight {
     final boolean oneway;
 
     long begunNanos;
+    /** The size of the request, if it counts in the {@link RequestMemory}. */
+    int reservedBytes;
 
     /** True if the handler did not complete immediately. */
     boolean waits;

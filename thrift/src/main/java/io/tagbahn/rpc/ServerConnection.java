@@ -224,6 +224,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
 
     private void begin(ByteBuf message) throws BrokenStream {
         BufferProtocol protocol = shared.protocol(form().compact());
+        int requestBytes = message.readableBytes();
         protocol.readFrom(message);
         CallInFlight call = readHeader(protocol);
         if (!admitted && !methodsWithoutAdmission.contains(call.method)) {
@@ -234,7 +235,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         begunNanos = shedding ? begunNanos : shared.nanoTicker.getAsLong();
         call.begunNanos = begunNanos;
         shared.counters.calls.increment();
-        shedding = isShed(call);
+        shedding = isShed(call) || lacksMemory(call, requestBytes);
         if (shedding) {
             protocol.done();
             return;
@@ -256,6 +257,23 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
                 shared.admission(channel.eventLoop()).reject(call.method, nowNanos - backlog.sinceNanos(), nowNanos);
         rejection.ifPresent(response -> finish(call, response));
         return rejection.isPresent();
+    }
+
+    private boolean lacksMemory(CallInFlight call, int requestBytes) {
+        if (requestBytes <= RequestMemory.UNCOUNTED_BYTES) {
+            return false;
+        }
+        Optional<? extends TSerializable> rejection =
+                shared.admission(channel.eventLoop()).outOfMemoryResponse(call.method);
+        if (rejection.isEmpty()) {
+            return false;
+        }
+        if (shared.requestMemory.reserve(requestBytes)) {
+            call.reservedBytes = requestBytes;
+            return false;
+        }
+        finish(call, rejection.get());
+        return true;
     }
 
     private CallInFlight readHeader(BufferProtocol protocol) throws BrokenStream {
@@ -397,6 +415,9 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
     private void callEnded(CallInFlight call) {
         callsInFlight--;
         shared.permits.release();
+        if (call.reservedBytes > 0) {
+            shared.requestMemory.release(call.reservedBytes);
+        }
         long nowNanos = call.waits ? shared.nanoTicker.getAsLong() : call.begunNanos;
         timeouts.callEnded(nowNanos);
         if (call.waits) {

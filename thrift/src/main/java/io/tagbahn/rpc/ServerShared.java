@@ -34,6 +34,7 @@ final class ServerShared {
     final Optional<TlsProvider> tls;
 
     final CallPermits permits;
+    final RequestMemory requestMemory;
     final ServerCounters counters = new ServerCounters();
 
     /** Protocols keep no state between messages, so the connections of a loop share them. */
@@ -67,6 +68,7 @@ final class ServerShared {
         this.nanoTicker = loops.nanoTicker();
         messageLimits = limits.message();
         permits = new CallPermits(limits.callsInFlightMax());
+        this.requestMemory = new RequestMemory(limits);
         for (CloseReason reason : CloseReason.values()) {
             closeLogs.put(reason, new RateLimitedLog(log, LOG_INTERVAL, nanoTicker));
         }

@@ -51,6 +51,11 @@ class AdmissionHookTest {
         }
 
         @Override
+        public Optional<? extends TSerializable> outOfMemoryResponse(String of) {
+            return of.equals("owners") ? Optional.of(refused) : Optional.empty();
+        }
+
+        @Override
         public void onWait(String of) {
             seen.add("waits " + of);
         }
@@ -79,11 +84,15 @@ class AdmissionHookTest {
         }
 
         Gated(String refused) {
+            this(refused, RpcLimits.defaults());
+        }
+
+        Gated(String refused, RpcLimits limits) {
             server = RpcServer.start(
                     loops,
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                     service.service(),
-                    RpcLimits.defaults(),
+                    limits,
                     times -> new Refusing(refused));
         }
 
@@ -104,6 +113,28 @@ class AdmissionHookTest {
             assertThat(reply.owner()).isEqualTo("refused");
             assertThat(reply.sequenceId()).isEqualTo(7);
             assertThat(gated.service.held).isEmpty();
+        }
+    }
+
+    @Test
+    void largeCallIsRejectedWhileOthersHoldTheMemoryForRequests() throws Exception {
+        WireForm form = WireForm.FRAMED_BINARY;
+        String large = "x".repeat(30_000);
+        try (Gated gated = new Gated(
+                        "", RpcLimits.builder().inboundBytesMax(4 * 70_000).build());
+                RawClient raw = new RawClient(gated.server.address())) {
+            raw.send(RawClient.owners(form, 1, "hold" + large));
+            raw.send(RawClient.owners(form, 2, "hold" + large));
+            raw.send(RawClient.owners(form, 3, large));
+            assertThat(raw.receive(form).owner()).isEqualTo("refused");
+            raw.send(RawClient.owners(form, 4, "small"));
+            assertThat(raw.receive(form).owner()).isEqualTo("small");
+
+            gated.service.held.remove().answer();
+            assertThat(raw.receive(form).sequenceId()).isEqualTo(1);
+            String aboveTheLimit = large.repeat(3);
+            raw.send(RawClient.owners(form, 5, aboveTheLimit));
+            assertThat(raw.receive(form).owner()).isEqualTo(aboveTheLimit);
         }
     }
 

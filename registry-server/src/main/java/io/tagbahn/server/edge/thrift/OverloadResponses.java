@@ -28,24 +28,32 @@ final class OverloadResponses {
 
     private static final String MESSAGE = AdmissionController.OVERLOADED_MESSAGE;
 
+    private static final String MEMORY_MESSAGE =
+            "large requests in progress have reached their limit of memory on this node, and this one was not executed; retry,"
+                    + " or raise the heap with -Xmx, or rpc.inbound-bytes";
+
     private static final Map<String, OverloadResponses> BY_METHOD = byMethod();
 
     private final Operation operation;
     private final Optional<EncodedResponse> elsewhere;
+    private final EncodedResponse outOfMemory;
     private final List<Optional<EncodedResponse>> later = new ArrayList<>();
 
     private <R extends TBase<R, F>, F extends TFieldIdEnum> OverloadResponses(Operation operation, Supplier<R> result) {
         this.operation = operation;
-        this.elsewhere = response(result, Signal.TRY_ELSEWHERE, Optional.empty());
+        this.elsewhere = response(result, MESSAGE, Signal.TRY_ELSEWHERE, Optional.empty());
+        this.outOfMemory = response(
+                        result, MEMORY_MESSAGE, Signal.RETRY_AFTER, Optional.of(Duration.ofMillis(WAITS_MILLIS[0])))
+                .orElseThrow();
         for (long millis : WAITS_MILLIS) {
-            later.add(response(result, Signal.RETRY_AFTER, Optional.of(Duration.ofMillis(millis))));
+            later.add(response(result, MESSAGE, Signal.RETRY_AFTER, Optional.of(Duration.ofMillis(millis))));
         }
     }
 
     private static <R extends TBase<R, F>, F extends TFieldIdEnum> Optional<EncodedResponse> response(
-            Supplier<R> result, Signal signal, Optional<Duration> retryAfter) {
+            Supplier<R> result, String message, Signal signal, Optional<Duration> retryAfter) {
         R empty = result.get();
-        return Optional.of(new EncodedResponse(WireErrors.fail(empty, new Overloaded(MESSAGE, signal, retryAfter))
+        return Optional.of(new EncodedResponse(WireErrors.fail(empty, new Overloaded(message, signal, retryAfter))
                 .orElseThrow(() -> new IllegalArgumentException(empty + " does not declare Overloaded"))));
     }
 
@@ -95,6 +103,10 @@ final class OverloadResponses {
     /** Returns the response that redirects the caller to another node. */
     Optional<EncodedResponse> elsewhere() {
         return elsewhere;
+    }
+
+    EncodedResponse outOfMemory() {
+        return outOfMemory;
     }
 
     /** Returns the response with the shortest retry delay of at least {@code millis}, capped at the longest delay. */

@@ -9,12 +9,23 @@ import io.tagbahn.rpc.AdmissionHook;
 import io.tagbahn.rpc.EncodedResponse;
 import io.tagbahn.rpc.RpcCall;
 import io.tagbahn.server.edge.AdmissionController;
+import io.tagbahn.server.edge.Operation;
 import io.tagbahn.wire.WireContext;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Applies admission control to Thrift calls. A shed call gets the {@code Overloaded} exception of its method. */
 public final class ThriftAdmission implements AdmissionHook {
+
+    /** Renewals and withdrawals must work whatever other requests hold, and long polls have their own limit. */
+    private static final Set<Operation> EXEMPT_FROM_MEMORY = Set.of(
+            Operation.HEARTBEAT,
+            Operation.DEREGISTER,
+            Operation.SET_STATUS,
+            Operation.SET_WEIGHT,
+            Operation.WATCH,
+            Operation.CATALOG);
 
     private final AdmissionController controller;
 
@@ -55,6 +66,13 @@ public final class ThriftAdmission implements AdmissionHook {
                     .flatMap(rejection -> rejection.elsewhere()
                             ? methodResponses.elsewhere()
                             : methodResponses.later(rejection.waitMillis()));
+        }
+
+        @Override
+        public Optional<EncodedResponse> outOfMemoryResponse(String method) {
+            return OverloadResponses.of(method)
+                    .filter(methodResponses -> !EXEMPT_FROM_MEMORY.contains(methodResponses.operation()))
+                    .map(OverloadResponses::outOfMemory);
         }
 
         @Override
