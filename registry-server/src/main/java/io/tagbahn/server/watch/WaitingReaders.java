@@ -37,7 +37,7 @@ final class WaitingReaders {
     /** Lets a reader wait for a subscription, and starts its timeout. */
     void add(Subscription subscription, Subscription.Reader reader, long nowNanos) {
         count++;
-        polls.add(subscription.target.namespace(), 1);
+        polls.add(subscription.target.namespace(), subscription.pollWeight);
         reader.arrivedNanos = nowNanos;
         subscription.readers.add(reader);
         subscription.lastWatcher = reader.watcher;
@@ -120,7 +120,7 @@ final class WaitingReaders {
         if (subscription.readers.remove(reader)) {
             count--;
             pacer.remove(reader);
-            polls.add(subscription.target.namespace(), -1);
+            polls.add(subscription.target.namespace(), -subscription.pollWeight);
             if (reader.end != null) {
                 reader.end.cancel();
             }

@@ -239,7 +239,8 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
             return;
         }
         Subscription subscription = subscriptions.get(target);
-        if (!polls.allows(target.namespace(), 1) || (subscription == null && !memory.hasCapacityFor(target))) {
+        long weight = subscription == null ? target.pollWeight() : subscription.pollWeight;
+        if (!polls.allows(target.namespace(), weight) || (subscription == null && !memory.hasCapacityFor(target))) {
             reader.response.completeExceptionally(tooMany());
             return;
         }
@@ -279,7 +280,9 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
 
     private static Overloaded tooMany() {
         return new Overloaded(
-                "too many watches on this node; retry on another node", Signal.TRY_ELSEWHERE, Optional.empty());
+                "too many watches on this node; retry on another node, or raise the heap with -Xmx, or the watch.* limits",
+                Signal.TRY_ELSEWHERE,
+                Optional.empty());
     }
 
     // ------------------------------------------------------------ changes

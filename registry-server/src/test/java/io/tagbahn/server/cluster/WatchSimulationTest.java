@@ -352,6 +352,25 @@ class WatchSimulationTest {
     }
 
     @Test
+    void pollWithALargeQueryCountsAsSeveralReadersUntilItEnds() {
+        SimulatedCluster cluster = started(1, 1);
+        WatchHub hub = hub(cluster, cluster.node("n0"), new WatchTerms(1_000, 1 << 20, 100, 1_000, 100_000));
+        WatchTarget large = new WatchTarget.Entries(
+                IntStream.range(0, 500).mapToObj(i -> "tag-" + i).toList());
+        Optional<String> token = Optional.of(first(cluster, hub, large));
+        List<CompletableFuture<WatchHub.Update>> polls = IntStream.range(0, 10)
+                .mapToObj(i -> watch(hub, large, token, Duration.ofSeconds(5)))
+                .toList();
+        cluster.run(Duration.ofSeconds(1));
+        assertThat(polls.stream().filter(CompletableFuture::isDone))
+                .hasSize(7)
+                .allSatisfy(refused -> assertThat(failure(refused)).isInstanceOf(Overloaded.class));
+
+        cluster.run(Duration.ofSeconds(10));
+        assertThat(first(cluster, hub, large)).isEqualTo(token.get());
+    }
+
+    @Test
     void resultTooLargeToCacheIsStillDelivered() {
         SimulatedCluster cluster = started(1, 1);
         WatchHub hub = hub(cluster, cluster.node("n0"), new WatchTerms(1_000, 2_000, 1_000, 1_000, 100_000));

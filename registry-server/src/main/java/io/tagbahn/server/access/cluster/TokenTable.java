@@ -6,6 +6,7 @@ import io.tagbahn.model.Signal;
 import io.tagbahn.server.access.Token;
 import io.tagbahn.server.access.TokenLine;
 import io.tagbahn.server.access.TokenSet;
+import io.tagbahn.server.limits.HeapShare;
 import io.tagbahn.server.protocol.ReplicaStatus;
 import io.tagbahn.server.protocol.TokenPage;
 import io.tagbahn.server.protocol.TokenUses;
@@ -34,6 +35,12 @@ public final class TokenTable {
     /** Maximum tokens in one page sent to another node. */
     private static final int PAGE_MAX = 1_000;
 
+    /** The memory of a token's objects, apart from their text. */
+    private static final int TOKEN_BYTES = 640;
+
+    /** The text is in the token's limits, in its line, in the copy of the file, and in the next version of that file. */
+    private static final int BYTES_PER_CHAR = 6;
+
     private final TokenStore store;
     private final int tokensMax;
     private final InstantSource clock;
@@ -61,6 +68,27 @@ public final class TokenTable {
     /** Adds a listener that runs after a revocation has taken effect. It must not block. */
     public void onRevocation(Runnable listener) {
         revocationListeners.add(listener);
+    }
+
+    /**
+     * Checks that there is memory for a token that a client creates. Revocations and the tokens of other nodes are exempt, so
+     * that all nodes agree whatever their heaps.
+     *
+     * @throws Overloaded if there is none
+     */
+    public void checkRoomFor(Token token) {
+        long bytes = current.all().stream().mapToLong(TokenTable::bytesOf).sum();
+        if (bytes + bytesOf(token) > HeapShare.TOKENS.bytesMax()) {
+            throw new Overloaded(
+                    "tokens would exceed their limit of " + HeapShare.TOKENS.describe()
+                            + "; give this token fewer or shorter limits, or raise the heap with -Xmx",
+                    Signal.STOP,
+                    Optional.empty());
+        }
+    }
+
+    private static long bytesOf(Token token) {
+        return TOKEN_BYTES + (long) BYTES_PER_CHAR * TokenLine.of(token).length();
     }
 
     /**

@@ -137,6 +137,10 @@ final class Exchange {
         return Problems.of(ResponseMemory.exhausted());
     }
 
+    HttpRequest request() {
+        return request;
+    }
+
     /** Returns the error response if the request was rejected. */
     Optional<WebResponse> rejection() {
         return rejection;

@@ -72,12 +72,16 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private final Channel channel;
     private final RequestDecoder decoder;
     private final RequestBody body;
+    private final HeadMemory heads;
     private final StallClock stall;
     private final LoopTimes loopTimes;
     private final FlushBatch flushes;
     private State state = State.HEAD;
     private @Nullable Exchange exchange;
     private @Nullable EventStream stream;
+    /** The bytes that have arrived while the current head was incomplete. */
+    private long headBytes;
+
     private int bodyBytes;
 
     private boolean keepAlive;
@@ -98,6 +102,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         this.loopTimes = shared.loops.times(channel.eventLoop());
         this.flushes = shared.flushes(channel.eventLoop());
         this.body = new RequestBody(shared.counters.inboundBytes, shared.limits.inboundBytesMax());
+        this.heads = new HeadMemory(shared.counters.headBytes, shared.limits);
         this.stall = new StallClock(shared.limits.stalledTimeout());
         this.decoder = new RequestDecoder(shared.limits.headBytesMax(), CHUNK_BYTES, this::arrived);
         this.sinceNanos = shared.ticker.getAsLong();
@@ -133,6 +138,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private void arrived(int bytes) {
         long nowNanos = shared.ticker.getAsLong();
         reading = true;
+        headBytes += state == State.HEAD ? bytes : 0;
         if (decoder.isPaused()) {
             // A pipelined request: keep these bytes, and stop reading until the current request is done.
             channel.config().setAutoRead(false);
@@ -168,6 +174,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelReadComplete(ChannelHandlerContext at) {
         reading = false;
+        if (state == State.HEAD && !decoder.isPaused() && !heads.reservePartial(headBytes)) {
+            respondAndClose(HeadMemory.exhausted());
+        }
         flush();
     }
 
@@ -182,6 +191,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         keepAlive = HttpUtil.isKeepAlive(request) && !draining;
         if (request.decoderResult().isFailure()) {
             respondAndClose(started.undecodable(request.decoderResult().cause()));
+            return;
+        }
+        headBytes = 0;
+        if (!heads.reserve(request, 0)) {
+            respondAndClose(HeadMemory.exhausted());
             return;
         }
         started.open(shared.gate(channel.eventLoop()), nowNanos - unreadSinceNanos, nowNanos);
@@ -224,6 +238,10 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
         ByteBuf accepted = refused ? Unpooled.EMPTY_BUFFER : content.content();
         if (content instanceof LastHttpContent) {
+            if (bodyBytes > 0 && current.followsChanges() && !heads.reserve(current.request(), bodyBytes)) {
+                respondAndClose(HeadMemory.exhausted());
+                return;
+            }
             decoder.pause();
             state = State.ANSWERING;
             begun = false;
@@ -513,6 +531,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     public void channelInactive(ChannelHandlerContext at) {
         endStream();
         body.release();
+        heads.release();
         if (exchange != null) {
             exchange.disconnected();
         }

@@ -18,6 +18,8 @@ final class HttpCounters {
     final LongAdder events = new LongAdder();
     /** Bytes of request bodies in memory. */
     final AtomicLong inboundBytes = new AtomicLong();
+    /** See {@link HeadMemory}. */
+    final AtomicLong headBytes = new AtomicLong();
     /** Bytes of responses not yet written to their sockets. */
     final AtomicLong outboundBytes = new AtomicLong();
 

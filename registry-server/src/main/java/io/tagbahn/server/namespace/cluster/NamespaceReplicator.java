@@ -45,8 +45,17 @@ import org.slf4j.LoggerFactory;
  */
 public final class NamespaceReplicator {
 
-    /** The most namespaces besides the default one. Concurrent creations on different nodes may exceed it slightly. */
-    public static final int COUNT_MAX = 5_000;
+    private static final int COUNT_MAX_OF_ANY_HEAP = 5_000;
+
+    /** A namespace in use takes about a tenth of this. */
+    private static final int HEAP_BYTES_PER_NAMESPACE = 64 << 10;
+
+    /**
+     * The number of namespaces besides the default one at which this node creates no more. Stored namespaces and those that other
+     * nodes create may exceed it.
+     */
+    public static final int COUNT_MAX =
+            (int) Math.min(COUNT_MAX_OF_ANY_HEAP, Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_NAMESPACE);
 
     /** How often a node looks for abandoned deletions, and for writes that have outlived their namespace. */
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(10);
@@ -194,7 +203,9 @@ public final class NamespaceReplicator {
                 throw new InvalidArgument("definitions", "has the namespace '" + name + "' twice");
             }
             if (!name.isDefault() && current.isEmpty() && ++count > COUNT_MAX) {
-                throw new InvalidArgument("name", "the limit of " + COUNT_MAX + " namespaces is reached; delete some");
+                String remedy =
+                        COUNT_MAX < COUNT_MAX_OF_ANY_HEAP ? "delete some, or raise the heap with -Xmx" : "delete some";
+                throw new InvalidArgument("name", "the limit of " + COUNT_MAX + " namespaces is reached; " + remedy);
             }
         }
         return changes;

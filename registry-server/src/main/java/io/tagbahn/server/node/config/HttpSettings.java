@@ -22,8 +22,12 @@ public final class HttpSettings {
     public static final Setting<Integer> THREADS =
             Setting.count("http.threads", 0, 0, 1_024, "Event loops. 0 means one per two processors, up to 8.");
 
-    public static final Setting<Integer> CONNECTIONS =
-            Setting.count("http.connections", 4_096, 1, 1_000_000, "Open connections, including event streams.");
+    public static final Setting<Integer> CONNECTIONS = Setting.count(
+            "http.connections",
+            4_096,
+            1,
+            1_000_000,
+            "Open connections, including event streams. Unless set, at most one for every 64 KiB of the heap.");
 
     public static final Setting<Integer> HEAD_BYTES = Setting.bytes(
             "http.head-bytes", "32KiB", 1_024, 1 << 24, "Size of the request line (414) and of the headers (431).");
@@ -99,7 +103,7 @@ public final class HttpSettings {
 
     public static HttpLimits limits(Settings settings) {
         return new HttpLimits(
-                settings.get(CONNECTIONS),
+                (int) settings.withinHeap(CONNECTIONS, 64 << 10),
                 settings.get(HEAD_BYTES),
                 (int) settings.withinHeap(BODY_BYTES, 8),
                 Math.max(

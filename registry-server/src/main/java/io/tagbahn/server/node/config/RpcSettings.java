@@ -31,8 +31,12 @@ public final class RpcSettings {
 
     public static final Setting<Integer> DEPTH = Setting.count("rpc.depth", 32, 8, 512, "Nesting depth of a message.");
 
-    public static final Setting<Integer> CONNECTIONS =
-            Setting.count("rpc.connections", 10_000, 1, 1_000_000, "Open connections.");
+    public static final Setting<Integer> CONNECTIONS = Setting.count(
+            "rpc.connections",
+            10_000,
+            1,
+            1_000_000,
+            "Open connections. Unless set, at most one for every 32 KiB of the heap.");
 
     public static final Setting<Integer> CALLS_PER_CONNECTION = Setting.count(
             "rpc.calls-per-connection",
@@ -97,7 +101,7 @@ public final class RpcSettings {
                 settings.get(STRING_BYTES),
                 (int) settings.withinHeap(CONTAINER_ENTRIES, 512),
                 settings.get(DEPTH),
-                settings.get(CONNECTIONS),
+                (int) settings.withinHeap(CONNECTIONS, 32 << 10),
                 settings.get(CALLS_PER_CONNECTION),
                 settings.get(CALLS),
                 Math.max(

@@ -150,6 +150,7 @@ public final class AccessService {
         synchronized (random) {
             created = Token.create(request, caller.id(), clock.instant(), random);
         }
+        tokens.checkRoomFor(created.token());
         details.put("token", created.token().id());
         log.info(
                 "{} created {} with scopes {}",
