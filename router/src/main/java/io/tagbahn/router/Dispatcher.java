@@ -23,6 +23,8 @@ public final class Dispatcher {
 
     private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
+    private static final long HOST_BYTES_MAX = Runtime.getRuntime().maxMemory() / 6;
+
     private final RegistryClient registry;
     private final RouterConfig config;
     private final PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -33,6 +35,7 @@ public final class Dispatcher {
     private final @Nullable AccessLog accessLog;
     private final @Nullable Spans spans;
     private final Map<Protocol, TargetMeters> unrouted = new ConcurrentHashMap<>();
+    private final ClientMemory memory = new ClientMemory(Runtime.getRuntime().maxMemory());
     private final LongAdder active = new LongAdder();
     private volatile State state = State.STARTING;
 
@@ -46,7 +49,7 @@ public final class Dispatcher {
     Dispatcher(RegistryClient registry, RouterConfig config) {
         this.registry = registry;
         this.config = config;
-        this.targets = new TargetCache(registry, config.calls(), meters, timer, registry.ticker());
+        this.targets = new TargetCache(registry, config.calls(), meters, timer, registry.ticker(), HOST_BYTES_MAX);
         this.rateLimiter = new RateLimiter(config.rateLimit(), registry.ticker());
         this.spans = config.tracing().map(Spans::new).orElse(null);
         this.accessLog =
@@ -141,6 +144,10 @@ public final class Dispatcher {
     /** Returns the router's rate limiter. */
     public RateLimiter rateLimiter() {
         return rateLimiter;
+    }
+
+    public ClientMemory memory() {
+        return memory;
     }
 
     /** Returns the watchdog, to which each listener adds its threads. */

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /** One incoming call: its dispatch to an instance, and its metrics, access log line and span. Confined to one thread. */
 public final class RoutedCall {
 
+    /** The memory of a call with an ordinary head, including its connection to the instance. */
+    private static final int CALL_BYTES = 10 << 10;
+
     private final Dispatcher dispatcher;
     private final Protocol protocol;
     private final String caller;
@@ -33,6 +36,7 @@ public final class RoutedCall {
     private TargetCache.@Nullable Entry entry;
     private @Nullable Instance instance;
     private int attempts;
+    private long reservedBytes;
     private boolean ended;
 
     RoutedCall(
@@ -56,7 +60,7 @@ public final class RoutedCall {
     /**
      * Sends the call to an instance of the target, within the router's rate limit.
      *
-     * @return a future that fails with {@link RateLimited}, {@link TooManyTargets}, {@link InvalidArgument} or a
+     * @return a future that fails with {@link RateLimited}, {@link TooManyTargets}, {@link MemoryExhausted}, {@link InvalidArgument} or a
      *     {@link CallFailure}; cancel it to abandon the call
      */
     public <T> CompletableFuture<T> relay(CallTarget target, Duration timeout, RelayedCall<T> call) {
@@ -66,6 +70,9 @@ public final class RoutedCall {
     /** Sends the call within another rate limit than the router's. */
     public <T> CompletableFuture<T> relay(
             Destination destination, Duration timeout, RateLimiter limiter, RelayedCall<T> call) {
+        if (entry == null && !admit(CALL_BYTES)) {
+            return CompletableFuture.failedFuture(new MemoryExhausted());
+        }
         TargetCache.Entry found;
         try {
             found = dispatcher.targets().get(protocol, destination);
@@ -80,7 +87,29 @@ public final class RoutedCall {
         long waitNanos = limiter.acquire(destination.target(), caller);
         return waitNanos > 0
                 ? CompletableFuture.failedFuture(new RateLimited(destination.target(), Duration.ofNanos(waitNanos)))
-                : found.relay.call(timeout, new Recorded<>(call));
+                : found.relay.call(timeout, new Recorded<>(call, found));
+    }
+
+    /** Reserves memory until the call ends, before it is relayed. Returns false if there is none. */
+    public boolean admit(long bytes) {
+        return ended || recordIf(dispatcher.memory().admit(bytes), bytes);
+    }
+
+    /** Reserves memory for a transfer in progress, until it is released or the call ends. Returns false if there is none. */
+    public boolean reserve(long bytes) {
+        return ended || recordIf(dispatcher.memory().extend(bytes), bytes);
+    }
+
+    private boolean recordIf(boolean isGranted, long bytes) {
+        reservedBytes += isGranted ? bytes : 0;
+        return isGranted;
+    }
+
+    public void release(long bytes) {
+        if (!ended) {
+            reservedBytes -= bytes;
+            dispatcher.memory().release(bytes);
+        }
     }
 
     /** Returns the registry's newest error for the target, which may explain why it has no instances. */
@@ -105,6 +134,7 @@ public final class RoutedCall {
         if (ended) {
             return;
         }
+        release(reservedBytes);
         ended = true;
         long now = dispatcher.nanos().getAsLong();
         String target = entry == null ? null : entry.name;
@@ -153,14 +183,17 @@ public final class RoutedCall {
     /** Notes the instance of each attempt. */
     private final class Recorded<T> implements RelayedCall<T> {
         private final RelayedCall<T> call;
+        private final TargetCache.Entry target;
 
-        Recorded(RelayedCall<T> call) {
+        Recorded(RelayedCall<T> call, TargetCache.Entry target) {
+            this.target = target;
             this.call = call;
         }
 
         @Override
         public CompletionStage<T> on(CalledHost host) throws Exception {
             instance = host.instance();
+            target.sample(host.instance());
             attempts++;
             return call.on(host);
         }

@@ -12,6 +12,7 @@ import io.tagbahn.client.calls.Relay;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Diagnostic;
 import io.tagbahn.model.Diagnostics;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegistryException;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +39,11 @@ final class TargetCache implements AutoCloseable {
 
     /** Leaves room for the routes within the 1,024 calls that a registry connection may have in flight. */
     static final int UNPINNED_MAX = 512;
+
+    /** The memory of an instance in a target, apart from its metadata. */
+    private static final int HOST_BYTES = 2 << 10;
+
+    private static final int METADATA_ENTRY_BYTES = 128;
 
     /** Long, because only a cached target can be routed to while the registry is down. */
     static final Duration IDLE_MAX = Duration.ofHours(1);
@@ -63,6 +70,7 @@ final class TargetCache implements AutoCloseable {
         private final Demand demand;
         private final AtomicInteger calls = new AtomicInteger();
         private volatile long usedNanos;
+        private volatile @Nullable Instance sample;
 
         private Entry(String name, Relay relay, TargetMeters meters, Demand demand, long nowNanos) {
             this.demand = demand;
@@ -81,6 +89,25 @@ final class TargetCache implements AutoCloseable {
         void release(long nowNanos) {
             usedNanos = nowNanos;
             calls.decrementAndGet();
+        }
+
+        /** Notes an instance of the target, which stands for all of them in {@link #hostBytes}. */
+        void sample(Instance instance) {
+            if (sample == null) {
+                sample = instance;
+            }
+        }
+
+        private long hostBytes() {
+            Instance typical = sample;
+            long metadataBytes = typical == null
+                    ? 0
+                    : typical.metadata().entrySet().stream()
+                            .mapToLong(each -> METADATA_ENTRY_BYTES
+                                    + each.getKey().length()
+                                    + each.getValue().length())
+                            .sum();
+            return relay.hostCount() * (HOST_BYTES + metadataBytes);
         }
 
         /** Returns whether the registry has refused the target, for example for an unknown concept or namespace. */
@@ -107,6 +134,7 @@ final class TargetCache implements AutoCloseable {
     private final MeterRegistry meters;
     private final Scheduler timer;
     private final LongSupplier nanos;
+    private final long hostBytesMax;
     /** Read without a lock, and changed under this. */
     private final Map<Key, Entry> entries = new ConcurrentHashMap<>();
 
@@ -122,13 +150,20 @@ final class TargetCache implements AutoCloseable {
     @GuardedBy("this")
     private boolean closed;
 
+    /** @param hostBytesMax the estimated memory of all instances at which callers may name no further target */
     TargetCache(
-            RegistryClient registry, CallerConfig config, MeterRegistry meters, Scheduler timer, LongSupplier nanos) {
+            RegistryClient registry,
+            CallerConfig config,
+            MeterRegistry meters,
+            Scheduler timer,
+            LongSupplier nanos,
+            long hostBytesMax) {
         this.registry = registry;
         this.config = config;
         this.meters = meters;
         this.timer = timer;
         this.nanos = nanos;
+        this.hostBytesMax = hostBytesMax;
     }
 
     /**
@@ -143,10 +178,21 @@ final class TargetCache implements AutoCloseable {
     }
 
     private synchronized Entry add(Key key) {
-        if (entries.size() - pinned.size() >= UNPINNED_MAX && !entries.containsKey(key) && !pinned.contains(key)) {
-            throw new TooManyTargets(UNPINNED_MAX);
+        if (!entries.containsKey(key) && !pinned.contains(key)) {
+            checkRoom();
         }
         return entries.computeIfAbsent(key, this::open);
+    }
+
+    private synchronized void checkRoom() {
+        if (entries.size() - pinned.size() >= UNPINNED_MAX) {
+            throw new TooManyTargets(
+                    "the router already watches " + UNPINNED_MAX + " targets; add a route for this one");
+        }
+        if (entries.values().stream().mapToLong(Entry::hostBytes).sum() >= hostBytesMax) {
+            throw new TooManyTargets(
+                    "the instances of the watched targets have reached their share of the router's heap; add a route for this target, or raise the heap with -Xmx");
+        }
     }
 
     private Entry open(Key key) {

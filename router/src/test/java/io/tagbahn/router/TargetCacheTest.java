@@ -14,6 +14,9 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.TestClients;
 import io.tagbahn.model.CallerRow;
 import io.tagbahn.model.CallersQuery;
+import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Instance;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.TestNodes;
 import java.io.IOException;
@@ -45,7 +48,12 @@ final class TargetCacheTest {
         try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 RegistryClient registry = RegistryClient.connect("127.0.0.1:" + silent.getLocalPort());
                 TargetCache cache = new TargetCache(
-                        registry, RouterConfig.defaults().calls(), meters, (delay, task) -> () -> {}, nanos::get)) {
+                        registry,
+                        RouterConfig.defaults().calls(),
+                        meters,
+                        (delay, task) -> () -> {},
+                        nanos::get,
+                        Long.MAX_VALUE)) {
             for (int i = 0; i < TargetCache.UNPINNED_MAX; i++) {
                 cache.get(ANY, service("invented-" + i));
             }
@@ -66,6 +74,33 @@ final class TargetCacheTest {
         }
     }
 
+    @Test
+    void largeInstancesLeaveRoomOnlyForTheTargetsOfRoutes(@TempDir Path folder) {
+        try (Node node = TestNodes.start(folder, Map.of("node.drain", "0s"));
+                RegistryClient registry = TestClients.connect(TestNodes.address(node));
+                TargetCache cache = new TargetCache(
+                        registry,
+                        RouterConfig.defaults().calls(),
+                        new SimpleMeterRegistry(),
+                        (delay, task) -> () -> {},
+                        () -> 0,
+                        50_000)) {
+            Instance large = Instance.of(new ServiceName("cards"), HostPort.parse("127.0.0.1:80"))
+                    .withMetadata(Map.of("notes", "x".repeat(60_000)));
+            registry.register(large, List.of());
+            TargetCache.Entry cards = cache.get(ANY, service("cards"));
+            await().until(() -> cards.relay.hostCount() == 1);
+            cards.sample(large);
+
+            assertThatThrownBy(() -> cache.get(ANY, service("new")))
+                    .isInstanceOf(TooManyTargets.class)
+                    .hasMessageContaining("-Xmx");
+            assertThat(cache.get(ANY, service("cards"))).isSameAs(cards);
+            cache.pin(ANY, List.of(service("routed")));
+            assertThat(cache.size()).isEqualTo(2);
+        }
+    }
+
     @Tag("slow")
     @Test
     void aRouteWithoutCallsIsNoCallerUntilItIsUsedAgain(@TempDir Path folder) {
@@ -79,7 +114,8 @@ final class TargetCacheTest {
                         RouterConfig.defaults().calls(),
                         new SimpleMeterRegistry(),
                         (delay, task) -> () -> {},
-                        nanos::get)) {
+                        nanos::get,
+                        Long.MAX_VALUE)) {
             Supplier<List<CallerRow>> rows =
                     () -> registry.inventory().callers(CallersQuery.ALL).callers();
             Registration cards = registry.register("cards", "127.0.0.1:80");

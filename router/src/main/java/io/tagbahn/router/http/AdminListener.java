@@ -2,6 +2,7 @@
 package io.tagbahn.router.http;
 
 import io.tagbahn.concurrent.Watchdog;
+import io.tagbahn.router.ClientMemory;
 import io.tagbahn.router.Listener;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServer;
@@ -53,6 +54,8 @@ public final class AdminListener implements Listener {
         this.runtime = new HttpRuntime(
                 1,
                 new ClientLimits(CONNECTIONS_MAX, usual.headerTimeout(), usual.stallTimeout(), usual.idleTimeout()),
+                new ClientMemory(
+                        Runtime.getRuntime().maxMemory()), // of its own, so that probes pass while calls are refused
                 /* usesTls= */ false,
                 nanos);
         HttpServer server = runtime.vertx().createHttpServer().requestHandler(this::respond);

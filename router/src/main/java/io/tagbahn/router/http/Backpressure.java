@@ -13,20 +13,27 @@ final class Backpressure {
     private final ProxyLoop loop;
     private final ReadStream<Buffer> source;
     private final WriteStream<Buffer> sink;
+    private final PausedInput input;
     private final @Nullable Runnable stalled;
     private Scheduler.@Nullable Scheduled timer;
 
     /** @param stalled null if the sink may stay full for any time, as the receiver of a gRPC stream may */
-    Backpressure(ProxyLoop loop, ReadStream<Buffer> source, WriteStream<Buffer> sink, @Nullable Runnable stalled) {
+    Backpressure(
+            ProxyLoop loop,
+            ReadStream<Buffer> source,
+            WriteStream<Buffer> sink,
+            PausedInput input,
+            @Nullable Runnable stalled) {
         this.loop = loop;
         this.source = source;
         this.sink = sink;
+        this.input = input;
         this.stalled = stalled;
     }
 
     void write(Buffer chunk) {
         sink.write(chunk);
-        if (timer == null && sink.writeQueueFull()) {
+        if (timer == null && sink.writeQueueFull() && input.reserve()) {
             timer = stalled == null ? () -> {} : loop.after(loop.limits.stallTimeout(), stalled);
             source.pause();
             sink.drainHandler(drained -> {
@@ -47,6 +54,7 @@ final class Backpressure {
         if (timer != null) {
             timer.cancel();
             timer = null;
+            input.release();
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.router.http;
 
+import io.tagbahn.router.ClientMemory;
 import java.time.Duration;
 
 /**
@@ -15,6 +16,6 @@ import java.time.Duration;
  */
 public record ClientLimits(int connectionsMax, Duration headerTimeout, Duration stallTimeout, Duration idleTimeout) {
 
-    public static final ClientLimits DEFAULTS =
-            new ClientLimits(10_000, Duration.ofSeconds(10), Duration.ofSeconds(30), Duration.ofSeconds(75));
+    public static final ClientLimits DEFAULTS = new ClientLimits(
+            ClientMemory.CONNECTIONS_MAX, Duration.ofSeconds(10), Duration.ofSeconds(30), Duration.ofSeconds(75));
 }

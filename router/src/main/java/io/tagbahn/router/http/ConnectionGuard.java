@@ -14,6 +14,7 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.util.AttributeKey;
 import io.tagbahn.concurrent.Scheduler;
+import io.tagbahn.router.ClientMemory;
 import io.tagbahn.router.LoopScheduler;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
@@ -47,6 +48,7 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     private static final Duration RAPID_RESET_WINDOW = Duration.ofSeconds(10);
 
     final HalfClose halfClose;
+    final HeadMemory heads;
 
     private final ClientLimits limits;
     private final LongSupplier nanos;
@@ -65,7 +67,8 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     private int rapidResets;
     private long rapidResetsSinceNanos;
 
-    ConnectionGuard(ClientLimits limits, LongSupplier nanos) {
+    ConnectionGuard(ClientLimits limits, ClientMemory memory, LongSupplier nanos) {
+        this.heads = new HeadMemory(memory);
         this.limits = limits;
         this.nanos = nanos;
         this.halfClose = new HalfClose(this, limits.stallTimeout(), nanos);
@@ -89,6 +92,7 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerRemoved(ChannelHandlerContext removed) {
         check.cancel();
+        heads.close();
     }
 
     private void checkLater(ChannelHandlerContext own) {
@@ -107,6 +111,14 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
         if (requests == 0 && !awaitingHead && !multiplexed) {
             awaitingHead = true;
             deadlineNanos = nanos.getAsLong() + limits.headerTimeout().toNanos();
+        }
+        if (requests == 0
+                && !multiplexed
+                && message instanceof ByteBuf bytes
+                && !heads.receive(bytes.readableBytes())) {
+            bytes.release();
+            abort();
+            return;
         }
         if (sniffing && message instanceof ByteBuf bytes) {
             sniff(own, bytes);
@@ -172,6 +184,9 @@ final class ConnectionGuard extends ChannelInboundHandlerAdapter {
 
     void end() {
         requests--;
+        if (!condemned) {
+            heads.endHead(); // otherwise the connection holds the head until it has closed
+        }
         awaitingHead = false;
         deadlineNanos = nanos.getAsLong() + limits.idleTimeout().toNanos();
     }

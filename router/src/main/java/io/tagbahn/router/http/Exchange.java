@@ -116,10 +116,34 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
             refuse(malformed);
             return;
         }
+        if (!admitHead()) {
+            cutOff();
+            return;
+        }
         try {
             route(head);
         } catch (Refusal | IllegalArgumentException e) {
             refuse(Refusal.of(e, Optional.empty()));
+        }
+    }
+
+    /** Reserves the memory of a head that is larger than usual. */
+    private boolean admitHead() {
+        long bytes = RequestHead.extraBytes(request);
+        return (bytes == 0 || call.admit(bytes)) && guard.heads.admit(bytes);
+    }
+
+    PausedInput pausedInput(HttpVersion version, long length) {
+        return new PausedInput(call, version, length, this::cutOff);
+    }
+
+    /** Ends an exchange for which there is no memory. An HTTP/1.1 connection would keep its buffers, so it is closed. */
+    private void cutOff() {
+        if (status == 0) {
+            closeAfterResponse = request.version() != HttpVersion.HTTP_2;
+            refuse(Refusal.memoryExhausted());
+        } else {
+            abort();
         }
     }
 
@@ -130,7 +154,12 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
         ProxyHeaders.propagateTrace(request.headers(), call.traceParent());
         Duration timeout =
                 route.timeout().orElse(loop.dispatcher.config().calls().timeout());
-        routed = new Routed(head, route, new RequestBody(loop, request, head, this), timeout);
+        PausedInput input = pausedInput(request.version(), head.length());
+        if (head.length() > RequestBody.REPLAY_BYTES_MAX && !input.admit()) {
+            cutOff();
+            return;
+        }
+        routed = new Routed(head, route, new RequestBody(loop, request, head, input, this), timeout);
         if (head.length() == 0) {
             relay();
             return;

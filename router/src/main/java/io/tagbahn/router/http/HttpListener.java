@@ -50,7 +50,8 @@ public final class HttpListener implements Listener {
         RouteTable routes = new RouteTable(dispatcher, config);
         routes.replace(List.of());
         this.routesFile = config.routes().map(file -> RoutesFile.watch(file, dispatcher, routes));
-        this.runtime = new HttpRuntime(config.threads(), config.limits(), server.isSsl(), dispatcher.nanos());
+        this.runtime = new HttpRuntime(
+                config.threads(), config.limits(), dispatcher.memory(), server.isSsl(), dispatcher.nanos());
         Supplier<ProxyLoop> newLoop = () -> {
             ProxyLoop loop = new ProxyLoop(dispatcher, routes, headers, config.limits(), server, client);
             loops.add(loop);

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoop;
 import io.tagbahn.net.Addresses;
 import io.tagbahn.net.HandshakeQueue;
+import io.tagbahn.router.ClientMemory;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -38,10 +39,12 @@ final class HttpRuntime implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HttpRuntime.class);
 
     private final Vertx vertx;
+    private final ClientMemory memory;
     private final AtomicInteger connections = new AtomicInteger();
     private final Map<EventLoop, HandshakeQueue> handshakes = new ConcurrentHashMap<>();
 
-    HttpRuntime(int threads, ClientLimits limits, boolean usesTls, LongSupplier nanos) {
+    HttpRuntime(int threads, ClientLimits limits, ClientMemory memory, boolean usesTls, LongSupplier nanos) {
+        this.memory = memory;
         NioTransport guarded = new NioTransport() {
             @Override
             public void configure(TcpConfig config, boolean domainSocket, ServerBootstrap bootstrap) {
@@ -83,7 +86,7 @@ final class HttpRuntime implements AutoCloseable {
             }
             connections.incrementAndGet();
             var unused = accepted.closeFuture().addListener(closed -> connections.decrementAndGet());
-            ConnectionGuard guard = new ConnectionGuard(limits, nanos);
+            ConnectionGuard guard = new ConnectionGuard(limits, memory, nanos);
             accepted.pipeline().addFirst(guard, guard.halfClose);
             if (usesTls) {
                 accepted.pipeline().addLast(new GateInitializer());

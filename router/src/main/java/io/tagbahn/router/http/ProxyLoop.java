@@ -107,13 +107,17 @@ final class ProxyLoop extends VerticleBase implements Scheduler {
 
     /** Reserves memory for a replay buffer, if there is enough left. */
     boolean reserveReplay(int bytes) {
-        boolean granted = replayBytes + bytes <= REPLAY_BYTES_MAX;
+        boolean granted =
+                replayBytes + bytes <= REPLAY_BYTES_MAX && dispatcher.memory().admit(bytes);
         replayBytes += granted ? bytes : 0;
         return granted;
     }
 
     void releaseReplay(int bytes) {
-        replayBytes -= bytes;
+        if (bytes > 0) {
+            replayBytes -= bytes;
+            dispatcher.memory().release(bytes);
+        }
     }
 
     int port() {

@@ -10,6 +10,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Unauthorized;
+import io.tagbahn.router.MemoryExhausted;
 import io.tagbahn.router.RateLimited;
 import io.tagbahn.router.TooManyTargets;
 import io.vertx.core.Future;
@@ -40,6 +41,10 @@ final class Refusal extends RuntimeException {
         return new Refusal(504, "no response from the instance within the timeout");
     }
 
+    static Refusal memoryExhausted() {
+        return of(new MemoryExhausted(), Optional.empty());
+    }
+
     static Refusal badGateway() {
         return new Refusal(502, "no valid response from the instance");
     }
@@ -62,7 +67,9 @@ final class Refusal extends RuntimeException {
         if (failure instanceof NoHosts) {
             return new Refusal(503, message + registryError.map(Refusal::reason).orElse(""));
         }
-        if (failure instanceof CallRejected || failure instanceof TooManyTargets) {
+        if (failure instanceof CallRejected
+                || failure instanceof TooManyTargets
+                || failure instanceof MemoryExhausted) {
             return new Refusal(503, message, 1);
         }
         if (failure instanceof NotSent) {

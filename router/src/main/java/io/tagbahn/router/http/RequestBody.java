@@ -48,6 +48,7 @@ final class RequestBody {
     /** Null if the request's framing allows none. */
     private final @Nullable Trailers trailers;
 
+    private final PausedInput input;
     private final Observer observer;
     private final List<Buffer> retained = new ArrayList<>(0);
     private int reservedBytes;
@@ -57,10 +58,11 @@ final class RequestBody {
     private @Nullable HttpClientRequest sink;
     private @Nullable Backpressure flow;
 
-    RequestBody(ProxyLoop loop, HttpServerRequest request, RequestHead head, Observer observer) {
+    RequestBody(ProxyLoop loop, HttpServerRequest request, RequestHead head, PausedInput input, Observer observer) {
         this.loop = loop;
         this.request = request;
         this.head = head;
+        this.input = input;
         this.observer = observer;
         this.ended = head.length() == 0;
         boolean framed = request.version() == HttpVersion.HTTP_2 || head.length() == RequestHead.UNKNOWN_LENGTH;
@@ -86,7 +88,7 @@ final class RequestBody {
         if (flow != null) {
             flow.write(chunk);
             forgetIfOverflowed();
-        } else if (replayable && overflowed) {
+        } else if (replayable && overflowed && input.reserve()) {
             request.pause(); // until there is a connection
         }
     }
@@ -125,18 +127,24 @@ final class RequestBody {
             return;
         }
         upstream.setChunked(!upstream.headers().contains(HttpHeaders.CONTENT_LENGTH));
-        Backpressure writer = new Backpressure(loop, request, upstream, head.grpc() ? null : observer::stalled);
+        Backpressure writer = new Backpressure(loop, request, upstream, input, head.grpc() ? null : observer::stalled);
         sink = upstream;
         flow = writer;
         if (retained.isEmpty()) {
             upstream.writeHead();
         }
-        retained.forEach(writer::write);
+        for (int i = 0; i < retained.size(); i++) { // a write may end the exchange, which clears the list
+            writer.write(retained.get(i));
+        }
+        if (flow == null) {
+            return;
+        }
         if (ended) {
             endSending(upstream);
         }
         forgetIfOverflowed();
         if (!ended && !writer.isPaused()) {
+            input.release();
             request.resume();
         }
     }

@@ -11,6 +11,8 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.HostAndPort;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,11 @@ record RequestHead(
         boolean upgrade) {
 
     static final long UNKNOWN_LENGTH = -1;
+
+    /** The memory of a header and of its copy for the instance, apart from their text. */
+    private static final int HEADER_BYTES = 128;
+
+    private static final int ORDINARY_BYTES = 4 << 10;
 
     /** A tunnel with one of these protocols would carry further requests past the routes. */
     private static final Pattern CARRIES_HTTP = Pattern.compile("(?:h2|http|tls).*");
@@ -91,6 +98,15 @@ record RequestHead(
         List<String> protocols =
                 ProxyHeaders.elements(String.join(",", request.headers().getAll(HttpHeaders.UPGRADE)));
         return !protocols.isEmpty() && protocols.stream().noneMatch(CARRIES_HTTP.asMatchPredicate());
+    }
+
+    /** Estimates by how much a request's head takes more memory than an ordinary one. */
+    static long extraBytes(HttpServerRequest request) {
+        long bytes = 2L * Objects.requireNonNullElse(request.uri(), "").length();
+        for (Map.Entry<String, String> header : request.headers()) {
+            bytes += HEADER_BYTES + header.getKey().length() + header.getValue().length();
+        }
+        return Math.max(0, bytes - ORDINARY_BYTES);
     }
 
     static boolean isGrpc(HttpServerRequest request) {

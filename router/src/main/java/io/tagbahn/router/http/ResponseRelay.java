@@ -35,8 +35,9 @@ final class ResponseRelay {
         this.from = from;
         this.request = request;
         this.to = request.response();
-        this.flow = new Backpressure(loop, from, to, exchange.head().grpc() ? null : exchange::abort);
         this.remaining = ProxyHeaders.length(from.getHeader(HttpHeaders.CONTENT_LENGTH));
+        PausedInput input = exchange.pausedInput(from.version(), remaining);
+        this.flow = new Backpressure(loop, from, to, input, exchange.head().grpc() ? null : exchange::abort);
     }
 
     void start() {

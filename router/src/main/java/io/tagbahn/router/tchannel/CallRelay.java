@@ -17,6 +17,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.router.Dispatcher;
+import io.tagbahn.router.MemoryExhausted;
 import io.tagbahn.router.RateLimited;
 import io.tagbahn.router.Targets;
 import io.tagbahn.router.TooManyTargets;
@@ -134,7 +135,10 @@ final class CallRelay extends IncomingCall implements RelayedCall<Void> {
                     || rejected.reason() == CallRejected.Reason.THROTTLE;
             return load ? ErrorCode.BUSY : ErrorCode.DECLINED;
         }
-        if (error instanceof RateLimited || error instanceof TooManyTargets || error instanceof HostRejected) {
+        if (error instanceof RateLimited
+                || error instanceof TooManyTargets
+                || error instanceof MemoryExhausted
+                || error instanceof HostRejected) {
             return ErrorCode.BUSY;
         }
         if (error instanceof InvalidArgument) {

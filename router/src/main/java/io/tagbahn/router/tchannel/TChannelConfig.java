@@ -5,6 +5,7 @@ import io.tagbahn.model.AddressRange;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.net.Addresses;
+import io.tagbahn.router.ClientMemory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -34,7 +35,11 @@ public record TChannelConfig(
      */
     public record Limits(int connectionsMax, int callsMax, int bufferBytesMax, Duration stallTimeout) {
 
-        public static final Limits DEFAULTS = new Limits(10_000, 4096, 16 << 20, Duration.ofSeconds(5));
+        private static final int BUFFER_BYTES_DEFAULT =
+                (int) Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
+
+        public static final Limits DEFAULTS =
+                new Limits(ClientMemory.CONNECTIONS_MAX, 4096, BUFFER_BYTES_DEFAULT, Duration.ofSeconds(5));
 
         /** Above this, senders are paused and requests are no longer kept for retries. */
         int congestedBytes() {

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 import io.tagbahn.net.Pem;
+import io.tagbahn.router.ClientMemory;
 import io.tagbahn.testsupport.IssuedCertificate;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
@@ -55,7 +56,12 @@ final class HandshakeBurstTest {
         CompletableFuture<HttpServerRequest> request = new CompletableFuture<>();
         CompletableFuture<Integer> handshakesBeforeBody = new CompletableFuture<>();
         try (TlsReloader tls = new TlsReloader(config.tls());
-                HttpRuntime runtime = new HttpRuntime(1, config.limits(), /* usesTls= */ true, () -> 0);
+                HttpRuntime runtime = new HttpRuntime(
+                        1,
+                        config.limits(),
+                        new ClientMemory(Runtime.getRuntime().maxMemory()),
+                        /* usesTls= */ true,
+                        () -> 0);
                 Socket open = client.getSocketFactory().createSocket()) {
             int port = runtime.vertx()
                     .createHttpServer(HttpListener.serverOptions(config, tls))
