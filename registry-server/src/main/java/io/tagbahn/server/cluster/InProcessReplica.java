@@ -19,6 +19,7 @@ import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.cluster.replica.PersistentReplica;
 import io.tagbahn.server.cluster.replica.Replica;
 import io.tagbahn.server.cluster.view.ClusterView;
+import io.tagbahn.server.limits.ResponseMemory;
 import io.tagbahn.server.protocol.ApplyResponse;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.ClockReading;
@@ -62,6 +63,7 @@ import io.tagbahn.server.store.Now;
 import io.tagbahn.server.store.RegisterResult;
 import io.tagbahn.server.store.RegistrationStore;
 import io.tagbahn.server.store.Tombstone;
+import io.tagbahn.server.store.Utf8;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -261,12 +263,14 @@ final class InProcessReplica implements Replica {
     private EntryList list(Namespace namespace, int limit, Consumer<Predicate<String>> scan) {
         ScanScope scope = ownership.scanScope(namespace);
         List<String> entries = new ArrayList<>();
+        long[] bytesLeft = {ResponseMemory.PAGE_BYTES_MAX};
         boolean[] more = new boolean[1];
         scan.accept(entry -> {
             if (!scope.reportable().test(entry)) {
                 return true;
             }
-            more[0] = entries.size() == limit;
+            more[0] = entries.size() == limit || bytesLeft[0] <= 0;
+            bytesLeft[0] -= Utf8.length(entry);
             if (!more[0]) {
                 entries.add(entry);
             }

@@ -14,6 +14,9 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class ResponseMemory implements AutoCloseable {
 
+    /** The text in one page of entries, because a node merges the pages of several others for several readers at once. It fits a frame of the default size. */
+    public static final long PAGE_BYTES_MAX = Math.min(Runtime.getRuntime().maxMemory() / 64, 14 << 20);
+
     private static final long FREE_BYTES = 1 << 20;
     private static final long BYTES_MAX = Runtime.getRuntime().maxMemory() / 6;
     private static final AtomicLong reservedByAll = new AtomicLong();

@@ -16,6 +16,7 @@ import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.read.CatalogReader;
 import io.tagbahn.server.cluster.read.ReadGap;
+import io.tagbahn.server.limits.ResponseMemory;
 import io.tagbahn.server.limits.ServiceLimits;
 import io.tagbahn.server.store.Utf8;
 import io.tagbahn.server.watch.WatchHub;
@@ -269,7 +270,8 @@ public record CatalogPages(
     }
 
     private List<String> truncateToFit(List<String> entries, int otherBytes) {
-        long bytesMax = limits.answerBytesMax() - 4L * Tag.BYTES_MAX - otherBytes;
+        long bytesMax =
+                Math.min(ResponseMemory.PAGE_BYTES_MAX, limits.answerBytesMax() - 4L * Tag.BYTES_MAX - otherBytes);
         // A character takes at most three bytes, so most pages fit without a look at their text.
         if (entries.stream()
                         .mapToLong(entry -> 3L * entry.length() + TEXT_BYTES)
