@@ -56,6 +56,14 @@ struct Caller {
   12: optional list<string> eventIds
 }
 
+/** The report of a node whose registrations have reached their limit of bytes. */
+struct FullStore {
+  1: required i64 bytesMax
+  2: required i64 heapBytes
+  /** The namespace that may add nothing. If absent, none may. */
+  3: optional string onlyFor
+}
+
 /** The status of the responding node. */
 struct NodeView {
   /** A hash of the ring as the node sees it. */
@@ -78,6 +86,7 @@ struct NodeView {
   10: optional list<string> restoredIds
   /** Whether the node has yet to send its records to members that have returned from a partition. Only `hello` sends it. */
   11: optional bool merging
+  12: optional FullStore full
 }
 
 /** An operator's weight override. The higher version wins. */

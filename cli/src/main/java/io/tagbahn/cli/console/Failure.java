@@ -124,7 +124,10 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
                                 case TRY_ELSEWHERE ->
                                     "this node is overloaded; select another with --registry HOST:PORT";
                                 case RETRY_AFTER -> retryHint(overloaded.retryAfter());
-                                case STOP -> "the registry is overloaded; do not retry";
+                                case STOP ->
+                                    overloaded.isDueTo(ErrorCause.HEAP_LIMIT)
+                                            ? "'tagbahn node' shows the memory in use, and 'tagbahn services' what is registered"
+                                            : "the registry is overloaded; do not retry";
                             }));
         }
         if (error instanceof RegistryFault fault && fault.isUnknownMethod()) {

@@ -4,6 +4,7 @@ package io.tagbahn.server.limits;
 import io.tagbahn.model.Namespace;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A limit on a node's capacity that namespaces share. One namespace may use all of it. So that it cannot lock the others out,
@@ -15,14 +16,19 @@ public final class SharedLimit {
 
     private final long max;
     private final Map<Namespace, Long> used = new HashMap<>();
-    private long total;
+    private volatile long total;
 
     public SharedLimit(long max) {
         this.max = max;
     }
 
     /** Returns true if the namespace may take this much more. */
-    public synchronized boolean allows(Namespace namespace, long amount) {
+    public boolean allows(Namespace namespace, long amount) {
+        return allowsWithin(max, namespace, amount);
+    }
+
+    /** Like {@link #allows}, under another limit. */
+    public synchronized boolean allowsWithin(long max, Namespace namespace, long amount) {
         if (total + amount <= max) {
             return true;
         }
@@ -32,6 +38,7 @@ public final class SharedLimit {
     }
 
     /** Records that a namespace has taken an amount, or has given it back if it is negative. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // synchronized
     public synchronized void add(Namespace namespace, long amount) {
         total += amount;
         used.compute(namespace, (same, before) -> {
@@ -40,7 +47,14 @@ public final class SharedLimit {
         });
     }
 
-    public synchronized long total() {
+    /** Returns the one namespace that may take nothing once the limit is reached, or empty if the reserve is used up too. */
+    public synchronized Optional<Namespace> soleRefused() {
+        return total >= max + max / RESERVE_DIVISOR
+                ? Optional.empty()
+                : used.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey);
+    }
+
+    public long total() {
         return total;
     }
 }

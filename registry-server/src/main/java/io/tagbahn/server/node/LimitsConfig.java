@@ -25,7 +25,8 @@ public record LimitsConfig(StoreLimits store, ServiceLimits service, int writesQ
                         settings.get(LimitSettings.TAGS_PER_REGISTRATION),
                         settings.get(RpcSettings.FRAME_BYTES) / 4 * 3,
                         settings.get(LimitSettings.TOMBSTONES),
-                        settings.get(LimitSettings.OPERATOR_STATUSES)),
+                        settings.get(LimitSettings.OPERATOR_STATUSES),
+                        LimitSettings.memory(settings)),
                 new ServiceLimits(
                         settings.get(LimitSettings.TAGS_PER_QUERY),
                         settings.get(LimitSettings.LEASES_PER_HEARTBEAT),

@@ -2,6 +2,7 @@
 package io.tagbahn.server.protocol;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -15,6 +16,7 @@ import java.util.OptionalLong;
  * @param layout hash of its pending and its current ring; nodes of earlier releases do not send it
  * @param recovery its recovery from checkpoints
  * @param merging whether it has yet to send its records to returning members; only the response to {@code hello} tells
+ * @param full present while its registrations are at their limit of bytes
  */
 public record ReplicaStatus(
         long ring,
@@ -23,7 +25,8 @@ public record ReplicaStatus(
         List<Long> completeRings,
         OptionalLong layout,
         RecoveryStatus recovery,
-        boolean merging) {
+        boolean merging,
+        Optional<FullStore> full) {
 
     public ReplicaStatus {
         completeRings = List.copyOf(completeRings);
@@ -36,7 +39,7 @@ public record ReplicaStatus(
             List<Long> completeRings,
             OptionalLong layout,
             RecoveryStatus recovery) {
-        this(ring, bootstrapped, selfPreserving, completeRings, layout, recovery, false);
+        this(ring, bootstrapped, selfPreserving, completeRings, layout, recovery, false, Optional.empty());
     }
 
     public ReplicaStatus(long ring, boolean bootstrapped, boolean selfPreserving, List<Long> completeRings) {
@@ -46,19 +49,26 @@ public record ReplicaStatus(
     public ReplicaStatus withSelfPreserving(boolean paused) {
         return paused == selfPreserving
                 ? this
-                : new ReplicaStatus(ring, bootstrapped, paused, completeRings, layout, recovery, merging);
+                : new ReplicaStatus(ring, bootstrapped, paused, completeRings, layout, recovery, merging, full);
     }
 
     public ReplicaStatus withCompleteRings(List<Long> rings) {
-        return new ReplicaStatus(ring, bootstrapped, selfPreserving, rings, layout, recovery, merging);
+        return new ReplicaStatus(ring, bootstrapped, selfPreserving, rings, layout, recovery, merging, full);
     }
 
     public ReplicaStatus withRecovery(RecoveryStatus newRecovery) {
-        return new ReplicaStatus(ring, bootstrapped, selfPreserving, completeRings, layout, newRecovery, merging);
+        return new ReplicaStatus(ring, bootstrapped, selfPreserving, completeRings, layout, newRecovery, merging, full);
     }
 
     public ReplicaStatus withMerging(boolean isMerging) {
-        return new ReplicaStatus(ring, bootstrapped, selfPreserving, completeRings, layout, recovery, isMerging);
+        return new ReplicaStatus(ring, bootstrapped, selfPreserving, completeRings, layout, recovery, isMerging, full);
+    }
+
+    public ReplicaStatus withFull(Optional<FullStore> report) {
+        return report.equals(full)
+                ? this
+                : new ReplicaStatus(
+                        ring, bootstrapped, selfPreserving, completeRings, layout, recovery, merging, report);
     }
 
     /** Returns true if the node copied all it could and is still incomplete, because too many nodes were lost. */

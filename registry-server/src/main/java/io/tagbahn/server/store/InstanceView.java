@@ -7,6 +7,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.protocol.RecordFingerprint;
+import java.lang.ref.SoftReference;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,9 @@ public final class InstanceView {
 
     private static final int ENTRY_BYTES = 12;
     private static final int CHECK_BYTES = 64;
+
+    /** The collector may free the encoded form of a larger instance, so that the form does not count as stored. */
+    static final int KEPT_FORM_BYTES_MAX = 1_024;
 
     private final Instance instance;
     private final int encodedBytesMax;
@@ -141,12 +145,13 @@ public final class InstanceView {
      * must not be modified. Only one form is cached; a request for another type replaces it.
      */
     public <T> T form(Class<T> type, Function<? super Instance, ? extends T> encoder) {
-        Object cached = form;
+        Object kept = form;
+        Object cached = kept instanceof SoftReference<?> soft ? soft.get() : kept;
         if (type.isInstance(cached)) {
             return type.cast(cached);
         }
         T encoded = encoder.apply(instance);
-        form = encoded;
+        form = encodedBytesMax > KEPT_FORM_BYTES_MAX ? new SoftReference<>(encoded) : encoded;
         return encoded;
     }
 

@@ -105,13 +105,9 @@ final class LeaseWrites {
         List<String> entries = command.entries();
         List<String> before = known == null ? List.of() : Arrays.asList(known.entries());
         List<String> removed = EntrySets.minus(before, entries);
-        state.checkTags(entries.size() - 1);
-        state.checkBytes(entries);
+        state.capacity.checkEntries(entries);
         PostingDiff diff = state.postingDiff(known, state.ownedOf(entries));
-        state.checkEntryLimit(diff.added());
-        if (known == null) {
-            state.checkInstanceLimit(instance.id());
-        }
+        state.capacity.checkRoom(StoreMemory.Writer.CLIENT, known, instance, entries, diff);
         StoredInstance stored = state.upsert(
                 known, instance, ContentHash.fingerprint(instance, entries), newVerdict(known, instance, now), now);
         state.record(stored, entries, diff);
@@ -134,17 +130,15 @@ final class LeaseWrites {
         List<String> after;
         List<String> removed = List.of();
         if (command.mode() == RegisterMode.ADD) {
-            List<String> added = EntrySets.minus(named, before);
-            state.checkTags(before.size() + added.size() - 1);
-            after = EntrySets.union(before, added);
-            state.checkBytes(after);
+            after = EntrySets.union(before, EntrySets.minus(named, before));
+            state.capacity.checkEntries(after);
         } else {
             after = EntrySets.minus(before, removable(command, known));
             removed = EntrySets.minus(before, after);
         }
         PostingDiff diff = state.postingDiff(known, state.ownedOf(after));
         if (command.mode() == RegisterMode.ADD) {
-            state.checkEntryLimit(diff.added());
+            state.capacity.checkRoom(StoreMemory.Writer.CLIENT, known, known.instance(), after, diff);
         }
         state.retag(known, after);
         state.record(known, after, diff);

@@ -18,10 +18,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The persistent registrations of the whole cluster: a last-writer-wins map that every node keeps in full, so that no
@@ -130,7 +132,7 @@ public final class PersistentRegistrations {
     }
 
     /**
-     * Checks the limits before a client's registration. Copies are exempt, because all nodes must keep the same map.
+     * Checks the limits before a client's registration. Copies are refused only for lack of heap, because all nodes must keep the same map.
      *
      * @throws InvalidArgument if a limit would be exceeded or the generation is too far ahead
      */
@@ -138,8 +140,7 @@ public final class PersistentRegistrations {
         InstanceId id = command.instance().id();
         List<String> entries = command.entries();
         state.checkAhead("generation", id, command.generation().orElse(0), now);
-        state.checkTags(entries.size() - 1);
-        state.checkBytes(entries);
+        state.capacity.checkEntries(entries);
         long bytes = entries.stream().mapToLong(Utf8::length).sum();
         if (bytes > TAG_BYTES_MAX) {
             throw new InvalidArgument(
@@ -162,9 +163,20 @@ public final class PersistentRegistrations {
         }
         StoredInstance stored = state.find(id);
         if (stored == null && isHome.test(id)) {
-            state.checkInstanceLimit(id);
+            state.capacity.checkInstanceLimit(id);
         }
-        state.checkEntryLimit(state.postingDiff(stored, state.ownedOf(entries)).added());
+        PostingDiff diff = state.postingDiff(stored, state.ownedOf(entries));
+        state.capacity.checkEntryLimit(diff.added());
+        long growth = StoredBytes.ofPersistent(command.instance(), entries) - bytesOf(known);
+        if (isHome.test(id) || !diff.after().isEmpty()) {
+            growth += state.postings.growth(diff)
+                    + StoreCapacity.slotGrowth(stored, command.instance(), isHome.test(id) ? entries : List.of(), diff);
+        }
+        state.capacity.memory.check(StoreMemory.Writer.CLIENT, id, growth);
+    }
+
+    private static long bytesOf(@Nullable PersistentCopy copy) {
+        return copy == null ? 0 : StoredBytes.ofPersistent(copy);
     }
 
     /** @throws InvalidArgument if the generation is too far ahead */
@@ -172,8 +184,16 @@ public final class PersistentRegistrations {
         state.checkAhead("lease.generation", lease.instanceId(), lease.generation(), now);
     }
 
-    /** Stores a copy unless a newer one is known, and applies it to the store. Idempotent and commutative. */
-    public void merge(PersistentCopy copy, Now now) {
+    /**
+     * Stores a copy unless a newer one is known, and applies it to the store. Idempotent and commutative.
+     *
+     * @return false if there is no room for the copy
+     */
+    public boolean merge(PersistentCopy copy, Now now) {
+        if (!hasRoomFor(copy)) {
+            rejectionListener.run();
+            return false;
+        }
         boolean changed = put(copy, now);
         if (copy.isLive()) {
             Change.RecordCopy sent = copy.record().orElseThrow();
@@ -187,6 +207,15 @@ public final class PersistentRegistrations {
         } else if (changed && state.find(copy.id()) != null) {
             merge.apply(new Change.Removal(copy.id(), copy.generation(), false), now);
         }
+        return true;
+    }
+
+    /** A tombstone is always taken, or the node could serve an instance that has been deregistered. */
+    private boolean hasRoomFor(PersistentCopy copy) {
+        PersistentCopy known = table.get(copy.id());
+        return !copy.isLive()
+                || (known != null && !wins(copy, known))
+                || state.capacity.memory.fits(StoreMemory.Writer.REPLICA, copy.id(), bytesOf(copy) - bytesOf(known));
     }
 
     private boolean put(PersistentCopy copy, Now now) {
@@ -204,14 +233,24 @@ public final class PersistentRegistrations {
         return true;
     }
 
-    /** Drops the status override, which is stored elsewhere. */
-    private static Change.RecordCopy durablePart(Change.RecordCopy sent) {
-        Change.RecordCopy record = record(sent.instance(), sent.entries(), sent.generation(), sent.origin());
+    /** Drops the status override, which is stored elsewhere. Refers to the store's objects where they are equal, to save memory. */
+    private Change.RecordCopy durablePart(Change.RecordCopy sent) {
+        StoredInstance stored = state.find(sent.id());
+        Instance instance =
+                stored != null && stored.instance().equals(sent.instance()) ? stored.instance() : sent.instance();
+        List<String> entries = sent.entries().stream()
+                .map(entry -> Objects.requireNonNullElse(state.postings.names().find(entry), entry))
+                .toList();
+        Change.RecordCopy record = record(instance, entries, sent.generation(), sent.origin());
         return InitialVerdicts.isRestored(sent.verdict()) ? record : record.withVerdict(sent.verdict());
     }
 
     private void save(PersistentCopy copy) {
         table.put(copy);
+        StoredInstance stored = state.find(copy.id());
+        if (stored != null) {
+            state.capacity.recount(stored);
+        }
         changeListener.accept(copy);
     }
 
@@ -263,7 +302,11 @@ public final class PersistentRegistrations {
     /** Merges a change that another node's store has sent into both the store and the map. */
     ApplyOutcome apply(Change change, Now now) {
         if (change instanceof Change.RecordCopy record && record.isPersistent()) {
-            put(PersistentCopy.of(record), now);
+            PersistentCopy copy = PersistentCopy.of(record);
+            if (!hasRoomFor(copy)) {
+                return new ApplyOutcome(ApplyOutcome.Kind.REFUSED, 0);
+            }
+            put(copy, now);
             supersede(change.id(), now);
         }
         ApplyOutcome outcome = merge.apply(change, now);

@@ -23,6 +23,7 @@ final class PersistentTable {
     private final List<NavigableMap<InstanceId, PersistentCopy>> buckets = new ArrayList<>(Buckets.COUNT);
     private final long[] digests = new long[Buckets.COUNT];
     private final long[] verdictDigests = new long[Buckets.COUNT];
+    private final StoreMemory memory;
     private final SharedLimit liveLimit;
     private final SharedLimit sizeLimit = new SharedLimit(PersistentRegistrations.SIZE_MAX);
     private long digest;
@@ -30,7 +31,8 @@ final class PersistentTable {
     private volatile int liveCount;
     private volatile int size;
 
-    PersistentTable(int liveMax) {
+    PersistentTable(int liveMax, StoreMemory memory) {
+        this.memory = memory;
         this.liveLimit = new SharedLimit(liveMax);
         for (int i = 0; i < Buckets.COUNT; i++) {
             buckets.add(new ConcurrentSkipListMap<>());
@@ -88,6 +90,7 @@ final class PersistentTable {
         size += sign;
         liveCount += copy.isLive() ? sign : 0;
         Namespace namespace = StoreKeys.namespace(copy.id());
+        memory.add(copy.id(), sign * StoredBytes.ofPersistent(copy));
         sizeLimit.add(namespace, sign);
         liveLimit.add(namespace, copy.isLive() ? sign : 0);
     }

@@ -10,15 +10,15 @@ import java.util.List;
  * @param added entries to add
  * @param removed entries to remove
  */
-record PostingDiff(List<String> before, List<String> added, List<String> removed) {
+record PostingDiff(List<String> before, List<String> after, List<String> added, List<String> removed) {
 
     /** Both lists must be sorted and distinct. */
     static PostingDiff of(List<String> before, List<String> after) {
         // Fast path: an identical re-registration is common and needs only one pass.
         if (before.equals(after)) {
-            return new PostingDiff(before, List.of(), List.of());
+            return new PostingDiff(before, after, List.of(), List.of());
         }
-        return new PostingDiff(before, EntrySets.minus(after, before), EntrySets.minus(before, after));
+        return new PostingDiff(before, after, EntrySets.minus(after, before), EntrySets.minus(before, after));
     }
 
     boolean isEmpty() {

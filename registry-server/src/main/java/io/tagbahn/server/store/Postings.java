@@ -21,11 +21,13 @@ final class Postings {
     private volatile NameIndex names = NameIndex.EMPTY;
     private volatile long completedWrites;
     private final SharedLimit entryLimit;
+    private final StoreMemory memory;
     final FormerPostings former = new FormerPostings(this::forgetUnused);
     private EntryListener listener = EntryListener.NONE;
 
-    /** @param entryLimit is told of added and removed entries */
-    Postings(SharedLimit entryLimit) {
+    /** Both limits are told of added and removed entries. */
+    Postings(SharedLimit entryLimit, StoreMemory memory) {
+        this.memory = memory;
         this.entryLimit = entryLimit;
     }
 
@@ -87,6 +89,22 @@ final class Postings {
         }
     }
 
+    /** Returns the bytes of the entries that a change of one instance would create, less those that it would remove. */
+    long growth(PostingDiff diff) {
+        return bytesOf(diff.added().stream().filter(entry -> !hasEntry(entry)).toList())
+                - bytesOf(diff.removed().stream()
+                        .filter(entry -> !(byEntry.get(entry) instanceof SharedPosting))
+                        .toList());
+    }
+
+    private static long bytesOf(List<String> entries) {
+        long bytes = 0;
+        for (String entry : entries) {
+            bytes += StoredBytes.ofEntry(entry);
+        }
+        return bytes;
+    }
+
     /** Counts the entries that are not in the index yet. */
     int countNew(List<String> entries) {
         int count = 0;
@@ -123,6 +141,7 @@ final class Postings {
         if (!added.isEmpty()) {
             names = present.plus(added);
             entryLimit.add(StoreKeys.namespace(instance.id()), added.size());
+            memory.add(instance.id(), bytesOf(added));
             listener.added(added);
         }
         if (added.size() < shared.size()) {
@@ -145,6 +164,7 @@ final class Postings {
         if (!removed.isEmpty()) {
             names = names.minus(removed);
             entryLimit.add(StoreKeys.namespace(instance.id()), -removed.size());
+            memory.add(instance.id(), -bytesOf(removed));
             listener.removed(removed);
             forgetUnused(removed);
         }

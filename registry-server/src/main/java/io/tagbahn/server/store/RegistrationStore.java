@@ -85,6 +85,7 @@ public final class RegistrationStore {
      * Registers an instance, or adds or removes its tags.
      *
      * @throws InvalidArgument if the generation is too far ahead or a limit would be exceeded
+     * @throws io.tagbahn.model.Overloaded if the registration adds something, and the memory for registrations is full
      * @throws StaleGeneration if a newer registration or deregistration is known
      * @throws NotFound if tags are added to or removed from an instance that is not registered
      */
@@ -200,6 +201,10 @@ public final class RegistrationStore {
     /** Like {@link #expire}, for a copy that has outlived the record on all other homes. It reports no departure. */
     public void discard(LeaseRef lease, long askedNanos, Now now) {
         reaper.discard(lease, askedNanos, now);
+    }
+
+    public StoreMemory memory() {
+        return state.capacity.memory;
     }
 
     public ListeningClock listening() {

@@ -4,6 +4,7 @@ package io.tagbahn.server.store;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Overloaded;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
@@ -50,7 +51,7 @@ final class ReplicaMerge {
             } else if (change instanceof Change.Removal removal) {
                 return removal(removal, now);
             }
-        } catch (InvalidArgument e) {
+        } catch (InvalidArgument | Overloaded e) {
             return new ApplyOutcome(ApplyOutcome.Kind.REFUSED, 0);
         }
         throw new IllegalArgumentException("unknown change " + change);
@@ -77,7 +78,7 @@ final class ReplicaMerge {
                 ? EntrySets.union(Arrays.asList(known.entries()), copy.entries())
                 : copy.entries();
         PostingDiff diff = state.postingDiff(known, state.ownedOf(entries));
-        checkLimits(copy.id(), known, diff);
+        state.capacity.checkRoom(StoreMemory.Writer.REPLICA, known, copy.instance(), entries, diff);
         mergeOverride(copy.id(), copy.override(), now);
         // Too little time does no harm, because the other homes are asked before a lease expires.
         long left = Math.min(copy.leftMillis(), copy.leaseMillis())
@@ -150,7 +151,8 @@ final class ReplicaMerge {
             return applied(copy.generation());
         }
         PostingDiff diff = state.postingDiff(known, entries);
-        checkLimits(copy.id(), known, diff);
+        List<String> recorded = order == Order.SAME ? recorded(known) : List.of();
+        state.capacity.checkRoom(StoreMemory.Writer.REPLICA, known, copy.instance(), recorded, diff);
         mergeOverride(copy.id(), copy.override(), now);
         RecordFingerprint fingerprint = merged(known, order, copy.fingerprint());
         if (known != null
@@ -180,13 +182,6 @@ final class ReplicaMerge {
         return received.equals(RecordFingerprint.UNKNOWN) && !known.isHome()
                 ? received
                 : known.fingerprint().later(received);
-    }
-
-    private void checkLimits(InstanceId id, @Nullable StoredInstance known, PostingDiff diff) {
-        if (known == null) {
-            state.checkInstanceLimit(id);
-        }
-        state.checkEntryLimit(diff.added());
     }
 
     private ApplyOutcome removal(Change.Removal removal, Now now) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.store;
 
+import io.tagbahn.server.limits.MemoryLimits;
+
 /**
  * Capacity limits of a store. A write that would exceed one is rejected and has no effect.
  *
@@ -10,6 +12,7 @@ package io.tagbahn.server.store;
  * @param tagBytesMax most UTF-8 bytes in the entries of one instance, which are replicated in one message
  * @param tombstonesMax most tombstones; beyond it the oldest is evicted early
  * @param operatorStatusesMax most instances of one namespace with a status override
+ * @param memory most bytes of all registrations
  */
 public record StoreLimits(
         int instancesMax,
@@ -17,7 +20,8 @@ public record StoreLimits(
         int tagsPerRegistrationMax,
         int tagBytesMax,
         int tombstonesMax,
-        int operatorStatusesMax) {
+        int operatorStatusesMax,
+        MemoryLimits memory) {
 
     public StoreLimits {
         atLeastOne("instancesMax", instancesMax);

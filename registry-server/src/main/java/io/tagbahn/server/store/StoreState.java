@@ -5,7 +5,6 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Namespace;
-import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.limits.SharedLimit;
 import io.tagbahn.server.protocol.Change;
 import io.tagbahn.server.protocol.HealthVerdict;
@@ -31,6 +30,7 @@ final class StoreState {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     final StoreLimits limits;
+    final StoreCapacity capacity;
     final LeaseTerms leaseLimits;
     final Postings postings;
     final ListeningClock listening;
@@ -47,8 +47,6 @@ final class StoreState {
     private final InstanceTable instances = new InstanceTable();
     private final long[] changesByBucket = new long[Buckets.COUNT];
     private final Leases leases;
-    private final SharedLimit instanceLimit;
-    private final SharedLimit entryLimit;
     private Predicate<String> owned = ALL;
     private DepartureListener departures = DepartureListener.NONE;
     private volatile int instanceCount;
@@ -63,10 +61,11 @@ final class StoreState {
         this.leaseLimits = leaseLimits;
         this.listening = new ListeningClock(leaseLimits);
         this.leases = new Leases(preservation, listening, held);
-        this.instanceLimit = new SharedLimit(limits.instancesMax());
-        this.entryLimit = new SharedLimit(limits.entriesMax());
-        this.postings = new Postings(entryLimit);
-        this.persistent = new PersistentTable(limits.instancesMax());
+        StoreMemory memory = new StoreMemory(limits.memory());
+        SharedLimit entryLimit = new SharedLimit(limits.entriesMax());
+        this.postings = new Postings(entryLimit, memory);
+        this.persistent = new PersistentTable(limits.instancesMax(), memory);
+        this.capacity = new StoreCapacity(limits, entryLimit, memory, postings, persistent);
         this.tombstones =
                 new Tombstones(limits.tombstonesMax(), leaseLimits.tombstone().toNanos());
         tombstones.onDeregistration(checkpointed::changed);
@@ -183,46 +182,6 @@ final class StoreState {
         }
     }
 
-    void checkTags(int tags) {
-        if (tags > limits.tagsPerRegistrationMax()) {
-            throw new InvalidArgument(
-                    "serviceTags",
-                    "an instance may have at most " + limits.tagsPerRegistrationMax() + " tags, got " + tags);
-        }
-    }
-
-    void checkInstanceLimit(InstanceId id) {
-        if (!instanceLimit.allows(StoreKeys.namespace(id), 1)) {
-            throw new InvalidArgument(
-                    "instance", "this node has reached its limit of " + limits.instancesMax() + " instances");
-        }
-    }
-
-    /** Rejects entries that would not fit into one message and so could not be replicated. */
-    void checkBytes(List<String> entries) {
-        long bytes = 0;
-        for (String entry : entries) {
-            bytes += 3L * entry.length(); // upper bound on the UTF-8 bytes of a char
-        }
-        if (bytes > limits.tagBytesMax()) {
-            bytes = entries.stream().mapToLong(Utf8::length).sum();
-        }
-        if (bytes > limits.tagBytesMax()) {
-            throw new InvalidArgument(
-                    "serviceTags",
-                    "the tags and name of an instance must be at most " + limits.tagBytesMax() + " bytes of UTF-8, got "
-                            + bytes);
-        }
-    }
-
-    void checkEntryLimit(List<String> added) {
-        int count = postings.names().size() + added.size() > limits.entriesMax() ? postings.countNew(added) : 0;
-        if (count > 0 && !entryLimit.allows(StoreKeys.namespace(added.get(0)), count)) {
-            throw new InvalidArgument(
-                    "serviceTags", "this node would exceed its limit of " + limits.entriesMax() + " entries");
-        }
-    }
-
     /** Returns the entries that this node owns; the same list if it owns all entries. */
     List<String> ownedOf(List<String> entries) {
         if (owned == ALL) {
@@ -262,7 +221,7 @@ final class StoreState {
         confirm(stored);
         if (known == null) {
             instances.add(stored);
-            instanceLimit.add(StoreKeys.namespace(instance.id()), 1);
+            capacity.added(stored);
             instanceCount = instances.size();
             overrides.seen(instance.id(), now.nanos());
         }
@@ -337,16 +296,17 @@ final class StoreState {
     void record(StoredInstance stored, List<String> entries, PostingDiff own) {
         markChanged(stored);
         String[] posted = post(stored, own);
-        if (own.isEmpty() && entries.equals(Arrays.asList(stored.entries()))) {
-            return;
+        if (!own.isEmpty() || !entries.equals(Arrays.asList(stored.entries()))) {
+            stored.entries(shareStrings(entries, posted), posted);
         }
-        stored.entries(shareStrings(entries, posted), posted);
+        capacity.recount(stored);
     }
 
     /** Posts an instance under the entries that another node sent, without changing the record. */
     void postOnly(StoredInstance stored, PostingDiff entries) {
         markChanged(stored);
         stored.entries(stored.isHome() ? stored.entries() : StoredInstance.NONE, post(stored, entries));
+        capacity.recount(stored);
     }
 
     /** Posts an instance under the entries that this node now owns. The record stays the same, so it is not saved again. */
@@ -357,6 +317,7 @@ final class StoreState {
             raiseVersion(stored);
             String[] posted = post(stored, diff);
             stored.entries(stored.isHome() ? shareStrings(entries, posted) : stored.entries(), posted);
+            capacity.recount(stored);
         }
         if (!stored.isHome() && stored.posted().length == 0) {
             release(stored, now);
@@ -420,6 +381,7 @@ final class StoreState {
             stored.clearEnding();
             stored.leaseMillis(0);
             stored.entries(StoredInstance.NONE, stored.posted());
+            capacity.recount(stored);
         }
     }
 
@@ -466,7 +428,7 @@ final class StoreState {
         postings.remove(Arrays.asList(stored.posted()), stored);
         stored.entries(StoredInstance.NONE, StoredInstance.NONE);
         instances.remove(stored.id());
-        instanceLimit.add(StoreKeys.namespace(stored.id()), -1);
+        capacity.removed(stored);
         instanceCount = instances.size();
         overrides.seen(stored.id(), now.nanos());
     }

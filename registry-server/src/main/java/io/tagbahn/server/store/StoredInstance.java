@@ -79,6 +79,9 @@ final class StoredInstance implements Posting {
     /** The lease's index in {@link LeaseHeap}. */
     private int leasePosition;
 
+    /** The bytes that {@link StoreMemory} has counted for this slot. */
+    private int countedBytes;
+
     StoredInstance(Instance instance) {
         this.instance = instance;
     }
@@ -308,6 +311,13 @@ final class StoredInstance implements Posting {
 
     void dueNanos(long newDueNanos) {
         dueNanos = newDueNanos;
+    }
+
+    /** Sets the slot's bytes, and returns by how much they have changed. */
+    long count(long bytes) {
+        long change = bytes - countedBytes;
+        countedBytes = Math.toIntExact(bytes);
+        return change;
     }
 
     int leasePosition() {

@@ -19,6 +19,7 @@ import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.read.LookupResult;
 import io.tagbahn.server.cluster.write.WriteCoordinator;
 import io.tagbahn.server.cluster.write.WriteResult;
+import io.tagbahn.server.limits.MemoryLimits;
 import io.tagbahn.server.protocol.DigestScope;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.protocol.PersistentPage;
@@ -293,7 +294,7 @@ class PersistentSimulationTest {
 
     @Test
     void limitCountsTheRegistrationsOfTheWholeCluster() {
-        cluster.limits = new StoreLimits(2, 100, 10, 1_000, 100, 10);
+        cluster.limits = new StoreLimits(2, 100, 10, 1_000, 100, 10, MemoryLimits.of(1L << 30));
         cluster.startAll(1);
         finished(persist(any(), IDS.get(0))).join();
         finished(persist(any(), IDS.get(1))).join();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Locality;
 import io.tagbahn.rpc.RpcLimits;
+import io.tagbahn.server.limits.MemoryLimits;
 import io.tagbahn.server.limits.ServiceLimits;
 import io.tagbahn.server.node.config.NumberRange;
 import io.tagbahn.server.node.config.Setting;
@@ -56,7 +57,14 @@ class NodeConfigTest {
                         Duration.ofMinutes(10),
                         Duration.ofDays(7)));
         assertThat(config.limits().store())
-                .isEqualTo(new StoreLimits(1_000_000, 5_000_000, 100_000, 12_288_000, 100_000, 10_000));
+                .isEqualTo(new StoreLimits(
+                        1_000_000,
+                        5_000_000,
+                        100_000,
+                        12_288_000,
+                        100_000,
+                        10_000,
+                        MemoryLimits.of(Runtime.getRuntime().maxMemory())));
         assertThat(config.limits().service()).isEqualTo(new ServiceLimits(10_000, 10_000, 100_000, 16_384_000 - 1_024));
         assertThat(config.limits().writesQueuedMax()).isEqualTo(10_000);
         long inboundBytesMax = Math.min(256L << 20, Runtime.getRuntime().maxMemory() / 4);
@@ -103,6 +111,12 @@ class NodeConfigTest {
 
     @Test
     void limitsAreMapped() {
+        assertThat(NodeConfig.parse(Map.of("limits.bytes", "10MiB"))
+                        .limits()
+                        .store()
+                        .memory()
+                        .bytesMax())
+                .isEqualTo(10 << 20);
         LimitsConfig limits = NodeConfig.parse(Map.of(
                         "limits.instances", "1",
                         "limits.entries", "2",
@@ -118,7 +132,16 @@ class NodeConfigTest {
 
         assertThat(limits)
                 .isEqualTo(new LimitsConfig(
-                        new StoreLimits(1, 2, 3, 3 << 18, 4, 5), new ServiceLimits(6, 7, 8, (1 << 20) - 1_024), 9));
+                        new StoreLimits(
+                                1,
+                                2,
+                                3,
+                                3 << 18,
+                                4,
+                                5,
+                                MemoryLimits.of(Runtime.getRuntime().maxMemory())),
+                        new ServiceLimits(6, 7, 8, (1 << 20) - 1_024),
+                        9));
     }
 
     @Test

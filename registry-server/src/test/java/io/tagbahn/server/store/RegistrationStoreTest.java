@@ -18,6 +18,7 @@ import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
+import io.tagbahn.server.limits.MemoryLimits;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.RegisterCommand;
 import java.time.Duration;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class RegistrationStoreTest {
 
     private static final long CLOCK_MILLIS = 1_700_000_000_000L;
-    private static final StoreLimits SMALL = new StoreLimits(3, 6, 2, 20, 2, 2);
+    private static final StoreLimits SMALL = new StoreLimits(3, 6, 2, 20, 2, 2, MemoryLimits.of(1L << 30));
 
     private final RegistrationStore store =
             new RegistrationStore(SMALL, NodeConfig.defaults().lease());

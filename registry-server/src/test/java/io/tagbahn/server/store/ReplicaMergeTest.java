@@ -15,6 +15,7 @@ import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
+import io.tagbahn.server.limits.MemoryLimits;
 import io.tagbahn.server.node.NodeConfig;
 import io.tagbahn.server.protocol.ApplyOutcome;
 import io.tagbahn.server.protocol.Change;
@@ -381,7 +382,8 @@ class ReplicaMergeTest {
     @Test
     void copiesAboveCapacityAreRejectedAndChangeNothing() {
         RegistrationStore small = new RegistrationStore(
-                new StoreLimits(10, 3, 10, 1_000, 10, 10), NodeConfig.defaults().lease());
+                new StoreLimits(10, 3, 10, 1_000, 10, 10, MemoryLimits.of(1L << 30)),
+                NodeConfig.defaults().lease());
         assertThat(small.apply(record(1, 5, "a", "b"), NOW).kind()).isEqualTo(ApplyOutcome.Kind.TAKEN);
 
         assertThat(small.apply(record(1, 6, "a", "c", "d"), NOW).kind()).isEqualTo(ApplyOutcome.Kind.REFUSED);

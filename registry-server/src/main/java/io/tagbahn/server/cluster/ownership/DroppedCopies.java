@@ -39,8 +39,9 @@ public final class DroppedCopies {
         agreed.clear();
         if (!lacking) {
             lacking = true;
-            log.warn("the store is full and dropped a replica; results are marked "
-                    + "degraded until anti-entropy has restored it");
+            log.warn(
+                    "the store is full and dropped a replica; results are marked "
+                            + "degraded until anti-entropy has restored it; raise the heap with -Xmx, or the limit that was reached");
         }
     }
 

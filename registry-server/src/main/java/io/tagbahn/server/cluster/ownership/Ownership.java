@@ -99,6 +99,7 @@ public final class Ownership {
         this.voters = new Voters(state.view(), config, voterStore, timer, ticker);
         this.freshness = new CatchUpTracker(this, config.peerTimeout(), timer, ticker);
         local.onRejection(droppedCopies::rejected);
+        local.memory().restoresWhen(recovery::isIncomplete);
     }
 
     private List<ClusterMember> members() {
@@ -264,12 +265,13 @@ public final class Ownership {
 
     private ReplicaStatus status(OwnershipState now, Coverage coverage) {
         return new ReplicaStatus(
-                now.view().hash(),
-                now.bootstrapped() && !recovery.isStarting() && !droppedCopies.isLacking() && !isStale(),
-                local.isExpiryPaused(),
-                coverage.hashes(),
-                OptionalLong.of(now.view().layout()),
-                recovery.status());
+                        now.view().hash(),
+                        now.bootstrapped() && !recovery.isStarting() && !droppedCopies.isLacking() && !isStale(),
+                        local.isExpiryPaused(),
+                        coverage.hashes(),
+                        OptionalLong.of(now.view().layout()),
+                        recovery.status())
+                .withFull(local.memory().full());
     }
 
     /** Returns true if this node is on the current ring, so that other nodes read from it. */

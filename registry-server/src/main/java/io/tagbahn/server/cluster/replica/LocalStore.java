@@ -37,6 +37,7 @@ import io.tagbahn.server.store.RegisterResult;
 import io.tagbahn.server.store.RegistrationStore;
 import io.tagbahn.server.store.RestoredIndex;
 import io.tagbahn.server.store.StoreLimits;
+import io.tagbahn.server.store.StoreMemory;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -146,11 +147,16 @@ public final class LocalStore implements AutoCloseable {
     /**
      * Loads the persistent registrations, and writes all later changes of them to a disk. Call after {@link #onEntries} and
      * before {@link #start}.
+     *
+     * @return false if they do not fit into the heap, so that the store must not be used
      */
-    public void restorePersistent(Collection<PersistentCopy> persisted, PersistentStore disk) {
-        persisted.forEach(copy -> store.persistent().merge(copy, ticked));
+    public boolean restorePersistent(Collection<PersistentCopy> persisted, PersistentStore disk) {
+        if (!memory().open(persisted, copy -> store.persistent().merge(copy, ticked))) {
+            return false;
+        }
         store.persistent().onChange(disk::append);
         persistentStore = disk;
+        return true;
     }
 
     /**
@@ -241,8 +247,9 @@ public final class LocalStore implements AutoCloseable {
     public CompletionStage<Boolean> storePersistent(PersistentCopy copy, long deadlineNanos) {
         int entries = copy.record().map(record -> record.entries().size()).orElse(0);
         return write(copy.id(), entries, deadlineNanos, (locked, now) -> {
-                    locked.persistent().merge(copy, now);
-                    return persistentStore.sync().handle((done, error) -> error == null);
+                    return locked.persistent().merge(copy, now)
+                            ? persistentStore.sync().handle((done, error) -> error == null)
+                            : CompletableFuture.completedStage(false);
                 })
                 .thenCompose(Function.identity());
     }
@@ -345,6 +352,10 @@ public final class LocalStore implements AutoCloseable {
     /** Sets the condition under which the node accepts heartbeats. It must not take a lock. Until then, no lease expires. */
     public void acceptsHeartbeatsWhen(BooleanSupplier condition) {
         acceptsHeartbeats = condition;
+    }
+
+    public StoreMemory memory() {
+        return store.memory();
     }
 
     public ListeningClock listening() {

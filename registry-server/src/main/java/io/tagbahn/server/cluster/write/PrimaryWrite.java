@@ -11,6 +11,7 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Unreachable;
 import io.tagbahn.server.cluster.replica.Replica;
+import io.tagbahn.server.protocol.FullStore;
 import io.tagbahn.server.protocol.WriteRequest;
 import io.tagbahn.server.protocol.WriteResponse;
 import java.time.Duration;
@@ -106,14 +107,14 @@ final class PrimaryWrite {
         } else if (cause instanceof Unreachable
                 || cause instanceof OutcomeUnknown
                 || cause instanceof NotReady
-                || cause instanceof Overloaded
+                || (cause instanceof Overloaded && !FullStore.isRefusal(cause))
                 || cause instanceof RegistryFault) {
             RegistryException before = failure;
             if (before == null || cause instanceof OutcomeUnknown) {
                 failure = cause;
             }
         } else {
-            // Another home would report the same conflict or invalid request.
+            // Another home would report the same conflict or invalid request, or send the full one a copy.
             result.completeExceptionally(cause);
             return;
         }

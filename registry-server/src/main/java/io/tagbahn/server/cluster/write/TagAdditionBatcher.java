@@ -5,6 +5,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.server.protocol.FullStore;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.trace.Span;
 import java.time.Duration;
@@ -98,7 +99,7 @@ final class TagAdditionBatcher {
                     for (Part part : parts) {
                         if (error == null) {
                             part.result().complete(written);
-                        } else if (parts.size() == 1 || !(Futures.cause(error) instanceof InvalidArgument)) {
+                        } else if (parts.size() == 1 || !mayBeAnotherParts(Futures.cause(error))) {
                             part.result().completeExceptionally(error);
                         } else {
                             // Retry this part alone. Another part may have made the merged write exceed a limit.
@@ -106,6 +107,10 @@ final class TagAdditionBatcher {
                         }
                     }
                 });
+    }
+
+    private static boolean mayBeAnotherParts(Throwable error) {
+        return error instanceof InvalidArgument || FullStore.isRefusal(error);
     }
 
     private CompletionStage<WriteResult> register(List<Part> parts) {

@@ -68,6 +68,7 @@ public final class WriteCoordinator {
     private final LocalStore local;
     private final Ownership ownership;
     private final Replicas peers;
+    private final FullNodes fullNodes;
     private final WriteFanOut fanOut;
     private final RegistrationWrite registrations;
     private final TagAdditionBatcher additions;
@@ -84,7 +85,8 @@ public final class WriteCoordinator {
         this.peers = context.peers();
         this.peerTimeout = context.config().peerTimeout();
         this.ticker = context.ticker();
-        this.fanOut = new WriteFanOut(context, hints);
+        this.fullNodes = new FullNodes(context);
+        this.fanOut = new WriteFanOut(context, hints, fullNodes);
         this.registrations = new RegistrationWrite(context, fanOut, this::applyAsPrimary);
         this.additions = new TagAdditionBatcher(
                 (command, deadlineNanos) ->
@@ -103,7 +105,8 @@ public final class WriteCoordinator {
     public CompletionStage<WriteResult> register(RegisterCommand command, long deadlineNanos) {
         InstanceId id = command.instance().id();
         Optional<PersistentCopy> replaced = local.findPersistent(id).filter(PersistentCopy::isLive);
-        CompletionStage<WriteResult> written = registerLeased(command, deadlineNanos);
+        CompletionStage<WriteResult> written =
+                fullNodes.admitLeased(command, deadlineNanos, () -> registerLeased(command, deadlineNanos));
         return replaced.isEmpty() || command.mode() != RegisterMode.REPLACE
                 ? written
                 : written.thenCompose(result -> new PersistentWrite(context, id, deadlineNanos)
@@ -113,7 +116,10 @@ public final class WriteCoordinator {
 
     /** Registers an instance without a lease. Completes once a majority of the nodes has it on disk. */
     public CompletionStage<WriteResult> registerPersistent(RegisterCommand command, long deadlineNanos) {
-        return persistentWrite(command.instance().id(), deadlineNanos, write -> write.register(command));
+        return fullNodes.admitPersistent(
+                command,
+                deadlineNanos,
+                () -> persistentWrite(command.instance().id(), deadlineNanos, write -> write.register(command)));
     }
 
     /**

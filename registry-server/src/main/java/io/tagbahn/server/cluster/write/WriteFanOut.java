@@ -39,8 +39,10 @@ final class WriteFanOut {
 
     private final ClusterContext context;
     private final Hints hints;
+    private final FullNodes fullNodes;
 
-    WriteFanOut(ClusterContext context, Hints hints) {
+    WriteFanOut(ClusterContext context, Hints hints, FullNodes fullNodes) {
+        this.fullNodes = fullNodes;
         this.context = context;
         this.hints = hints;
     }
@@ -222,6 +224,7 @@ final class WriteFanOut {
                 if (error != null) {
                     hints.add(node, change, context.nowNanos());
                 } else {
+                    fullNodes.heard(node, applied.node());
                     responses.put(node, applied);
                 }
             }));

@@ -17,6 +17,7 @@ import io.tagbahn.model.Signal;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.model.Unreachable;
+import io.tagbahn.server.protocol.FullStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -34,6 +35,8 @@ public final class Problems {
     static final String TYPE = "application/problem+json";
 
     private static final String TYPES = "urn:tagbahn:problem:";
+
+    private static final Duration FULL_RETRY = Duration.ofSeconds(5);
 
     private Problems() {}
 
@@ -229,6 +232,10 @@ public final class Problems {
     }
 
     private static Problem overloaded(Overloaded e, String detail) {
+        if (FullStore.isRefusal(e)) {
+            return Problem.of(503, "overloaded", "Registry full; retry once it has room", detail)
+                    .signalling(e.signal(), Optional.of(FULL_RETRY));
+        }
         return switch (e.signal()) {
             case TRY_ELSEWHERE ->
                 Problem.of(503, "overloaded", "Node overloaded; try another node", detail)

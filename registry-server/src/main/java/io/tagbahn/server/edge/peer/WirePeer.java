@@ -13,6 +13,7 @@ import io.tagbahn.server.protocol.CompareResponse;
 import io.tagbahn.server.protocol.CopyDigest;
 import io.tagbahn.server.protocol.CopyPage;
 import io.tagbahn.server.protocol.EntryList;
+import io.tagbahn.server.protocol.FullStore;
 import io.tagbahn.server.protocol.InstanceDigest;
 import io.tagbahn.server.protocol.LeaseTtlResponse;
 import io.tagbahn.server.protocol.LookupResponse;
@@ -58,6 +59,9 @@ public final class WirePeer {
         if (node.merging()) {
             wire.setMerging(true);
         }
+        node.full()
+                .ifPresent(full -> wire.setFull(new io.tagbahn.thrift.peer.FullStore(full.bytesMax(), full.heapBytes())
+                        .setOnlyFor(full.onlyFor().map(Namespace::name).orElse(null))));
         RestoredLeases restored = node.recovery().restored();
         restored.namespaces().forEach(namespace -> wire.addToRestoredIn(namespace.name()));
         restored.ids().forEach(id -> wire.addToRestoredIds(id.value()));
@@ -72,7 +76,12 @@ public final class WirePeer {
                 wire.getWhole(),
                 wire.isSetLayout() ? OptionalLong.of(wire.getLayout()) : OptionalLong.empty(),
                 recovery(wire),
-                wire.isMerging());
+                wire.isMerging(),
+                Optional.ofNullable(wire.getFull())
+                        .map(full -> new FullStore(
+                                full.getBytesMax(),
+                                full.getHeapBytes(),
+                                Optional.ofNullable(full.getOnlyFor()).map(Namespace::new))));
     }
 
     private static RecoveryStatus recovery(io.tagbahn.thrift.peer.NodeView wire) {

@@ -1,10 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node.config;
 
+import io.tagbahn.server.limits.MemoryLimits;
 import java.util.List;
 
 /** The {@code limits.*} settings: the capacity of the store and the size of requests. */
 public final class LimitSettings {
+
+    public static final Setting<Long> BYTES = Setting.longBytes(
+            "limits.bytes",
+            "1024GiB",
+            65_536,
+            "Memory for registrations. Beyond it, those that add something are refused. Unless set, at most 3/8 of the heap"
+                    + " after its first 24 MiB.");
 
     public static final Setting<Integer> INSTANCES =
             Setting.count("limits.instances", 1_000_000, 1, 100_000_000, "Stored instances.");
@@ -50,6 +58,7 @@ public final class LimitSettings {
             "Queued writes. Further ones must be retried on another node.");
 
     static final List<Setting<?>> ALL = List.of(
+            BYTES,
             INSTANCES,
             ENTRIES,
             TAGS_PER_REGISTRATION,
@@ -61,4 +70,9 @@ public final class LimitSettings {
             QUEUED_WRITES);
 
     private LimitSettings() {}
+
+    public static MemoryLimits memory(Settings settings) {
+        MemoryLimits usual = MemoryLimits.of(Runtime.getRuntime().maxMemory());
+        return new MemoryLimits(usual.heapBytes(), settings.within(BYTES, usual.bytesMax()));
+    }
 }

@@ -15,6 +15,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.server.cluster.SimulatedCluster;
 import io.tagbahn.server.cluster.SimulatedCluster.SimulatedNode;
 import io.tagbahn.server.cluster.read.LookupResult;
+import io.tagbahn.server.limits.MemoryLimits;
 import io.tagbahn.server.protocol.LookupResponse;
 import io.tagbahn.server.protocol.RegisterCommand;
 import io.tagbahn.server.store.StoreLimits;
@@ -37,7 +38,7 @@ class DroppedCopiesTest {
     private final SimulatedCluster cluster = new SimulatedCluster(1, 3);
 
     private static StoreLimits limits(int instances, int words) {
-        return new StoreLimits(instances, 1_000, 1_000, 1_000_000, 1_000, words);
+        return new StoreLimits(instances, 1_000, 1_000, 1_000_000, 1_000, words, MemoryLimits.of(1L << 30));
     }
 
     private static String tag(int i) {
