@@ -62,7 +62,9 @@ record NodeStorage(
                         config.limits().service().answerBytesMax()),
                 sources.ticker());
         store.onEntries(EntryListener.both(inference.indexer(), changeLogs));
-        store.restorePersistent(registrations.load(), registrations);
+        if (!store.restorePersistent(registrations.load(), registrations)) {
+            throw registrations.tooLarge();
+        }
         store.leaseEvents()
                 .restore(leaseEvents.load(), leaseEvents, sources.ticker().getAsLong());
         inference.start();

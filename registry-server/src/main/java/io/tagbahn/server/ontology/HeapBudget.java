@@ -33,11 +33,11 @@ public final class HeapBudget implements MemoryBudget {
     private final Runtime runtime = Runtime.getRuntime();
     private final long heapBytes = runtime.maxMemory();
     private final long reserveBytesMax;
-    private final Function<String, RegistryException> refusal;
+    private final Function<String, ? extends RuntimeException> refusal;
     private long liveBytesMax = usedBytes();
     private long chargedBytes;
 
-    private HeapBudget(int reserveDivisor, Function<String, RegistryException> refusal) {
+    private HeapBudget(int reserveDivisor, Function<String, ? extends RuntimeException> refusal) {
         this.reserveBytesMax = heapBytes / reserveDivisor;
         this.refusal = refusal;
     }
@@ -53,7 +53,12 @@ public final class HeapBudget implements MemoryBudget {
 
     /** Returns the budget for activating an accepted change. It refuses with {@link Overloaded}. */
     static HeapBudget forStored() {
-        return new HeapBudget(STORED_RESERVE_DIVISOR, overloaded("ontology"));
+        return forStored(overloaded("ontology"));
+    }
+
+    /** Returns the budget for other data that the node has stored. */
+    public static HeapBudget forStored(Function<String, ? extends RuntimeException> refusal) {
+        return new HeapBudget(STORED_RESERVE_DIVISOR, refusal);
     }
 
     /** Returns the budget for a copy of an active document. It refuses with {@link Overloaded}. */

@@ -112,6 +112,11 @@ public sealed interface Change {
                     newInstance, entries, generation, leaseMillis, leftMillis, override, origin, verdict, restored);
         }
 
+        public RecordCopy withEntries(List<String> newEntries) {
+            return new RecordCopy(
+                    instance, newEntries, generation, leaseMillis, leftMillis, override, origin, verdict, restored);
+        }
+
         public RecordCopy withVerdict(HealthVerdict newVerdict) {
             return new RecordCopy(
                     instance, entries, generation, leaseMillis, leftMillis, override, origin, newVerdict, restored);

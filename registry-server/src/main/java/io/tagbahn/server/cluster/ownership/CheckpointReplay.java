@@ -13,6 +13,7 @@ import io.tagbahn.server.store.ContentHash;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes the changes of a checkpoint to the nodes that should have them, one batch at a time. The usual merge rules then unite
@@ -41,6 +44,8 @@ final class CheckpointReplay {
     private static final Duration BATCH_DEADLINE = Duration.ofSeconds(5);
     private static final Duration RETRY = Duration.ofMillis(200);
 
+    private static final Logger log = LoggerFactory.getLogger(CheckpointReplay.class);
+
     private final ClusterContext context;
     private final BooleanSupplier mayContinue;
     private final CompletableFuture<Boolean> done = new CompletableFuture<>();
@@ -57,18 +62,31 @@ final class CheckpointReplay {
     }
 
     /** Completes on the scheduler, with true if all changes were written and no store was too full. Never fails. */
-    CompletionStage<Boolean> run(List<Change> changes) {
-        next(changes);
+    CompletionStage<Boolean> run(Iterator<Change> changes) {
+        next(changes, List.of());
         return done;
     }
 
-    private void next(List<Change> left) {
-        if (left.isEmpty() || !mayContinue.getAsBoolean()) {
-            done.complete(left.isEmpty() && !refused);
+    /**
+     * Takes only one batch from the source at a time, because all changes may not fit into the heap.
+     *
+     * @param taken the changes that have left the source, and have not been written yet
+     */
+    private void next(Iterator<Change> source, List<Change> taken) {
+        boolean isWritten = taken.isEmpty() && !source.hasNext();
+        if (isWritten || !mayContinue.getAsBoolean()) {
+            done.complete(isWritten && !refused);
             return;
         }
-        List<Change> batch =
-                BatchLimits.first(left, CHANGES_MAX, context.config().copyBytesMax(), BatchLimits::bytesOf);
+        int bytesMax = context.config().copyBytesMax();
+        List<Change> left = new ArrayList<>(taken);
+        long bytes = left.stream().mapToLong(BatchLimits::bytesOf).sum();
+        while (left.size() < CHANGES_MAX && bytes < bytesMax && source.hasNext()) {
+            Change change = source.next();
+            left.add(change);
+            bytes += BatchLimits.bytesOf(change);
+        }
+        List<Change> batch = BatchLimits.first(left, CHANGES_MAX, bytesMax, BatchLimits::bytesOf);
         ClusterView view = context.view();
         CompletionStage<Void> written = view.isAlone()
                 ? writeLocally(batch)
@@ -76,9 +94,9 @@ final class CheckpointReplay {
         written.whenComplete((any, error) -> {
             if (error == null && context.view().writeRings().equals(view.writeRings())) {
                 removed.clear();
-                context.timer().execute(() -> next(left.subList(batch.size(), left.size())));
+                context.timer().execute(() -> next(source, left.subList(batch.size(), left.size())));
             } else {
-                context.timer().after(RETRY, () -> next(left));
+                context.timer().after(RETRY, () -> next(source, left));
             }
         });
     }
@@ -93,8 +111,10 @@ final class CheckpointReplay {
     }
 
     private boolean isTaken(ApplyOutcome outcome) {
-        if (outcome.kind() == ApplyOutcome.Kind.REFUSED) {
+        if (outcome.kind() == ApplyOutcome.Kind.REFUSED && !refused) {
             refused = true;
+            log.warn(
+                    "a node has no room for all leases of the checkpoint; raise the heap with -Xmx, or the limit that was reached");
         }
         return outcome.kind() == ApplyOutcome.Kind.TAKEN;
     }

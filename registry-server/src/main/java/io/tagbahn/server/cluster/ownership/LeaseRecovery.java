@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,8 +29,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -210,13 +213,7 @@ final class LeaseRecovery {
 
     private synchronized void hold(List<Change> withdrawn, int number) {
         Checkpoint before = held;
-        if (before == null) {
-            held = new Checkpoint(withdrawn, epochs(), false);
-        } else {
-            List<Change> all = new ArrayList<>(before.changes());
-            all.addAll(withdrawn);
-            held = new Checkpoint(all, before.epochs(), false, before.lost());
-        }
+        held = before == null ? new Checkpoint(withdrawn, epochs(), false) : before.plus(withdrawn);
         decideSoon(number, ticker.getAsLong());
     }
 
@@ -306,17 +303,17 @@ final class LeaseRecovery {
         if (!restoredByMember.isEmpty()) {
             // The others have recovered without this checkpoint, and may have restored instances that it knows to be
             // deregistered.
-            List<Change> removals = applicable(checkpoint, false).stream()
+            List<Change> removals = applicable(checkpoint, false)
                     .filter(Change.Removal.class::isInstance)
                     .toList();
-            replay(number, removals, context().deadlineAfter(REPLAY_MAX));
+            replay(number, removals.iterator(), context().deadlineAfter(REPLAY_MAX));
         }
         local.listening().reachedElsewhere();
         recovering = false;
         finish();
     }
 
-    private CompletionStage<Boolean> replay(int number, List<Change> changes, long stopNanos) {
+    private CompletionStage<Boolean> replay(int number, Iterator<Change> changes, long stopNanos) {
         return new CheckpointReplay(context(), () -> isCurrent(number) && stopNanos - ticker.getAsLong() > 0)
                 .run(changes);
     }
@@ -324,7 +321,10 @@ final class LeaseRecovery {
     /** @param endNanos when the recovery of the serving members ends, if there are any */
     private void restore(int number, Checkpoint checkpoint, OptionalLong endNanos) {
         boolean complete = checkpoint.complete() && context().view().isAlone();
-        List<Change> changes = applicable(checkpoint, complete);
+        AtomicLong leases = new AtomicLong();
+        Iterator<Change> changes = applicable(checkpoint, complete)
+                .peek(change -> leases.addAndGet(change instanceof Change.RecordCopy ? 1 : 0))
+                .iterator();
         long beganNanos = ticker.getAsLong();
         // The other nodes must learn of the restored leases before they stop marking their results.
         long stopNanos = starting && endNanos.isPresent()
@@ -337,8 +337,7 @@ final class LeaseRecovery {
             if (!isCurrent(number)) {
                 return;
             }
-            long count =
-                    changes.stream().filter(Change.RecordCopy.class::isInstance).count();
+            long count = leases.get();
             if (count > 0) {
                 log.info(
                         "restored {}{} from the checkpoint in {} ms",
@@ -354,27 +353,24 @@ final class LeaseRecovery {
     }
 
     /** Omits what belongs to an earlier namespace of the same name, and what could delete a persistent registration. */
-    private List<Change> applicable(Checkpoint checkpoint, boolean complete) {
+    private Stream<Change> applicable(Checkpoint checkpoint, boolean complete) {
         Map<Namespace, Long> epochs = epochs();
-        List<Change> changes = new ArrayList<>(checkpoint.changes().size());
-        for (Change change : checkpoint.changes()) {
-            Namespace namespace = StoreKeys.namespace(change.id());
-            Long epoch = epochs.get(namespace);
-            if ((namespace.isDefault()
+        return checkpoint.changes().stream()
+                .filter(change -> {
+                    Namespace namespace = StoreKeys.namespace(change.id());
+                    Long epoch = epochs.get(namespace);
+                    return namespace.isDefault()
                             || (epoch != null
-                                    && epoch.equals(checkpoint.epochs().get(namespace))))
-                    && local.findPersistent(change.id())
-                            .filter(PersistentCopy::isLive)
-                            .isEmpty()) {
+                                    && epoch.equals(checkpoint.epochs().get(namespace)));
+                })
+                .filter(change -> local.findPersistent(change.id())
+                        .filter(PersistentCopy::isLive)
+                        .isEmpty())
                 // The source of an imported copy may have failed while this node was down.
-                changes.add(
-                        change instanceof Change.RecordCopy record
-                                ? record.withRestored(
-                                        !complete || record.restored() || ImportMetadata.isCopy(record.instance()))
-                                : change);
-            }
-        }
-        return changes;
+                .map(change -> change instanceof Change.RecordCopy record
+                        ? record.withRestored(
+                                !complete || record.restored() || ImportMetadata.isCopy(record.instance()))
+                        : change);
     }
 
     private synchronized void finish() {

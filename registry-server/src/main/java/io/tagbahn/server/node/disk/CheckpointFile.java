@@ -29,6 +29,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,6 +71,9 @@ public final class CheckpointFile implements CheckpointStore, AutoCloseable {
     private final Queue<DiskWriter.Write> writes = new ConcurrentLinkedQueue<>();
 
     private volatile boolean altered;
+
+    /** Where the loaded checkpoint reads its records, until the file is replaced. */
+    private volatile @Nullable FileChannel loadedRecords;
 
     // Changed by one write at a time.
     private volatile long validBytes;
@@ -129,11 +133,10 @@ public final class CheckpointFile implements CheckpointStore, AutoCloseable {
         if (!listed) {
             throw new IOException("the manifest does not list it, as after a run of an earlier release");
         }
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            if (channel.size() > Runtime.getRuntime().maxMemory() / 2) {
-                throw new IOException("it is larger than half of the heap");
-            }
-            CheckpointFormat.Contents contents = CheckpointFormat.read(channel, changesMax, clock.millis());
+        FileChannel records = FileChannel.open(file, StandardOpenOption.READ);
+        loadedRecords = records;
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            CheckpointFormat.Contents contents = CheckpointFormat.read(records, changesMax, clock.millis());
             boolean complete = contents.checkpoint().complete();
             FileTime current =
                     complete ? FileTime.fromMillis(contents.writtenMillis()) : Files.getLastModifiedTime(file);
@@ -202,6 +205,7 @@ public final class CheckpointFile implements CheckpointStore, AutoCloseable {
     }
 
     private void writeBase(Pages changes, Map<Namespace, Long> epochs) throws IOException {
+        closeLoaded();
         Instant now = clock.instant();
         DurableFiles.replace(
                 file,
@@ -295,5 +299,18 @@ public final class CheckpointFile implements CheckpointStore, AutoCloseable {
     @Override
     public void close() {
         writer.close();
+        closeLoaded();
+    }
+
+    private void closeLoaded() {
+        FileChannel records = loadedRecords;
+        loadedRecords = null;
+        if (records != null) {
+            try {
+                records.close();
+            } catch (IOException e) {
+                log.debug("cannot close {}", file, e);
+            }
+        }
     }
 }

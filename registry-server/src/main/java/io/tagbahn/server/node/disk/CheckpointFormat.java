@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /**
  * The format of the checkpoint of leases: a header line, then the frames of {@link LogFormat}. The first byte of a record's
@@ -41,6 +43,9 @@ final class CheckpointFormat {
 
     /** Far above the limit on namespaces. */
     private static final int NAMESPACES_MAX = 100_000;
+
+    /** No heap holds more instances than this. */
+    private static final long HEAP_CHANGES_MAX = Runtime.getRuntime().maxMemory() / 512;
 
     private static final byte TIME = 'T';
     private static final byte NAMESPACE = 'N';
@@ -115,7 +120,8 @@ final class CheckpointFormat {
     }
 
     /**
-     * Reads a file. Deregistrations lose the time that has passed since they were written.
+     * Reads a file. Deregistrations lose the time that has passed since they were written. The records stay in the
+     * file, so the channel must remain open while the checkpoint is in use.
      *
      * @param changesMax the most instances that it may have
      * @throws IOException with a clause that says what is wrong with the file
@@ -124,13 +130,13 @@ final class CheckpointFormat {
         if (!Arrays.equals(LogFormat.input(channel, 0).readNBytes(HEADER.length), HEADER)) {
             throw new IOException("it is damaged, or was written by a later release");
         }
-        Reader reader = new Reader(changesMax, nowMillis);
+        Reader reader = new Reader(new SavedRecords(channel), changesMax, nowMillis);
         long end = LogFormat.readFrames(channel, HEADER.length, ChangeCodec.BYTES_MAX, reader::accept);
         if (!reader.hasBase || LogFormat.hasCommitAfter(channel, end)) {
             throw damaged(end);
         }
         return new Contents(
-                new Checkpoint(List.copyOf(reader.changes.values()), reader.epochs, reader.stopOffset.isPresent()),
+                new Checkpoint(reader.list(), reader.epochs, reader.stopOffset.isPresent()),
                 reader.writtenMillis,
                 reader.stopOffset.orElse(end));
     }
@@ -139,17 +145,40 @@ final class CheckpointFormat {
         return new IOException("it is damaged at byte " + offset);
     }
 
+    private static final class SuppliedChanges extends AbstractList<Change> {
+        private final List<Supplier<Change>> changes;
+
+        SuppliedChanges(List<Supplier<Change>> changes) {
+            this.changes = changes;
+        }
+
+        @Override
+        public Change get(int index) {
+            return changes.get(index).get();
+        }
+
+        @Override
+        public int size() {
+            return changes.size();
+        }
+    }
+
     private static final class Reader {
         private final long changesMax;
         private final long nowMillis;
-        private final Map<InstanceId, Change> changes = new LinkedHashMap<>();
+        private final SavedRecords saved;
+
+        /** The last change of each instance, in the order of the file. */
+        private final Map<InstanceId, Supplier<Change>> changes = new LinkedHashMap<>();
+
         private final Map<Namespace, Long> epochs = new HashMap<>();
         private final ChangeCodec codec = new ChangeCodec();
         private long writtenMillis;
         private boolean hasBase;
         private OptionalLong stopOffset = OptionalLong.empty();
 
-        Reader(long changesMax, long nowMillis) {
+        Reader(SavedRecords saved, long changesMax, long nowMillis) {
+            this.saved = saved;
             this.changesMax = changesMax;
             this.nowMillis = nowMillis;
         }
@@ -169,7 +198,7 @@ final class CheckpointFormat {
                                         StandardCharsets.UTF_8.decode(fields).toString()),
                                 epoch);
                     }
-                    case CHANGE -> add(codec.decode(payload));
+                    case CHANGE -> add(codec.decode(payload), offset);
                     case BASE_END -> hasBase = true;
                     case STOP -> stopOffset = OptionalLong.of(offset);
                     default -> throw damaged(offset);
@@ -177,22 +206,29 @@ final class CheckpointFormat {
             } catch (IOException | BufferUnderflowException | InvalidArgument e) {
                 throw new IOException(damaged(offset).getMessage(), e);
             }
+            if (changes.size() > HEAP_CHANGES_MAX) {
+                throw new IOException("it does not fit into the heap; raise the heap with -Xmx");
+            }
             if (changes.size() > changesMax) {
                 throw new IOException("it has more instances than limits.instances and limits.tombstones allow");
             }
         }
 
-        private void add(Change change) throws IOException {
+        List<Change> list() {
+            return new SuppliedChanges(List.copyOf(changes.values()));
+        }
+
+        private void add(Change change, long offset) throws IOException {
+            InstanceId id = change.id();
+            changes.remove(id);
             if (change instanceof Change.Removal removal) {
                 long keptMillis = removal.keptMillis() - Math.max(0, nowMillis - writtenMillis);
-                if (removal.ended() || keptMillis <= 0) {
-                    changes.remove(removal.id());
-                } else {
-                    changes.put(
-                            removal.id(), new Change.Removal(removal.id(), removal.generation(), false, keptMillis));
+                if (!removal.ended() && keptMillis > 0) {
+                    Change kept = new Change.Removal(id, removal.generation(), false, keptMillis);
+                    changes.put(id, () -> kept);
                 }
             } else if (change instanceof Change.RecordCopy record && !record.isPersistent()) {
-                changes.put(record.id(), record);
+                changes.put(id, saved.at(id, offset));
             } else {
                 throw new IOException("not a leased registration");
             }

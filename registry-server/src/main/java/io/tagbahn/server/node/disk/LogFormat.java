@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.node.disk;
 
+import com.github.benmanes.caffeine.cache.Interner;
 import io.tagbahn.model.InstanceId;
+import io.tagbahn.semantics.MemoryBudget;
 import io.tagbahn.server.edge.peer.WirePersistent;
 import io.tagbahn.server.protocol.PersistentCopy;
+import io.tagbahn.server.store.StoredBytes;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
@@ -41,7 +44,7 @@ final class LogFormat {
     private static final byte[] HEADER = (NAME + "1\n").getBytes(StandardCharsets.US_ASCII);
     private static final int COMMIT = -1;
     private static final int COMMIT_BYTES = Integer.BYTES + Long.BYTES;
-    private static final int RECORD_HEADER_BYTES = 2 * Integer.BYTES;
+    static final int RECORD_HEADER_BYTES = 2 * Integer.BYTES;
 
     /** Far above the largest valid record. It bounds the memory that a damaged length can claim. */
     private static final int PAYLOAD_BYTES_MAX = 16 << 20;
@@ -91,6 +94,17 @@ final class LogFormat {
         return RECORD_HEADER_BYTES + payload.length;
     }
 
+    /** Returns the payload of a record that was valid when the file was first read. */
+    static byte[] readRecord(DataInputStream in, int payloadBytesMax) throws IOException {
+        int length = in.readInt();
+        int checksum = in.readInt();
+        byte[] payload = in.readNBytes(length < 0 || length > payloadBytesMax ? 0 : length);
+        if (payload.length != length || checksum != checksum(payload)) {
+            throw new IOException("the file has changed");
+        }
+        return payload;
+    }
+
     static byte[] commit(long offset) {
         return ByteBuffer.allocate(COMMIT_BYTES).putInt(COMMIT).putLong(offset).array();
     }
@@ -106,13 +120,24 @@ final class LogFormat {
         return (int) crc.getValue();
     }
 
-    /** @throws IOException if the log is damaged or has another version */
-    static Contents read(FileChannel channel) throws IOException {
+    /**
+     * Reads a log. Equal tags become one string, as in the store that wrote them.
+     *
+     * @param budget is charged for each record
+     * @throws IOException if the log is damaged or has another version
+     */
+    static Contents read(FileChannel channel, MemoryBudget budget) throws IOException {
+        Interner<String> entries = Interner.newWeakInterner();
         checkHeader(input(channel, 0).readNBytes(HEADER.length));
         Map<InstanceId, PersistentCopy> copies = new HashMap<>();
         long[] records = new long[1];
         long offset = readFrames(channel, HEADER.length, PAYLOAD_BYTES_MAX, (payload, at) -> {
-            PersistentCopy copy = decode(payload, at);
+            PersistentCopy read = decode(payload, at);
+            budget.charge(StoredBytes.ofPersistent(read));
+            PersistentCopy copy = read.record()
+                    .map(record -> PersistentCopy.of(record.withEntries(
+                            record.entries().stream().map(entries::intern).toList())))
+                    .orElse(read);
             copies.put(copy.id(), copy);
             records[0]++;
         });

@@ -4,6 +4,7 @@ package io.tagbahn.server.node.disk;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.server.cluster.replica.PersistentStore;
+import io.tagbahn.server.ontology.HeapBudget;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.text.Causes;
 import io.tagbahn.text.DurableFiles;
@@ -99,7 +100,7 @@ public final class PersistentLog implements PersistentStore, AutoCloseable {
 
     private void read() {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            LogFormat.Contents contents = LogFormat.read(channel);
+            LogFormat.Contents contents = LogFormat.read(channel, HeapBudget.forStored(reason -> tooLarge()));
             if (channel.size() > contents.bytes()) {
                 log.warn(
                         "discarding an incomplete last write of {} bytes from {}",
@@ -119,6 +120,13 @@ public final class PersistentLog implements PersistentStore, AutoCloseable {
             directory.manifest().put(NAME, Fingerprint.ABSENT, Fingerprint.ABSENT); // so that it can be moved away
             throw new UncheckedIOException(file + ": " + Causes.reason(e), e);
         }
+    }
+
+    /** Returns the error that ends the start of a node whose heap is too small for this log. */
+    public UncheckedIOException tooLarge() {
+        String reason = "the persistent registrations in " + file + " do not fit into the heap of "
+                + (Runtime.getRuntime().maxMemory() >> 20) + " MiB; raise the heap with -Xmx";
+        return new UncheckedIOException(reason, new IOException(reason));
     }
 
     private void scheduleCompaction(long liveBytes) {

@@ -70,10 +70,15 @@ class CheckpointFileTest {
     private Optional<Checkpoint> run(Consumer<CheckpointFile> use) {
         try (DataDirectory directory = DataDirectory.open(folder);
                 CheckpointFile file = new CheckpointFile(directory, () -> now)) {
-            Optional<Checkpoint> loaded = file.load(AGE_MAX, 100);
+            Optional<Checkpoint> loaded = file.load(AGE_MAX, 100).map(CheckpointFileTest::inMemory);
             use.accept(file);
             return loaded;
         }
+    }
+
+    /** A checkpoint reads its records from the open file. */
+    private static Checkpoint inMemory(Checkpoint saved) {
+        return new Checkpoint(List.copyOf(saved.changes()), saved.epochs(), saved.complete(), saved.lost());
     }
 
     private Checkpoint load() {
@@ -93,7 +98,9 @@ class CheckpointFileTest {
     private CheckpointFormat.Contents read(byte[] bytes, long changesMax) throws IOException {
         Path copy = Files.write(folder.resolve("copy"), bytes);
         try (FileChannel channel = FileChannel.open(copy)) {
-            return CheckpointFormat.read(channel, changesMax, now.toEpochMilli());
+            CheckpointFormat.Contents contents = CheckpointFormat.read(channel, changesMax, now.toEpochMilli());
+            return new CheckpointFormat.Contents(
+                    inMemory(contents.checkpoint()), contents.writtenMillis(), contents.openBytes());
         }
     }
 
@@ -105,6 +112,18 @@ class CheckpointFileTest {
         List<Change> changes = List.of(record("a", 2), new Change.Removal(new InstanceId("b"), 1, false, 60_000));
         assertThat(load()).isEqualTo(new Checkpoint(changes, EPOCHS, true));
         assertThat(load()).isEqualTo(new Checkpoint(changes, EPOCHS, false));
+    }
+
+    @Test
+    void recordThatIsLostAfterLoadingCountsAsAnEndedLease() throws IOException {
+        writeComplete();
+        try (DataDirectory directory = DataDirectory.open(folder);
+                CheckpointFile file = new CheckpointFile(directory, () -> now)) {
+            Checkpoint loaded = file.load(AGE_MAX, 100).orElseThrow();
+            Files.write(file(), new byte[0]);
+
+            assertThat(loaded.changes()).contains(new Change.Removal(new InstanceId("a"), 1, true));
+        }
     }
 
     @Test

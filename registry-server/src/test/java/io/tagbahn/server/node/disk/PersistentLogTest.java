@@ -9,6 +9,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.ServiceName;
+import io.tagbahn.semantics.MemoryBudget;
 import io.tagbahn.server.protocol.PersistentCopy;
 import io.tagbahn.server.store.PersistentRegistrations;
 import java.io.IOException;
@@ -206,7 +207,7 @@ class PersistentLogTest {
 
     private LogFormat.Contents read(byte[] bytes) throws IOException {
         try (FileChannel channel = FileChannel.open(Files.write(file(), bytes))) {
-            return LogFormat.read(channel);
+            return LogFormat.read(channel, MemoryBudget.UNLIMITED);
         }
     }
 
