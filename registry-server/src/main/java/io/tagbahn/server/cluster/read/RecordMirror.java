@@ -59,7 +59,7 @@ public final class RecordMirror implements AutoCloseable {
 
     /** What the copy may lack. */
     private enum State {
-        /** It has not been listed yet, or has been behind for longer than {@link #STALE_MAX}. It must not be read. */
+        /** It has not been listed yet, has no room for some records, or has been behind for longer than {@link #STALE_MAX}. It must not be read. */
         INCOMPLETE,
         /** It has every change that the logs have reported, or is about to read it. */
         FOLLOWING,
@@ -87,6 +87,7 @@ public final class RecordMirror implements AutoCloseable {
     private final Listener listener;
     private final LogFollower logs;
     private final MirrorRefresh refresh;
+    private final MirrorMemory memory;
 
     private final Map<InstanceId, Change.RecordCopy> records = new HashMap<>();
     private final ImportedCopies imported = new ImportedCopies();
@@ -163,6 +164,7 @@ public final class RecordMirror implements AutoCloseable {
         this.thread = thread;
         this.listener = listener;
         this.logs = new LogFollower(ChangeLogs.Log.RECORDS, context, thread, thread, new LogListener());
+        this.memory = new MirrorMemory(context);
         this.refresh = new MirrorRefresh(context, this::catchUp);
         this.epoch = context.freshness().epoch();
         this.settledNanos = context.nowNanos();
@@ -278,6 +280,7 @@ public final class RecordMirror implements AutoCloseable {
             listAgain();
         }
         settle();
+        memory.fitting().forEach(this::markDirty);
         changed(List.copyOf(unknown));
         publish(
                 imported.takeOutdated(Integer.MAX_VALUE).stream()
@@ -348,7 +351,9 @@ public final class RecordMirror implements AutoCloseable {
     }
 
     private void store(List<Change.RecordCopy> present, List<InstanceId> absent) {
-        List<Change.RecordCopy> updated = present.stream().filter(this::differs).toList();
+        List<Change.RecordCopy> updated =
+                present.stream().filter(this::differs).filter(memory::admit).toList();
+        absent.forEach(memory::release);
         List<InstanceId> removed = absent.stream().filter(records::containsKey).toList();
         for (Change.RecordCopy record : updated) {
             Change.RecordCopy before = Objects.requireNonNullElse(records.put(record.id(), record), record);
@@ -372,6 +377,7 @@ public final class RecordMirror implements AutoCloseable {
     private boolean differs(Change.RecordCopy record) {
         Change.RecordCopy known = records.get(record.id());
         return known == null
+                || memory.lacks(record.id())
                 || !known.after(Long.MAX_VALUE).withRestored(record.restored()).equals(record.after(Long.MAX_VALUE));
     }
 
@@ -433,7 +439,9 @@ public final class RecordMirror implements AutoCloseable {
                 .mapToLong(Long::longValue)
                 .min()
                 .orElse(Long.MAX_VALUE);
-        if (listing instanceof Listing.Done done
+        if (memory.lacksRecords()) {
+            state = State.INCOMPLETE;
+        } else if (listing instanceof Listing.Done done
                 && done.upTo() < firstUnread
                 && unknown.isEmpty()
                 && followsEveryInstance()) {
