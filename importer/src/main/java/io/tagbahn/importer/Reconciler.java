@@ -5,11 +5,13 @@ import io.tagbahn.concurrent.BulkWrites;
 import io.tagbahn.concurrent.Futures;
 import io.tagbahn.importer.CopyStore.Stored;
 import io.tagbahn.importer.CopyStore.Write;
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.ImportMetadata;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.StaleGeneration;
 import java.util.ArrayList;
@@ -73,7 +75,7 @@ public final class Reconciler {
 
     private final Map<InstanceId, String> skipped = new TreeMap<>();
 
-    /** The skipped instances whose creation was refused, perhaps because the namespace is full. Oldest first. */
+    /** The skipped instances whose creation was refused, perhaps because the namespace or the registry is full. Oldest first. */
     private final Set<InstanceId> refused = new LinkedHashSet<>();
 
     private boolean readsAll = true;
@@ -302,7 +304,9 @@ public final class Reconciler {
             if (cause instanceof StaleGeneration stale) {
                 return CompletableFuture.completedFuture(new Outcome.Overtaken(stale.current()));
             }
+            // A registry that is full must still get the deletions, which follow the creations.
             return cause instanceof InvalidArgument
+                            || (cause instanceof Overloaded full && full.isDueTo(ErrorCause.HEAP_LIMIT))
                     ? CompletableFuture.completedFuture(new Outcome.Invalid(String.valueOf(cause.getMessage())))
                     : CompletableFuture.failedFuture(cause);
         });

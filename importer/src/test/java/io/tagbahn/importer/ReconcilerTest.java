@@ -4,6 +4,7 @@ package io.tagbahn.importer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.importer.Reconciler.Deletions;
+import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.Host;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.ImportMetadata;
@@ -11,7 +12,9 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NotReady;
+import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.ServiceName;
+import io.tagbahn.model.Signal;
 import io.tagbahn.model.StaleGeneration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,6 +41,7 @@ final class ReconcilerTest {
         private final Map<InstanceId, Stored> live = new HashMap<>();
         private final Map<InstanceId, Long> newest = new HashMap<>();
         private BooleanSupplier fails = () -> false;
+        private int capacity = Integer.MAX_VALUE;
         private int writes;
         private int reads;
 
@@ -70,6 +74,10 @@ final class ReconcilerTest {
             }
             if (write.generation() < known && (write.copy().isPresent() || live.containsKey(write.id()))) {
                 return CompletableFuture.failedFuture(new StaleGeneration("stale", known));
+            }
+            if (write.change() == Change.CREATED && live.size() >= capacity) {
+                return CompletableFuture.failedFuture(
+                        new Overloaded("full", Signal.STOP, Optional.empty()).dueTo(ErrorCause.HEAP_LIMIT));
             }
             long generation = write.generation() + (write.copy().isPresent() ? 1 : 0);
             live.compute(
@@ -123,6 +131,21 @@ final class ReconcilerTest {
         for (int seed = 0; seed < SEEDS; seed++) {
             simulate(seed);
         }
+    }
+
+    @Test
+    void fullRegistryTakesDeletionsAndThenTheirReplacements() {
+        InMemoryCopies store = new InMemoryCopies();
+        store.capacity = 1;
+        Reconciler reconciler = new Importer(store).reconciler;
+        reconciler.put(entry(0, 1));
+        reconciler.settle(Reconciler.Deletions.ALLOWED);
+
+        reconciler.put(entry(1, 1));
+        reconciler.remove(entry(0, 1).id());
+        reconciler.settle(Reconciler.Deletions.ALLOWED);
+
+        assertThat(store.live).containsOnlyKeys(entry(1, 1).id());
     }
 
     private static void simulate(int seed) {
