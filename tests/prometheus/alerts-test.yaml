@@ -207,6 +207,16 @@ tests:
         exp_samples: [{labels: '{instance="n2"}', value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'tagbahn_registration_bytes{job="tagbahn",instance="n1",kind="used"}', values: 79x10}
+      - {series: 'tagbahn_registration_bytes{job="tagbahn",instance="n2",kind="used"}', values: 80x10}
+      - {series: 'tagbahn_registration_bytes{job="tagbahn",instance="n1",kind="limit"}', values: 100x10}
+      - {series: 'tagbahn_registration_bytes{job="tagbahn",instance="n2",kind="limit"}', values: 100x10}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="TagbahnRegistryAlmostFull", alertstate="firing"})
+        eval_time: 10m
+        exp_samples: [{labels: '{instance="n2"}', value: 1}]
+  - interval: 1m
+    input_series:
       - {series: 'process_files_open_files{job="tagbahn",instance="n1"}', values: 10x40}
       - {series: 'process_files_open_files{job="tagbahn",instance="n2"}', values: 90x40}
       - {series: 'process_files_max_files{job="tagbahn",instance="n1"}', values: 100x40}

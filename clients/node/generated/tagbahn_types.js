@@ -12731,6 +12731,8 @@ const NodeStatus = module.exports.NodeStatus = class {
     this.voters = null;
     this.pingMillis = null;
     this.hasMajority = null;
+    this.bytes = null;
+    this.bytesMax = null;
     if (args) {
       if (args.id !== undefined && args.id !== null) {
         this.id = args.id;
@@ -12783,6 +12785,12 @@ const NodeStatus = module.exports.NodeStatus = class {
       }
       if (args.hasMajority !== undefined && args.hasMajority !== null) {
         this.hasMajority = args.hasMajority;
+      }
+      if (args.bytes !== undefined && args.bytes !== null) {
+        this.bytes = args.bytes;
+      }
+      if (args.bytesMax !== undefined && args.bytesMax !== null) {
+        this.bytesMax = args.bytesMax;
       }
     }
   }
@@ -12889,6 +12897,20 @@ const NodeStatus = module.exports.NodeStatus = class {
           input.skip(ftype);
         }
         break;
+        case 13:
+        if (ftype == Thrift.Type.I64) {
+          this.bytes = input.readI64();
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 14:
+        if (ftype == Thrift.Type.I64) {
+          this.bytesMax = input.readI64();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         default:
           input.skip(ftype);
       }
@@ -12965,6 +12987,16 @@ const NodeStatus = module.exports.NodeStatus = class {
     if (this.hasMajority !== null && this.hasMajority !== undefined) {
       output.writeFieldBegin('hasMajority', Thrift.Type.BOOL, 12);
       output.writeBool(this.hasMajority);
+      output.writeFieldEnd();
+    }
+    if (this.bytes !== null && this.bytes !== undefined) {
+      output.writeFieldBegin('bytes', Thrift.Type.I64, 13);
+      output.writeI64(this.bytes);
+      output.writeFieldEnd();
+    }
+    if (this.bytesMax !== null && this.bytesMax !== undefined) {
+      output.writeFieldBegin('bytesMax', Thrift.Type.I64, 14);
+      output.writeI64(this.bytesMax);
       output.writeFieldEnd();
     }
     output.writeFieldStop();

@@ -11684,12 +11684,14 @@ class NodeStatus(object):
      - voters: Ids of the nodes of which a durable change needs a majority, even if they are down. Absent without a valid token.
      - pingMillis: The shortest pause between the `status` calls that ping this node during a long poll. It grows with its connections.
      - hasMajority: Whether the node reaches a majority of the voters. If false, prefer another node. Treat an absent value as true.
+     - bytes: The memory that the node's registrations take. Absent for callers without READ, like `bytesMax`.
+     - bytesMax: The memory beyond which the node refuses registrations that add something.
 
     """
     thrift_spec = None
 
 
-    def __init__(self, id = None, version = None, ready = None, replicas = None, tags = None, instances = None, ontologyVersion = None, uptimeMillis = None, clusterId = None, voters = None, pingMillis = None, hasMajority = None,):
+    def __init__(self, id = None, version = None, ready = None, replicas = None, tags = None, instances = None, ontologyVersion = None, uptimeMillis = None, clusterId = None, voters = None, pingMillis = None, hasMajority = None, bytes = None, bytesMax = None,):
         self.id = id
         self.version = version
         self.ready = ready
@@ -11702,6 +11704,8 @@ class NodeStatus(object):
         self.voters = voters
         self.pingMillis = pingMillis
         self.hasMajority = hasMajority
+        self.bytes = bytes
+        self.bytesMax = bytesMax
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -11777,6 +11781,16 @@ class NodeStatus(object):
                     self.hasMajority = iprot.readBool()
                 else:
                     iprot.skip(ftype)
+            elif fid == 13:
+                if ftype == TType.I64:
+                    self.bytes = iprot.readI64()
+                else:
+                    iprot.skip(ftype)
+            elif fid == 14:
+                if ftype == TType.I64:
+                    self.bytesMax = iprot.readI64()
+                else:
+                    iprot.skip(ftype)
             else:
                 iprot.skip(ftype)
             iprot.readFieldEnd()
@@ -11838,6 +11852,14 @@ class NodeStatus(object):
         if self.hasMajority is not None:
             oprot.writeFieldBegin('hasMajority', TType.BOOL, 12)
             oprot.writeBool(self.hasMajority)
+            oprot.writeFieldEnd()
+        if self.bytes is not None:
+            oprot.writeFieldBegin('bytes', TType.I64, 13)
+            oprot.writeI64(self.bytes)
+            oprot.writeFieldEnd()
+        if self.bytesMax is not None:
+            oprot.writeFieldBegin('bytesMax', TType.I64, 14)
+            oprot.writeI64(self.bytesMax)
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
@@ -12909,6 +12931,8 @@ NodeStatus.thrift_spec = (
     (10, TType.LIST, 'voters', (TType.STRING, 'UTF8', False), None, ),  # 10
     (11, TType.I64, 'pingMillis', None, None, ),  # 11
     (12, TType.BOOL, 'hasMajority', None, None, ),  # 12
+    (13, TType.I64, 'bytes', None, None, ),  # 13
+    (14, TType.I64, 'bytesMax', None, None, ),  # 14
 )
 fix_spec(all_structs)
 del all_structs

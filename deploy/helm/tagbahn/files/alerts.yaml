@@ -205,6 +205,15 @@ groups:
           command: "tagbahn members"
           description: "The network between the nodes loses messages, or one node is overloaded. Until a copy is repaired, nodes may give different results."
           runbook_url: docs/reference/alerts.md#tagbahnreplicationlossy
+      - alert: TagbahnRegistryAlmostFull
+        expr: tagbahn_registration_bytes{kind="used"} / ignoring (kind) tagbahn_registration_bytes{kind="limit"} >= 0.8
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Registrations take {{ $value | humanizePercentage }} of their memory on {{ $labels.instance }}."
+          command: "tagbahn node"
+          description: "At 100%, the node refuses new instances and tags. Deregister those of a runaway client, or raise the heap with `-Xmx`."
+          runbook_url: docs/reference/alerts.md#tagbahnregistryalmostfull
       - alert: TagbahnFileDescriptorsLow
         expr: process_files_open_files / process_files_max_files > 0.8 and on (job, instance) tagbahn_ready
         for: 5m

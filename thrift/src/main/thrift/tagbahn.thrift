@@ -99,7 +99,7 @@ enum ErrorCause {
   UNKNOWN_NAMESPACE = 1
   /** The namespace has as many overrides as it may have. */
   OVERRIDE_LIMIT = 2
-  /** The node has too little free heap for a document. */
+  /** The node has too little free heap for a document or a registration. */
   HEAP_LIMIT = 3
 }
 
@@ -125,7 +125,7 @@ enum Signal {
   TRY_ELSEWHERE = 1
   /** The registry is busy: wait `retryAfterMillis`. */
   RETRY_AFTER = 2
-  /** Retrying will not help. */
+  /** Repeating the call now will not help. A registry that is full (HEAP_LIMIT) accepts it once it has room. */
   STOP = 3
 }
 
@@ -1316,6 +1316,10 @@ struct NodeStatus {
   11: optional i64 pingMillis
   /** Whether the node reaches a majority of the voters. If false, prefer another node. Treat an absent value as true. */
   12: optional bool hasMajority
+  /** The memory that the node's registrations take. Absent for callers without READ, like `bytesMax`. */
+  13: optional i64 bytes
+  /** The memory beyond which the node refuses registrations that add something. */
+  14: optional i64 bytesMax
 }
 
 /**

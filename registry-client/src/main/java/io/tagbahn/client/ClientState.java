@@ -2,6 +2,8 @@
 package io.tagbahn.client;
 
 import io.tagbahn.annotation.Internal;
+import io.tagbahn.client.internal.transport.RegistryNode;
+import io.tagbahn.model.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,6 +22,11 @@ public final class ClientState {
         List<Registration> open = new ArrayList<>();
         client.runtime().forEachRegistration((namespace, registration) -> open.add(registration));
         return open;
+    }
+
+    /** Like {@link RegistryClient#status}, with the node's memory. */
+    public static NodeReport report(RegistryClient client) {
+        return client.runtime().awaitRead(client.runtime().calls().read(RegistryNode::report));
     }
 
     /** Forgets the results of earlier lookups. */

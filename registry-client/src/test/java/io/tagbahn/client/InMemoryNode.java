@@ -18,6 +18,7 @@ import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.Member;
 import io.tagbahn.model.NamesPage;
 import io.tagbahn.model.NoPeersAvailable;
+import io.tagbahn.model.NodeReport;
 import io.tagbahn.model.NodeStatus;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RegisterRequest;
@@ -151,11 +152,13 @@ public class InMemoryNode implements RegistryNode {
     }
 
     @Override
-    public CompletionStage<NodeStatus> status(CallContext context) {
+    public CompletionStage<NodeReport> report(CallContext context) {
         return call(
                 context,
-                () -> new NodeStatus(
-                        id, "test", true, 3, 0, 0, "", timer.elapsed().minus(startedAt)));
+                () -> new NodeReport(
+                        new NodeStatus(
+                                id, "test", true, 3, 0, 0, "", timer.elapsed().minus(startedAt)),
+                        Optional.empty()));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.Member;
 import io.tagbahn.model.MemberState;
+import io.tagbahn.model.NodeReport;
 import io.tagbahn.model.NodeStatus;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.thrift.MemberInfo;
@@ -66,6 +67,20 @@ public final class WireCluster {
             wire.setVoters(status.voters());
         }
         return wire;
+    }
+
+    public static io.tagbahn.thrift.NodeStatus toWire(NodeReport report) {
+        io.tagbahn.thrift.NodeStatus wire = toWire(report.status());
+        report.memory().ifPresent(memory -> wire.setBytes(memory.bytes()).setBytesMax(memory.bytesMax()));
+        return wire;
+    }
+
+    public static NodeReport reportFromWire(io.tagbahn.thrift.NodeStatus wire) {
+        return new NodeReport(
+                fromWire(wire),
+                wire.isSetBytes() && wire.isSetBytesMax()
+                        ? Optional.of(new NodeReport.Memory(wire.getBytes(), wire.getBytesMax()))
+                        : Optional.empty());
     }
 
     public static NodeStatus fromWire(io.tagbahn.thrift.NodeStatus wire) {

@@ -1,20 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.cli.command;
 
+import com.google.gson.JsonObject;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.JsonOption;
 import io.tagbahn.cli.console.Output;
 import io.tagbahn.cli.console.UsageError;
+import io.tagbahn.client.ClientState;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.model.HostPort;
+import io.tagbahn.model.NodeReport;
 import io.tagbahn.model.NodeStatus;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.text.Durations;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -33,6 +37,8 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"", "Example:", "  tagbahn node 10.0.0.1:21300"})
 public final class NodeCommand implements Callable<Integer> {
+
+    private static final double MEBIBYTE = 1 << 20;
 
     private final Environment environment;
 
@@ -54,7 +60,7 @@ public final class NodeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        NodeStatus status;
+        NodeReport report;
         RegistryClientConfig config = registry.apply(environment);
         if (address != null) {
             List<HostPort> named = RegistryOptions.parse("HOST:PORT", address);
@@ -64,15 +70,21 @@ public final class NodeCommand implements Callable<Integer> {
             config = config.withRegistries(named);
         }
         try (RegistryClient client = RegistryClient.connect(config)) {
-            status = client.status();
+            report = ClientState.report(client);
         }
+        NodeStatus status = report.status();
         if (config.registries().size() > 1) {
             environment.printWarning(
                     "only " + status.id() + " was checked; to check another node, run 'tagbahn node HOST:PORT'");
         }
         Output out = environment.out();
         if (json.isEnabled()) {
-            out.json(JsonOutput.of(status));
+            JsonObject document = JsonOutput.of(status);
+            report.memory().ifPresent(memory -> {
+                document.addProperty("bytes", memory.bytes());
+                document.addProperty("bytesMax", memory.bytesMax());
+            });
+            out.json(document);
         } else {
             out.line("id         " + status.id());
             out.line("version    " + status.version());
@@ -80,6 +92,7 @@ public final class NodeCommand implements Callable<Integer> {
             out.line("replicas   " + status.replicas());
             out.line("entries    " + shown(status, status.tags()));
             out.line("instances  " + shown(status, status.instances()));
+            report.memory().ifPresent(memory -> out.line("memory     " + describe(memory)));
             out.line("ontology   "
                     + shown(status, status.ontologyVersion().isEmpty() ? "none" : status.ontologyVersion()));
             out.line("uptime     " + Durations.format(status.uptime().truncatedTo(ChronoUnit.SECONDS)));
@@ -91,6 +104,15 @@ public final class NodeCommand implements Callable<Integer> {
                     .orElse("the node may be loading data, or waiting for a majority of its cluster; see its log"));
         }
         return status.ready() ? ExitCode.DONE : ExitCode.UNAVAILABLE;
+    }
+
+    private static String describe(NodeReport.Memory memory) {
+        return String.format(
+                Locale.ROOT,
+                "%.1f of %.1f MiB for registrations (%d%%)",
+                memory.bytes() / MEBIBYTE,
+                memory.bytesMax() / MEBIBYTE,
+                100 * memory.bytes() / Math.max(1, memory.bytesMax()));
     }
 
     /** A status has no reason, but the refusal of a request does. */

@@ -152,6 +152,19 @@ final class NodeMetrics {
     }
 
     private void addData() {
+        String bytesHelp = "Memory that the registrations on this node take (used), and `limits.bytes` (limit).";
+        metrics.gauge(
+                "tagbahn_registration_bytes",
+                bytesHelp,
+                () -> parts.store().memory().usedBytes(),
+                "kind",
+                "used");
+        metrics.gauge(
+                "tagbahn_registration_bytes",
+                bytesHelp,
+                () -> parts.store().memory().bytesMax(),
+                "kind",
+                "limit");
         metrics.gauge(
                 "tagbahn_entries",
                 "Entries (service names and tags) stored on this node.",

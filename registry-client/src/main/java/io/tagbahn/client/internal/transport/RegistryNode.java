@@ -11,6 +11,7 @@ import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.Member;
 import io.tagbahn.model.NamesPage;
+import io.tagbahn.model.NodeReport;
 import io.tagbahn.model.NodeStatus;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
@@ -54,7 +55,11 @@ public interface RegistryNode {
 
     CompletionStage<List<String>> owners(String tag, CallContext context);
 
-    CompletionStage<NodeStatus> status(CallContext context);
+    CompletionStage<NodeReport> report(CallContext context);
+
+    default CompletionStage<NodeStatus> status(CallContext context) {
+        return report(context).thenApply(NodeReport::status);
+    }
 
     /** Returns this node's semantic, watch and ontology calls. */
     SemanticNode semantics();

@@ -14,7 +14,7 @@ import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.Member;
 import io.tagbahn.model.NamesPage;
-import io.tagbahn.model.NodeStatus;
+import io.tagbahn.model.NodeReport;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
@@ -170,10 +170,10 @@ public record ThriftNode(HostPort address, ThriftChannel channel, ThriftPolls lo
     }
 
     @Override
-    public CompletionStage<NodeStatus> status(CallContext context) {
+    public CompletionStage<NodeReport> report(CallContext context) {
         var arguments = new Discovery.status_args(WireContext.toWire(context));
         return channel.call("status", arguments, Discovery.status_result::new, context)
-                .thenApply(result -> WireCluster.fromWire(valueOf(result, result.getSuccess())));
+                .thenApply(result -> WireCluster.reportFromWire(valueOf(result, result.getSuccess())));
     }
 
     @Override

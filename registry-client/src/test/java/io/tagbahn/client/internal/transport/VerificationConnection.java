@@ -11,7 +11,7 @@ import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.Member;
 import io.tagbahn.model.NamesPage;
-import io.tagbahn.model.NodeStatus;
+import io.tagbahn.model.NodeReport;
 import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.TagPeers;
@@ -29,8 +29,8 @@ record VerificationConnection(RegistryNode to) implements RegistryNode {
     }
 
     @Override
-    public CompletionStage<NodeStatus> status(CallContext context) {
-        return to.status(context);
+    public CompletionStage<NodeReport> report(CallContext context) {
+        return to.report(context);
     }
 
     @Override

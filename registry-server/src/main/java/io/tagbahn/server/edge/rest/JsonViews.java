@@ -14,6 +14,7 @@ import io.tagbahn.model.ListedInstance;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Member;
+import io.tagbahn.model.NodeReport;
 import io.tagbahn.model.NodeStatus;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.model.TagWarning;
@@ -334,7 +335,8 @@ final class JsonViews {
         json.writeEndObject();
     }
 
-    static void status(JsonGenerator json, NodeStatus status, List<String> scopes) throws IOException {
+    static void status(JsonGenerator json, NodeReport report, List<String> scopes) throws IOException {
+        NodeStatus status = report.status();
         json.writeStartObject();
         json.writeStringField("id", status.id());
         json.writeStringField("version", status.version());
@@ -345,6 +347,10 @@ final class JsonViews {
         json.writeNumberField("replicas", status.replicas());
         json.writeNumberField("tags", status.tags());
         json.writeNumberField("instances", status.instances());
+        if (report.memory().isPresent()) {
+            json.writeNumberField("bytes", report.memory().get().bytes());
+            json.writeNumberField("bytesMax", report.memory().get().bytesMax());
+        }
         json.writeStringField("ontologyVersion", status.ontologyVersion());
         json.writeNumberField("uptimeMillis", status.uptime().toMillis());
         texts(json, "scopes", scopes);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.edge.rest;
 
-import io.tagbahn.model.NodeStatus;
+import io.tagbahn.model.NodeReport;
 import io.tagbahn.model.Scope;
 import io.tagbahn.server.edge.Operation;
 import io.tagbahn.server.edge.http.HttpCall;
@@ -60,10 +60,10 @@ final class NodeRoutes {
     }
 
     private CompletionStage<HttpReply> status(HttpCall call) {
-        NodeStatus status = registry.status(call.context());
+        NodeReport report = registry.report(call.context());
         List<String> scopes =
                 registry.scopes(call.context()).stream().map(Scope::toString).toList();
-        return now(HttpReply.json(json -> JsonViews.status(json, status, scopes)));
+        return now(HttpReply.json(json -> JsonViews.status(json, report, scopes)));
     }
 
     private CompletionStage<HttpReply> members(HttpCall call) {

@@ -5,7 +5,7 @@ import io.tagbahn.model.CallContext;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseRef;
-import io.tagbahn.model.NodeStatus;
+import io.tagbahn.model.NodeReport;
 import io.tagbahn.rpc.PingPace;
 import io.tagbahn.rpc.RpcCall;
 import io.tagbahn.rpc.RpcService;
@@ -217,14 +217,14 @@ public final class ThriftEdge {
     }
 
     /** Status is available to every caller in every phase, so an invalid context is treated as absent. */
-    private NodeStatus status(io.tagbahn.thrift.@Nullable CallContext wire) {
+    private NodeReport status(io.tagbahn.thrift.@Nullable CallContext wire) {
         CallContext context;
         try {
             context = WireContext.fromWire(wire);
         } catch (InvalidArgument e) {
             context = CallContext.NONE;
         }
-        return registry.status(context);
+        return registry.report(context);
     }
 
     private CompletionStage<LeaseGrant> register(RegisterQuery query, RpcCall call) {

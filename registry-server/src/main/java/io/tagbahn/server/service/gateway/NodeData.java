@@ -3,6 +3,7 @@ package io.tagbahn.server.service.gateway;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Member;
+import io.tagbahn.model.NodeReport;
 import io.tagbahn.server.cache.ReadCache;
 import io.tagbahn.server.cluster.Cluster;
 import io.tagbahn.server.cluster.replica.LocalStore;
@@ -132,6 +133,10 @@ public final class NodeData {
     /** Returns the number of instances on this node. */
     public int instanceCount() {
         return store.instanceCount();
+    }
+
+    public NodeReport.Memory memory() {
+        return new NodeReport.Memory(store.memory().usedBytes(), store.memory().bytesMax());
     }
 
     /** Returns the time of the clock that orders writes across nodes. */

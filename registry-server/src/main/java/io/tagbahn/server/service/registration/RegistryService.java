@@ -12,6 +12,7 @@ import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.Member;
 import io.tagbahn.model.Namespace;
+import io.tagbahn.model.NodeReport;
 import io.tagbahn.model.NodeStatus;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
@@ -362,6 +363,16 @@ public final class RegistryService {
                 node.clusterId().get(),
                 up ? guard.data().voters() : List.of(),
                 Optional.of(up && guard.data().hasMajority()));
+    }
+
+    /** Like {@link #status(CallContext)}, with the memory of registrations for a caller that may see the counts. */
+    public NodeReport report(CallContext context) {
+        NodeStatus status = status(context);
+        return new NodeReport(
+                status,
+                status.instances() == WITHHELD
+                        ? Optional.empty()
+                        : Optional.of(guard.data().memory()));
     }
 
     /** Returns the node's status for a remote caller. Counts are -1 if the caller lacks the read scope. */
