@@ -215,7 +215,7 @@ public final class OperatorOverrides {
     /** Leaves out the service, which a client's write does not name, and tombstones, which have their own limit. */
     private static long bytesOf(InstanceId id, OperatorOverride override) {
         WeightOverride weight = override.weight();
-        long textBytes = Utf8.length(id.value())
+        long textBytes = (long) Utf8.length(id.value())
                 + Utf8.length(override.reason())
                 + Utf8.length(override.author())
                 + Utf8.length(weight.reason())
