@@ -3,6 +3,7 @@ package io.tagbahn.semantics;
 
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.local.TransitiveGraph;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -10,6 +11,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.jena.atlas.iterator.Iter;
 import org.apache.jena.graph.Graph;
@@ -136,8 +138,9 @@ final class BoundedInfGraph extends FBRuleInfGraph implements Entailment {
     }
 
     @Override
-    public List<Node> transitivePredicates() {
-        return complete;
+    public UnaryOperator<Graph> view() {
+        List<Node> transitive = complete;
+        return triples -> new TransitiveGraph(triples, transitive);
     }
 
     @Override

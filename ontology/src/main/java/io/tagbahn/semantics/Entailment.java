@@ -3,6 +3,7 @@ package io.tagbahn.semantics;
 
 import io.tagbahn.semantics.local.TransitiveGraph;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
@@ -17,11 +18,11 @@ interface Entailment {
     /** Returns the triples with the predicate of an axiom. It may leave out those that a {@link Closure} of the others implies. */
     ExtendedIterator<Triple> axioms(Node predicate);
 
-    /** Returns the triples from which a {@link TransitiveGraph} yields all. */
+    /** Returns the triples from which the {@link #view} yields all. */
     ExtendedIterator<Triple> triples();
 
-    /** Returns the predicates for that graph. */
-    List<Node> transitivePredicates();
+    /** Returns what makes a {@link TransitiveGraph} of those triples. It does not keep this entailment in memory. */
+    UnaryOperator<Graph> view();
 
     /** The entailment of a model without a reasoner. */
     record Stated(Graph data) implements Entailment {
@@ -36,8 +37,8 @@ interface Entailment {
         }
 
         @Override
-        public List<Node> transitivePredicates() {
-            return List.of();
+        public UnaryOperator<Graph> view() {
+            return triples -> new TransitiveGraph(triples, List.of());
         }
     }
 }

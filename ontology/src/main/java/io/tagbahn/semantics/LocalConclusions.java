@@ -7,7 +7,6 @@ import io.tagbahn.semantics.local.DescriptionGraph;
 import io.tagbahn.semantics.local.FactGroups;
 import io.tagbahn.semantics.local.PersistentMap;
 import io.tagbahn.semantics.local.SharedTriples;
-import io.tagbahn.semantics.local.TransitiveGraph;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -73,9 +72,8 @@ final class LocalConclusions {
                 memory,
                 withGraph ? Optional.of(triple -> batch.addTriple(triple, shared::add)) : Optional.empty());
         Reasoning.Inference inference = run.inference();
-        this.graph = withGraph
-                ? Optional.of(new DescriptionGraph(new TransitiveGraph(shared, inference.transitive())))
-                : Optional.empty();
+        this.graph =
+                withGraph ? Optional.of(new DescriptionGraph(inference.view().apply(shared))) : Optional.empty();
         this.plan = run.plan();
         this.backwardFailure = backwardFailure(inference);
 

@@ -3,10 +3,13 @@ package io.tagbahn.semantics;
 
 import io.tagbahn.semantics.local.TransitiveGraph;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.apache.jena.atlas.iterator.Iter;
 import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
@@ -37,8 +40,14 @@ final class RdfsEntailment implements Entailment {
     private final TransitiveGraph closed;
     private final ReasoningBudget budget;
 
-    /** Whether a {@link Closure}, which ignores the terms of RDF, RDFS and OWL, would miss what is inherited through them. */
-    private final boolean inheritsThroughReservedTerms;
+    /** The classes and properties under {@code owl:Nothing}. */
+    private final Set<Node> unsatisfiable = new HashSet<>();
+
+    /** The superproperties of each hierarchy's own predicate. */
+    private final Map<Node, Set<Node>> aboveHierarchies = new HashMap<>();
+
+    /** Whether a superproperty of {@code rdf:type} needs them. */
+    private final boolean storesInheritedTypes;
 
     /** @param rules supply the axioms of RDFS */
     RdfsEntailment(Graph data, List<Rule> rules, ReasoningBudget budget) {
@@ -51,30 +60,23 @@ final class RdfsEntailment implements Entailment {
                 .forEach(axiom -> add(((TriplePattern) axiom.getHeadElement(0)).asTriple()));
         placeDeclaredTerms();
         resolveAliases();
-        this.inheritsThroughReservedTerms = !superproperties(TYPE).isEmpty()
-                || HIERARCHIES.stream()
-                        .anyMatch(predicate -> !superproperties(predicate).isEmpty()
-                                || withPredicate(predicate).stream().anyMatch(RdfsEntailment::leavesReservedTerms));
-        if (inheritsThroughReservedTerms) {
-            HIERARCHIES.forEach(predicate -> reflexive(predicate).toList().forEach(this::add));
+        for (Node predicate : HIERARCHIES) {
+            unsatisfiable.addAll(closed.below(NOTHING, predicate));
+            Set<Node> above = superproperties(predicate);
+            if (!above.isEmpty()) {
+                aboveHierarchies.put(predicate, above);
+                reflexive(predicate).toList().forEach(this::add);
+            }
         }
         stored.find(Node.ANY, SUBPROPERTY, Node.ANY)
                 .mapWith(Triple::getSubject)
                 .toSet()
                 .forEach(this::inheritProperty);
-        if (inheritsThroughReservedTerms) {
+        this.storesInheritedTypes = !superproperties(TYPE).isEmpty();
+        if (storesInheritedTypes) {
             metered(inheritedTypes()).toList().forEach(this::add);
             inheritProperty(TYPE);
         }
-    }
-
-    private static boolean leavesReservedTerms(Triple edge) {
-        return (isReserved(edge.getSubject()) && !isReserved(edge.getObject()))
-                || edge.getObject().equals(NOTHING);
-    }
-
-    private static boolean isReserved(Node term) {
-        return term.isURI() && Vocabulary.isReserved(term.getURI());
     }
 
     private void add(Triple triple) {
@@ -124,12 +126,11 @@ final class RdfsEntailment implements Entailment {
         return above;
     }
 
-    /** rdfs6. */
+    /** rdfs6, for the stored triples. The {@link #view} adds those of the hierarchies' closures. */
     private void inheritProperty(Node property) {
         Set<Node> above = stored.contains(Node.ANY, property, Node.ANY) ? superproperties(property) : Set.of();
         if (!above.isEmpty()) {
-            for (Triple triple :
-                    metered(closed.find(Node.ANY, property, Node.ANY)).toList()) {
+            for (Triple triple : withPredicate(property)) {
                 above.forEach(upper -> add(Triple.create(triple.getSubject(), upper, triple.getObject())));
             }
         }
@@ -165,30 +166,60 @@ final class RdfsEntailment implements Entailment {
 
     @Override
     public ExtendedIterator<Triple> axioms(Node predicate) {
-        if (inheritsThroughReservedTerms) {
-            return closed.find(Node.ANY, predicate, Node.ANY);
-        }
         ExtendedIterator<Triple> found =
                 concluded.find(Node.ANY, predicate, Node.ANY).andThen(data.find(Node.ANY, predicate, NOTHING));
+        if (HIERARCHIES.contains(predicate)) {
+            return found.andThen(closed.find(Node.ANY, predicate, NOTHING)).andThen(shortcuts(predicate, predicate));
+        } else if (!predicate.equals(TYPE)) {
+            return found;
+        }
         // A closure also ignores that a class is its own instance.
-        Iterator<Node> ownInstances = stored.find(Node.ANY, predicate, Node.ANY)
-                .filterKeep(triple -> triple.getSubject().equals(triple.getObject()))
-                .mapWith(Triple::getSubject);
-        return predicate.equals(TYPE) ? found.andThen(Iter.flatMap(ownInstances, this::inheritedFrom)) : found;
+        Iterator<Triple> ofOwnInstances = Iter.flatMap(
+                stored.find(Node.ANY, TYPE, Node.ANY)
+                        .andThen(shortcuts(TYPE, SUBCLASS))
+                        .filterKeep(triple -> triple.getSubject().equals(triple.getObject())),
+                own -> closed.find(own.getSubject(), SUBCLASS, Node.ANY)
+                        .mapWith(edge -> Triple.create(own.getSubject(), TYPE, edge.getObject())));
+        return found.andThen(shortcuts(TYPE, SUBCLASS)).andThen(ofOwnInstances);
+    }
+
+    /** Returns whether a {@link Closure} ignores the conclusions about a term, and so would miss what is inherited through it. */
+    private boolean isIgnored(Node term) {
+        return unsatisfiable.contains(term) || (term.isURI() ? Vocabulary.isReserved(term.getURI()) : !term.isBlank());
+    }
+
+    /** Continues the triples that end at an ignored term up a hierarchy, to the nearest terms that are not ignored. */
+    private Iterator<Triple> shortcuts(Node predicate, Node hierarchy) {
+        Map<Node, List<Node>> nearest = new HashMap<>();
+        return Iter.flatMap(
+                stored.find(Node.ANY, predicate, Node.ANY)
+                        .filterKeep(triple -> isIgnored(triple.getObject()) && !isIgnored(triple.getSubject())),
+                triple -> Iter.map(
+                        nearest.computeIfAbsent(triple.getObject(), term -> nearestAbove(term, hierarchy))
+                                .iterator(),
+                        upper -> Triple.create(triple.getSubject(), predicate, upper)));
+    }
+
+    private List<Node> nearestAbove(Node ignored, Node hierarchy) {
+        Set<Node> reached = TransitiveGraph.reachable(ignored, term -> {
+            budget.check();
+            return isIgnored(term)
+                    ? stored.find(term, hierarchy, Node.ANY).mapWith(Triple::getObject)
+                    : Iter.nullIterator();
+        });
+        return reached.stream().filter(term -> !isIgnored(term)).toList();
     }
 
     @Override
     public ExtendedIterator<Triple> triples() {
-        return inheritsThroughReservedTerms
-                ? stored.find()
-                : stored.find()
-                        .andThen(reflexive(SUBCLASS))
-                        .andThen(reflexive(SUBPROPERTY))
-                        .andThen(inheritedTypes());
+        ExtendedIterator<Triple> found =
+                stored.find().andThen(reflexive(SUBCLASS)).andThen(reflexive(SUBPROPERTY));
+        return storesInheritedTypes ? found : found.andThen(inheritedTypes());
     }
 
     @Override
-    public List<Node> transitivePredicates() {
-        return HIERARCHIES;
+    public UnaryOperator<Graph> view() {
+        Map<Node, Set<Node>> superproperties = Map.copyOf(aboveHierarchies);
+        return triples -> new TransitiveGraph(triples, HIERARCHIES, superproperties);
     }
 }

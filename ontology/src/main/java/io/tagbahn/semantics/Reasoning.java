@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
@@ -105,9 +106,9 @@ public final class Reasoning {
 
     /**
      * @param data the stated triples that the rules ran on
-     * @param transitive see {@link Entailment#transitivePredicates}
+     * @param view see {@link Entailment#view}
      */
-    record Inference(Graph data, DerivedAxioms derived, SafeBuiltins builtins, List<Node> transitive) {}
+    record Inference(Graph data, DerivedAxioms derived, SafeBuiltins builtins, UnaryOperator<Graph> view) {}
 
     /** The rules that a run needs, and the predicates of the triples that they need. */
     record Plan(Optional<RuleSet> rules, boolean isRdfs, List<Node> predicates) {
@@ -133,7 +134,7 @@ public final class Reasoning {
                                 .limit(CLASSES_LOGGED_MAX)
                                 .toList());
             }
-            return new Inference(data, derived, builtins, inferred.transitivePredicates());
+            return new Inference(data, derived, builtins, inferred.view());
         }
     }
 

@@ -8,7 +8,6 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.semantics.local.PersistentMap;
-import io.tagbahn.semantics.local.TransitiveGraph;
 import io.tagbahn.semantics.rules.PredicateSet;
 import io.tagbahn.semantics.rules.RuleTerms;
 import java.util.Collection;
@@ -143,8 +142,7 @@ public final class TagReasoner {
                 input.illTyped(),
                 input.incomplete(),
                 derived.diagnostics(),
-                entailed.map(graph ->
-                        factGraph(new TransitiveGraph(graph, run.inference().transitive()), closure)));
+                entailed.map(graph -> factGraph(run.inference().view().apply(graph), closure)));
     }
 
     Reasoning.WholeRun run(FactInput input, int facts, MemoryBudget memory, Optional<Consumer<Triple>> entailed) {

@@ -62,10 +62,30 @@ public final class HierarchyComparison {
             "?b rdfs:subPropertyOf :p3 . ?a ?b ?c",
             "?a :p0 ?b FILTER NOT EXISTS { ?b rdfs:subClassOf CLASS }");
 
+    /** An ontology cannot redefine a reserved term directly, but it can through these properties. */
+    static final String ALIASES = """
+            :narrows rdfs:subPropertyOf rdfs:subClassOf . :refines rdfs:subPropertyOf rdfs:subPropertyOf .
+            """;
+
+    static final List<String> AXIOMS_WITH_RESERVED_TERMS = List.of(
+            ":retired rdfs:subClassOf owl:Nothing .",
+            "CLASS rdfs:subClassOf owl:Nothing .",
+            "CLASS :narrows owl:Nothing .",
+            ":unused rdfs:subPropertyOf owl:Nothing .",
+            "owl:Thing rdfs:subClassOf 'anything' .",
+            "rdfs:Resource :narrows CLASS .",
+            "rdfs:Class :narrows CLASS .",
+            "rdfs:subClassOf :refines :p3 .",
+            "rdfs:subClassOf :refines <http://www.w3.org/2004/02/skos/core#broader> .",
+            "rdfs:subPropertyOf :refines :p3 .",
+            "rdf:type :refines :p3 .");
+
     private final Random random;
     private final int shape;
+    private final String furtherAxioms;
 
-    private HierarchyComparison(long seed) {
+    private HierarchyComparison(long seed, String furtherAxioms) {
+        this.furtherAxioms = furtherAxioms;
         this.random = new Random(new SplittableRandom(seed).nextLong());
         this.shape = Math.floorMod(seed, 4);
     }
@@ -82,11 +102,9 @@ public final class HierarchyComparison {
 
     /** The seed also decides whether the hierarchy is deep, wide, has multiple inheritance or has cycles. */
     static List<String> differences(long seed) {
-        HierarchyComparison run = new HierarchyComparison(seed);
-        Reasoning rdfs = Reasoning.rdfs();
-        List<Rule> ofRdfs = new RDFSRuleReasoner(RDFSRuleReasonerFactory.theInstance()).getRules();
+        HierarchyComparison run = new HierarchyComparison(seed, "");
         return Stream.of(
-                        run.compare("rdfs", rdfs, List.of(ofRdfs, StandardRules.transitivity())),
+                        run.compareRdfs(),
                         run.compare(
                                 "rules",
                                 Reasoning.rules("shop.rules", ("@include <RDFS>.\n" + RULES).getBytes(UTF_8)),
@@ -100,6 +118,16 @@ public final class HierarchyComparison {
                                         StandardRules.transitivity())))
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    static List<String> differencesOfRdfs(long seed, String axiom) {
+        return new HierarchyComparison(seed, ALIASES + axiom).compareRdfs();
+    }
+
+    private List<String> compareRdfs() {
+        Reasoning rdfs = Reasoning.rdfs();
+        List<Rule> ofRdfs = new RDFSRuleReasoner(RDFSRuleReasonerFactory.theInstance()).getRules();
+        return compare("rdfs", rdfs, List.of(ofRdfs, StandardRules.transitivity()));
     }
 
     private String anyClass() {
@@ -122,7 +150,7 @@ public final class HierarchyComparison {
         return turtle + withClasses("""
                 :p0 rdfs:subPropertyOf :p2 ; rdfs:domain CLASS ; rdfs:range CLASS . :p2 rdfs:subPropertyOf :p3 .
                 CLASS a owl:Class . :thing a CLASS . :some owl:onProperty :p3 ; owl:someValuesFrom CLASS . CLASS rdfs:subClassOf :some .
-                """);
+                """ + furtherAxioms);
     }
 
     private String withClasses(String text) {

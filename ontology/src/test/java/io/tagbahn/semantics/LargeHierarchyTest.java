@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import static io.tagbahn.semantics.HierarchyComparison.ALIASES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.model.Iri;
+import io.tagbahn.model.TagPattern;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.apache.jena.reasoner.ReasonerRegistry;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +55,53 @@ class LargeHierarchyTest {
     @CsvSource({"rdfs, 80000", "rdfs.rules, 8000", "owl, 8000"})
     void largerTaxonomiesAndOtherReasonersFitTheDefaultLimits(String reasoner, int classes) {
         taxonomyFitsTheDefaultLimits(reasoner, classes, 2);
+    }
+
+    /** The closure of this chain has half a million pairs. */
+    @ParameterizedTest
+    @MethodSource("axiomsWithReservedTerms")
+    void noAxiomMakesRdfsListAClosure(String axiom) {
+        Ontology chain = TestOntologies.turtle(IntStream.range(1, 1_000)
+                .mapToObj(i -> "<urn:c:" + i + "> rdfs:subClassOf <urn:c:" + (i - 1) + "> .")
+                .collect(Collectors.joining("\n", ALIASES + axiom.replace("CLASS", "<urn:c:0>"), "")));
+        Reasoning limited = Reasoning.rdfs().withLimits(new ReasoningLimits(ReasoningLimits.DEFAULT.time(), 30_000));
+
+        FactGraph graph = TestFacts.graphOf(limited, List.of(chain), List.of(":acme a <urn:c:999> ."));
+
+        assertThat(TestFacts.names(TestFacts.select(graph, "{ ?provider a <urn:c:1> }")))
+                .containsExactly("acme");
+    }
+
+    static List<String> axiomsWithReservedTerms() {
+        return HierarchyComparison.AXIOMS_WITH_RESERVED_TERMS;
+    }
+
+    @ParameterizedTest
+    @MethodSource("axiomsWithReservedTerms")
+    void selectorsAgreeWithJenaOnAxiomsWithReservedTerms(String axiom) {
+        assertThat(seeds().mapToObj(seed -> HierarchyComparison.differencesOfRdfs(seed, axiom)))
+                .allMatch(List::isEmpty);
+    }
+
+    @ParameterizedTest
+    @MethodSource("axiomsWithReservedTerms")
+    void conceptsAgreeWithJenaOnAxiomsWithReservedTerms(String axiom) {
+        List<Iri> terms =
+                IntStream.range(0, 8).mapToObj(i -> new Iri("urn:c:" + i)).toList();
+        List<Ontology> ontologies = List.of(TestOntologies.turtle(ALIASES + axiom.replace("CLASS", "<urn:c:1>") + """
+                <urn:c:1> :narrows <urn:c:0> ; a rdfs:Class . <urn:c:2> :narrows <urn:c:1> . <urn:c:3> rdfs:subClassOf <urn:c:2> .
+                <urn:c:4> a <urn:c:3> . <urn:c:5> a rdfs:Class . <urn:c:6> rdfs:subClassOf <urn:c:5> . <urn:c:7> a <urn:c:6> .
+                """));
+        TagIndex own = TagIndex.of(Reasoning.rdfs().compile(ontologies), terms);
+        TagIndex jena =
+                TagIndex.of(Reasoning.of(ReasonerRegistry.getRDFSReasoner()).compile(ontologies), terms);
+
+        for (Iri term : terms) {
+            MatchQuery query = MatchQuery.of(TagPattern.parse(term.ntriples()));
+            assertThat(own.match(query).matches())
+                    .as("%s", term)
+                    .isEqualTo(jena.match(query).matches());
+        }
     }
 
     @Test

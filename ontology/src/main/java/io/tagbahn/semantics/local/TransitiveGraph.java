@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import org.apache.jena.atlas.iterator.Iter;
@@ -27,15 +28,22 @@ public final class TransitiveGraph extends GraphBase {
 
     private final Graph edges;
     private final List<Node> predicates;
+    private final Map<Node, Set<Node>> superproperties;
 
     /** Runs for each edge that a search follows. */
     private final Runnable meter;
 
     public TransitiveGraph(Graph edges, List<Node> predicates) {
-        this(edges, predicates, () -> {});
+        this(edges, predicates, Map.of());
     }
 
-    private TransitiveGraph(Graph edges, List<Node> predicates, Runnable meter) {
+    /** @param superproperties the further predicates that hold for each pair in the closure of a transitive one */
+    public TransitiveGraph(Graph edges, List<Node> predicates, Map<Node, Set<Node>> superproperties) {
+        this(edges, predicates, superproperties, () -> {});
+    }
+
+    private TransitiveGraph(Graph edges, List<Node> predicates, Map<Node, Set<Node>> superproperties, Runnable meter) {
+        this.superproperties = superproperties;
         this.edges = edges;
         this.predicates = predicates;
         this.meter = meter;
@@ -49,14 +57,20 @@ public final class TransitiveGraph extends GraphBase {
         return DescriptionGraph.mapShared(
                 graph,
                 shared -> shared instanceof TransitiveGraph view
-                        ? new TransitiveGraph(view.edges, view.predicates, meter)
+                        ? new TransitiveGraph(view.edges, view.predicates, view.superproperties, meter)
                         : shared);
     }
 
     /** Returns whether a graph follows the edges of a predicate when it is asked. */
     public static boolean isTransitive(Graph graph, Node predicate) {
         Graph shared = graph instanceof DescriptionGraph described ? described.shared() : graph;
-        return shared instanceof TransitiveGraph view && view.predicates.contains(predicate);
+        return shared instanceof TransitiveGraph view && view.follows(predicate);
+    }
+
+    private boolean follows(Node predicate) {
+        return predicates.contains(predicate)
+                || (!superproperties.isEmpty()
+                        && superproperties.values().stream().anyMatch(above -> above.contains(predicate)));
     }
 
     /** Returns a graph without the triples that only this view adds. */
@@ -97,13 +111,30 @@ public final class TransitiveGraph extends GraphBase {
     @Override
     protected ExtendedIterator<Triple> graphBaseFind(Triple pattern) {
         Node wanted = pattern.getPredicate();
-        if (wanted.isConcrete() && !predicates.contains(wanted)) {
+        if (wanted.isConcrete() && !follows(wanted)) {
             return edges.find(pattern);
         }
-        Iterator<Triple> closure = Iter.flatMap(
-                (wanted.isConcrete() ? List.of(wanted) : predicates).iterator(),
-                predicate -> closure(pattern.getSubject(), predicate, pattern.getObject()));
+        Iterator<Triple> closure =
+                Iter.flatMap(predicates.iterator(), predicate -> matchesInClosure(pattern, predicate));
         return edges.find(pattern).andThen(Iter.filter(closure, triple -> !edges.contains(triple)));
+    }
+
+    private Iterator<Triple> matchesInClosure(Triple pattern, Node transitive) {
+        Node wanted = pattern.getPredicate();
+        Iterator<Triple> own = !wanted.isConcrete() || wanted.equals(transitive)
+                ? closure(pattern.getSubject(), transitive, pattern.getObject())
+                : Iter.nullIterator();
+        // A transitive superproperty has these pairs in its own closure.
+        Iterator<Node> above = Iter.filter(
+                superproperties.getOrDefault(transitive, Set.of()).iterator(),
+                upper -> !predicates.contains(upper) && (!wanted.isConcrete() || wanted.equals(upper)));
+        return Iter.concat(
+                own,
+                Iter.flatMap(
+                        above,
+                        upper -> Iter.map(
+                                closure(pattern.getSubject(), transitive, pattern.getObject()),
+                                pair -> Triple.create(pair.getSubject(), upper, pair.getObject()))));
     }
 
     private Iterator<Triple> closure(Node subject, Node predicate, Node object) {
