@@ -22,7 +22,7 @@ public enum ErrorCause {
     UNKNOWN_NAMESPACE,
     /** The namespace has as many overrides as it may have. */
     OVERRIDE_LIMIT,
-    /** The node has too little free heap for a document or a registration. */
+    /** The node has too little free heap for a document or a registration, or a client has no room for the tags. */
     HEAP_LIMIT,
     /** The node has started, but is still fetching a change of the ontologies. */
     ONTOLOGIES_BEHIND

@@ -9,7 +9,8 @@ import java.time.Duration;
  *
  * @param tagsMaxAge how long an index uses its tags without asking for changes; 0 to 24 h, default 0, which asks for
  *     every query
- * @param entriesMax maximum number of entries to fetch; 1 to 100,000,000, default 1,000,000
+ * @param entriesMax maximum number of entries to fetch, if they leave a quarter of the heap free;
+ *     1 to 100,000,000, default 1,000,000
  * @param tagsPerCallMax matching tags whose instances are looked up in one call; 1 to 1,000,000, default 10,000
  * @param callTimeout deadline of each call, which may carry up to 16 MB; 1 ms to 10 min, default 5 s
  * @param timeout deadline of a whole query, including all calls and the inference; 1 ms to 1 h, default 30 s

@@ -433,8 +433,8 @@ public final class SemanticCopy implements AutoCloseable {
      * Waits until the tags and ontologies are loaded.
      *
      * @return false if the wait timed out
-     * @throws RegistryException if the registry refuses the copy, for example because of its token. The copy keeps trying, so
-     *     a later wait can succeed
+     * @throws RegistryException if the registry refuses the copy, for example because of its token, or if the tags exceed the
+     *     heap or {@code inference.entriesMax}. The copy keeps trying, so a later wait can succeed
      * @throws Unreachable if the copy or its client is closed
      * @throws InvalidArgument if the reasoner has failed on every ontology version so far
      */

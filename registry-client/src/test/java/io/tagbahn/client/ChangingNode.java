@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -72,7 +73,8 @@ public class ChangingNode implements SemanticNode {
 
     /** Each page contains a new entry. */
     @Override
-    public CompletionStage<CatalogResponse> catalog(CatalogRequest request, Duration wait, CallContext context) {
+    public CompletionStage<CatalogResponse> catalog(
+            CatalogRequest request, OptionalInt limit, Duration wait, CallContext context) {
         Optional<String> token = request.token();
         return answer(
                 token,

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import static io.tagbahn.testsupport.Timeouts.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.model.Degree;
 import io.tagbahn.model.HostPort;
@@ -251,6 +253,28 @@ class SemanticIndexTest {
                     .isInstanceOf(RegistryFault.class)
                     .hasMessageContaining("more than 3");
             assertThatThrownBy(small::allNames).isInstanceOf(RegistryFault.class);
+        }
+    }
+
+    @Test
+    @org.junit.jupiter.api.Tag("extended")
+    void copyAndIndexRecoverWhenTheEntriesFitAgain() {
+        client.register("books", "10.0.0.5:8080", "urn:a");
+        int entries = client.allNames().names().size();
+        Registration surplus = client.register("books", "10.0.0.6:8080", "urn:b");
+        RegistryClientConfig config = TestClients.patient(node);
+        try (RegistryClient small = RegistryClient.connect(
+                        config.withInference(config.inference().withEntriesMax(entries)));
+                SemanticCopy copy = SemanticCopy.of(small, List.of(obras))) {
+            SemanticIndex index = SemanticIndex.over(small, obras);
+            assertThatThrownBy(() -> index.discover("urn:a")).hasMessageContaining("raise inference.entriesMax");
+            assertThatThrownBy(() -> copy.awaitReady(PATIENCE)).hasMessageContaining("raise inference.entriesMax");
+
+            surplus.close();
+
+            await().ignoreException(RegistryFault.class).until(() -> copy.awaitReady(PATIENCE));
+            await().ignoreException(RegistryFault.class)
+                    .until(() -> index.discover("urn:a").matches().size() == 1);
         }
     }
 

@@ -303,7 +303,8 @@ public final class Caller implements AutoCloseable {
      * <p>A selector's query has then run once, so the first call does not have to load Jena's code. No host gets a request for this.
      *
      * @return false if the wait timed out. The caller keeps trying
-     * @throws RegistryException if the registry refuses the caller, for example because of its token, or if the query or the reasoner fails
+     * @throws RegistryException if the registry refuses the caller, for example because of its token, if the tags do not fit into
+     *     the heap, or if the query or the reasoner fails
      * @throws CallRejected if the caller is closed
      * @since 0.6.0
      */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import io.tagbahn.client.internal.transport.EntryBudget;
 import io.tagbahn.model.CatalogDigests;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -62,32 +63,58 @@ final class CatalogEntries {
     }
 
     /** Begins to replace the entries of some buckets, or all entries. */
-    Replacement replace(Optional<CatalogDigests.Buckets> buckets) {
-        return new Replacement(buckets);
+    Replacement replace(Optional<CatalogDigests.Buckets> buckets, EntryBudget budget) {
+        return new Replacement(buckets, budget);
     }
 
-    /** Collects the pages of a snapshot. The entries stay as they are until it is committed. */
+    /**
+     * Collects the pages of a snapshot. The entries stay as they are until it is committed.
+     *
+     * <p>If the heap has no room for both the old and the new entries, the snapshot goes on for as long as its removals could make
+     * that room. It keeps only a few more entries, and leaves the others to the next snapshot.
+     */
     final class Replacement {
         private final Set<String> unconfirmed = new HashSet<>();
         private final Map<String, Long> added = new HashMap<>();
+        private final EntryBudget budget;
         private boolean incomplete;
+        private long unconfirmedBytes;
 
-        private Replacement(Optional<CatalogDigests.Buckets> buckets) {
+        /** The memory of the new entries for which the heap had no room. */
+        private long excessBytes;
+
+        private Replacement(Optional<CatalogDigests.Buckets> buckets, EntryBudget budget) {
+            this.budget = budget;
             hashes.forEach((entry, hash) -> {
                 if (buckets.isEmpty() || buckets.get().contains(hash)) {
                     unconfirmed.add(entry);
                 }
             });
+            unconfirmedBytes = EntryBudget.weightOf(unconfirmed);
         }
 
+        /** @throws io.tagbahn.model.RegistryFault if the entries would exceed the budget after a commit */
         Replacement add(List<String> page, boolean isMarked) {
             incomplete |= isMarked;
-            for (String entry : page) {
-                if (!unconfirmed.remove(entry) && !contains(entry)) {
-                    added.put(entry, CatalogDigests.hash(entry));
-                }
+            unconfirmedBytes -= EntryBudget.weightOf(
+                    page.stream().filter(unconfirmed::remove).toList());
+            List<String> fresh = page.stream().filter(entry -> !contains(entry)).toList();
+            budget.requireCount((long) size() + fresh.size());
+            if (excessBytes > 0 || !budget.admit(fresh, List.of())) {
+                excessBytes += EntryBudget.weightOf(fresh);
+            }
+            if (excessBytes > unconfirmedBytes) {
+                throw EntryBudget.heapRefusal();
+            }
+            if (!omitsEntries()) {
+                fresh.forEach(entry -> added.put(entry, CatalogDigests.hash(entry)));
             }
             return this;
+        }
+
+        /** Returns whether another snapshot has to follow the commit. */
+        boolean omitsEntries() {
+            return excessBytes > EntryBudget.STEP_BYTES;
         }
 
         /** Returns whether any page may have lacked entries. */
@@ -96,7 +123,7 @@ final class CatalogEntries {
         }
 
         /** Returns the number of entries after a commit. */
-        int size() {
+        private int size() {
             return hashes.size() - unconfirmed.size() + added.size();
         }
 

@@ -3,11 +3,13 @@ package io.tagbahn.client.internal.inference;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.InferenceConfig;
+import io.tagbahn.client.internal.transport.EntryBudget;
 import io.tagbahn.client.internal.transport.EntryPages;
 import io.tagbahn.client.internal.transport.Failures;
 import io.tagbahn.client.internal.transport.PollingContext;
 import io.tagbahn.client.internal.transport.RegistryCalls;
 import io.tagbahn.client.internal.transport.RegistryNode;
+import io.tagbahn.model.Backoff;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.CatalogPage;
 import io.tagbahn.model.CatalogRequest;
@@ -37,6 +39,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If its position expires, the mirror resumes: it sends the digests of its entries, and gets a snapshot of the buckets that differ.
  * The old entries stay in use until a snapshot is complete.
+ *
+ * <p>If the entries exceed their {@link EntryBudget}, the mirror keeps those that it has, and resumes after a pause.
  *
  * <p>Nodes before 0.6.0 send all entries instead. They also refuse the catalog after the loss of a node, and those of 0.2.0 refuse it
  * during a recovery and to limited tokens. While such a node still serves {@code serviceNames}, each read lists all entries.
@@ -86,6 +90,9 @@ public final class CatalogMirror {
     /** The pause after a failure that does not pass by itself. Nodes log and count each denial. */
     private static final Duration DENIED_PAUSE = Duration.ofMinutes(5);
 
+    /** The pauses while the entries do not fit. Each attempt costs a download and a garbage collection. */
+    private static final Backoff TOO_LARGE_PAUSES = new Backoff(Duration.ofSeconds(2), DENIED_PAUSE);
+
     private static final Duration LISTING_PAUSE_MIN = Duration.ofMillis(500);
 
     /** The pause between two full listings grows by this much per entry: five seconds for 100,000 entries. */
@@ -101,6 +108,7 @@ public final class CatalogMirror {
     private final PollingContext polling;
     private final InferenceConfig config;
     private final Listener listener;
+    private final EntryBudget budget;
 
     private final AtomicReference<State> state = new AtomicReference<>(State.ON_DEMAND);
     private final CatalogEntries entries = new CatalogEntries();
@@ -120,7 +128,12 @@ public final class CatalogMirror {
 
     private int expiries;
     private OptionalLong deniedNanos = OptionalLong.empty();
-    private boolean isTooLarge;
+
+    /** How often the entries did not fit since the last snapshot, and the pause after the last time. */
+    private int refusals;
+
+    private OptionalLong refusedNanos = OptionalLong.empty();
+    private Duration refusalPause = Duration.ZERO;
 
     /** Whether the listener has received a first snapshot. */
     private boolean isLoaded;
@@ -153,6 +166,7 @@ public final class CatalogMirror {
         this.polling = polling;
         this.config = config;
         this.listener = listener;
+        this.budget = new EntryBudget(config);
     }
 
     /** Starts to follow the changes, unless the mirror already does or is closed. */
@@ -208,7 +222,8 @@ public final class CatalogMirror {
                 .call(
                         config.callTimeout(),
                         Criticality.NORMAL,
-                        (node, context) -> node.semantics().catalog(request, Duration.ZERO, context))
+                        (node, context) -> budget.requestPage(
+                                limit -> node.semantics().catalog(request, limit, Duration.ZERO, context)))
                 .thenApply(response -> !response.expired()
                         && !response.page().more()
                         && response.page().added().stream().allMatch(this::contains)
@@ -277,19 +292,38 @@ public final class CatalogMirror {
             requested = null;
         }
         long beganNanos = polling.nanos().getAsLong();
-        isTooLarge = false;
         mayRestart = true;
         expiries = 0;
         affinity = new RegistryCalls.NodeAffinity();
-        CompletionStage<Void> read =
-                state() != State.CLOSED && isWithin(deniedNanos, DENIED_PAUSE) ? listAll() : readPages(wait);
-        read.whenComplete((done, error) -> finish(beganNanos, result, error));
+        begin(wait).whenComplete((done, error) -> finish(beganNanos, result, error));
+    }
+
+    private CompletionStage<Void> begin(Duration wait) {
+        if (state() == State.CLOSED) {
+            return readPages(wait);
+        }
+        if (isWithin(refusedNanos, refusalPause)) {
+            return CompletableFuture.failedFuture(failure.orElseThrow());
+        }
+        return isWithin(deniedNanos, DENIED_PAUSE) ? listAll() : readPages(wait);
+    }
+
+    private void pauseAfterRefusal(RegistryException refusal) {
+        if (refusedNanos.isEmpty() && state() == State.ON_DEMAND) { // a copy logs its failures itself
+            log.warn("a semantic index cannot read the registry's tags: {}", refusal.getMessage());
+        }
+        startOver();
+        refusedNanos = OptionalLong.of(polling.nanos().getAsLong());
+        refusalPause = TOO_LARGE_PAUSES.pauseAtLeastHalf(refusals++, polling.random());
     }
 
     private void finish(long beganNanos, CompletableFuture<Void> result, @Nullable Throwable error) {
         Optional<RegistryException> outcome = Optional.ofNullable(error).map(Failures::of);
         if (error == null) {
+            refusedNanos = OptionalLong.empty();
             setBehind(!isIncremental()); // no changes follow a listing
+        } else if (!outcome.equals(failure)) {
+            outcome.filter(EntryBudget::isRefusal).ifPresent(this::pauseAfterRefusal);
         }
         setFailure(outcome);
         Consumer<Runnable> schedule = outcome.map(this::scheduleAfter).orElseGet(this::scheduleAfterSuccess);
@@ -331,7 +365,13 @@ public final class CatalogMirror {
     private Consumer<Runnable> scheduleAfter(RegistryException error) {
         log.debug("cannot update the copy of the tags: {}", error.getMessage());
         int earlier = failures++;
-        return isTooLarge || Failures.isNotAllowed(error)
+        if (EntryBudget.isRefusal(error)) {
+            long leftNanos = refusedNanos.orElseThrow()
+                    + refusalPause.toNanos()
+                    - polling.nanos().getAsLong();
+            return next -> polling.after(Duration.ofNanos(Math.max(1, leftNanos)), next);
+        }
+        return Failures.isNotAllowed(error)
                 ? next -> polling.afterAbout(DENIED_PAUSE, next)
                 : next -> polling.afterBackoff(earlier, next);
     }
@@ -367,15 +407,15 @@ public final class CatalogMirror {
         Optional<String> token = position.filter(known -> known.accessToken().equals(context.token()))
                 .map(Position::token);
         boolean resumes = token.isEmpty() && isLoaded;
-        Duration patience = context.attempt() > 0 ? Duration.ZERO : wait;
         if (resumes) {
             fallBehind();
-            patience = state() == State.FOLLOWING && !incomplete ? WAIT_FOR_COVERAGE : Duration.ZERO;
         }
+        Duration forCoverage = state() == State.FOLLOWING && !incomplete ? WAIT_FOR_COVERAGE : Duration.ZERO;
+        Duration forChanges = context.attempt() > 0 ? Duration.ZERO : wait;
+        Duration patience = resumes ? forCoverage : forChanges;
         CatalogRequest request =
                 new CatalogRequest(token, true, resumes ? Optional.of(entries.digests()) : Optional.empty());
-        return node.semantics()
-                .catalog(request, patience, context)
+        return budget.requestPage(limit -> node.semantics().catalog(request, limit, patience, context))
                 .thenApply(content -> Optional.of(
                         new Response(content, new Position(content.page().token(), context.token()))))
                 .exceptionallyCompose(error -> {
@@ -407,13 +447,13 @@ public final class CatalogMirror {
         position = Optional.of(response.next());
         boolean beginsSnapshot = page.reset() || content.buckets().isPresent();
         if (beginsSnapshot) {
-            loading = Optional.of(entries.replace(content.buckets()));
+            budget.release();
+            loading = Optional.of(entries.replace(content.buckets(), budget));
         }
         if (loading.isEmpty()) {
             return applyChanges(page);
         }
         CatalogEntries.Replacement snapshot = loading.get();
-        checkSize((long) snapshot.size() + page.added().size());
         snapshot.add(page.added(), page.incomplete());
         if (page.more()) {
             return readPages(Duration.ZERO);
@@ -428,8 +468,7 @@ public final class CatalogMirror {
     private CompletionStage<Void> resume(List<String> added) {
         startOver();
         if (isLoaded && !added.isEmpty() && state() == State.FOLLOWING) {
-            checkSize(entries.size()
-                    + added.stream().filter(entry -> !contains(entry)).count());
+            requireRoom(added, List.of());
             return publish(entries.apply(added, List.of())).thenCompose(done -> readPages(Duration.ZERO));
         }
         if (++expiries > EXPIRIES_MAX) {
@@ -441,7 +480,7 @@ public final class CatalogMirror {
     }
 
     private CompletionStage<Void> applyChanges(CatalogPage page) {
-        checkSize((long) entries.size() + page.added().size() - page.removed().size());
+        requireRoom(page.added(), page.removed());
         setIncomplete(incomplete || page.incomplete());
         CompletionStage<Void> applied = publish(entries.apply(page.added(), page.removed()));
         return page.more()
@@ -449,25 +488,25 @@ public final class CatalogMirror {
                 : applied.thenRun(() -> setIncomplete(page.incomplete()));
     }
 
-    private void checkSize(long size) {
-        if (size > config.entriesMax()) {
-            isTooLarge = true;
-            startOver();
-            throw EntryPages.tooMany(config.entriesMax());
-        }
+    private void requireRoom(List<String> added, List<String> removed) {
+        List<String> fresh = added.stream().filter(entry -> !contains(entry)).toList();
+        List<String> gone = removed.stream().filter(this::contains).toList();
+        budget.requireCount((long) entries.size() + fresh.size() - gone.size());
+        budget.require(fresh, gone);
     }
 
     private void startOver() {
         position = Optional.empty();
         loading = Optional.empty();
+        budget.release();
     }
 
     private CompletionStage<Void> listAll() {
         startOver();
         return EntryPages.fetch(polling.calls(), config, polling.nanos())
                 .thenCompose(page -> polling.calls().restarts().checked().thenApply(done -> page))
-                .thenCompose(
-                        page -> replaceBy(entries.replace(Optional.empty()).add(page.names(), page.mayBeIncomplete())));
+                .thenCompose(page ->
+                        replaceBy(entries.replace(Optional.empty(), budget).add(page.names(), page.mayBeIncomplete())));
     }
 
     /**
@@ -476,7 +515,13 @@ public final class CatalogMirror {
      */
     private CompletionStage<Void> replaceBy(CatalogEntries.Replacement snapshot) {
         setIncomplete(incomplete || snapshot.isIncomplete());
-        return publish(snapshot.commit()).thenRun(() -> setIncomplete(snapshot.isIncomplete()));
+        return publish(snapshot.commit()).thenRun(() -> {
+            refusals = 0;
+            if (snapshot.omitsEntries()) {
+                throw EntryBudget.heapRefusal(); // the reasoner frees the old entries during the pause
+            }
+            setIncomplete(snapshot.isIncomplete());
+        });
     }
 
     /** The listener receives the first snapshot even if it is empty. */
@@ -485,7 +530,7 @@ public final class CatalogMirror {
             return CompletableFuture.completedFuture(null);
         }
         isLoaded = true;
-        return notifyListener(change.added(), change.removed());
+        return notifyListener(change.added(), change.removed()).whenComplete((done, error) -> budget.release());
     }
 
     private void setIncomplete(boolean isIncomplete) {
@@ -511,5 +556,6 @@ public final class CatalogMirror {
 
     public void close() {
         state.set(State.CLOSED);
+        budget.release();
     }
 }

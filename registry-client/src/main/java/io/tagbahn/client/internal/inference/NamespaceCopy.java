@@ -84,12 +84,9 @@ final class NamespaceCopy implements NamespaceTags.Listener {
         return tags.entries().failure().filter(Failures::isNotAllowed).isPresent();
     }
 
-    /** Returns whether the registry refuses the namespace's tags for any reason. Thread-safe. */
+    /** Returns whether the registry refuses the namespace's tags for any reason, or they do not fit. Thread-safe. */
     boolean isRefused() {
-        return tags.entries()
-                .failure()
-                .filter(error -> !Failures.isOutage(error))
-                .isPresent();
+        return tags.entries().failure().filter(Failures::isLasting).isPresent();
     }
 
     /**

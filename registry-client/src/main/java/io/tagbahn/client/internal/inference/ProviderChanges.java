@@ -4,6 +4,7 @@ package io.tagbahn.client.internal.inference;
 import io.tagbahn.client.internal.cache.DiscoveryCache;
 import io.tagbahn.client.internal.cache.MissingHosts;
 import io.tagbahn.client.internal.cache.MissingHosts.Finding;
+import io.tagbahn.client.internal.transport.EntryBudget;
 import io.tagbahn.model.DegradedReason;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -130,7 +131,10 @@ final class ProviderChanges {
     void releaseRemovals(TagIndex latest, Consumer<HostMove> onDeparture) {
         long nowNanos = nanos.getAsLong();
         Optional<RegistryException> failure = tags.entries().failure();
-        isInGracePeriod = failure.map(outages::recordFailure).orElseGet(outages::isInGracePeriod);
+        // A full heap is no outage, and only removals can make room in it.
+        isInGracePeriod = failure.filter(error -> !EntryBudget.isRefusal(error))
+                .map(outages::recordFailure)
+                .orElseGet(outages::isInGracePeriod);
         removals.all().forEach(this::askHosts);
         for (HostMove move : moves.values()) {
             move.findArrival(latest, nowNanos).ifPresent(version -> watchDescriptions(version, latest));

@@ -370,7 +370,7 @@ final class ReasonerRuns {
 
     private Result conclude(TagReasoner current, Map<String, Boolean> input, TagIndex tags, boolean withGraph) {
         TagReasoner.Conclusions conclusions = incremental.conclude(current, withGraph, input, keptBytes -> {
-            OntologyBudget memory = OntologyBudget.forReasoner();
+            OntologyBudget memory = OntologyBudget.forTagReasoner();
             memory.keep(keptBytes);
             return memory;
         });

@@ -128,7 +128,7 @@ public final class RegistryCopy {
     public Optional<RegistryException> refusal() {
         return Stream.of(tags.entries().failure(), ontologies.failure())
                 .flatMap(Optional::stream)
-                .filter(error -> !Failures.isOutage(error))
+                .filter(Failures::isLasting)
                 .findFirst();
     }
 

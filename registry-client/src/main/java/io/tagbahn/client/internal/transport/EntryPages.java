@@ -9,7 +9,6 @@ import io.tagbahn.model.RegistryFault;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
@@ -17,14 +16,14 @@ import java.util.function.LongSupplier;
 public final class EntryPages {
 
     private final RegistryCalls calls;
-    private final int entriesMax;
+    private final EntryBudget budget;
     private final QueryDeadline deadline;
     private final List<String> names = new ArrayList<>();
     private DegradedReason reason = DegradedReason.NONE;
 
     private EntryPages(RegistryCalls calls, InferenceConfig config, LongSupplier nanos) {
         this.calls = calls;
-        this.entriesMax = config.entriesMax();
+        this.budget = new EntryBudget(config);
         this.deadline = new QueryDeadline(nanos, config);
     }
 
@@ -33,19 +32,15 @@ public final class EntryPages {
         return new EntryPages(calls, config, nanos).from(Optional.empty());
     }
 
-    public static RegistryFault tooMany(int entriesMax) {
-        return new RegistryFault("the registry lists more than " + entriesMax + " entries; raise inference.entriesMax");
-    }
-
     private CompletableFuture<NamesPage> from(Optional<String> cursor) {
-        RegistryCalls.NodeCall<NamesPage> call =
-                (node, context) -> node.serviceNames(Optional.empty(), OptionalInt.empty(), cursor, context);
+        RegistryCalls.NodeCall<NamesPage> call = (node, context) ->
+                budget.requestPage(limit -> node.serviceNames(Optional.empty(), limit, cursor, context));
         return calls.call(deadline.ofCall(), Criticality.NORMAL, call).thenCompose(page -> {
             names.addAll(page.names());
             reason = reason.worst(page.degradedReason());
-            if (names.size() > entriesMax) {
-                throw tooMany(entriesMax);
-            }
+            budget.requireCount(names.size());
+            budget.require(page.names(), List.of());
+            budget.release(); // a listing has no indexes
             if (page.nextCursor().isEmpty()) {
                 return CompletableFuture.completedFuture(new NamesPage(names, Optional.empty(), reason));
             }

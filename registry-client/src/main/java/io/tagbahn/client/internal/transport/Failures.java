@@ -117,6 +117,11 @@ public final class Failures {
         return error instanceof Unauthorized denied && denied.reason() == Unauthorized.Reason.NOT_ALLOWED;
     }
 
+    /** Returns whether waiting is unlikely to help, because the registry refuses a call or its data is too large for this client. */
+    public static boolean isLasting(RegistryException error) {
+        return !isOutage(error) || EntryBudget.isRefusal(error);
+    }
+
     /** Returns whether the registry could not serve a call, as opposed to refusing it. */
     public static boolean isOutage(RegistryException error) {
         return error instanceof Unreachable

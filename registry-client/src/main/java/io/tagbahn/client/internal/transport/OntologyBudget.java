@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.transport;
 
+import static io.tagbahn.client.internal.transport.FreeHeap.HEAP_BYTES;
+
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.OntologyInfo;
 import io.tagbahn.semantics.MemoryBudget;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The memory that one version of the registry's ontologies may take in an application's heap. Anyone who may upload decides
@@ -20,29 +23,39 @@ public final class OntologyBudget implements MemoryBudget {
     /** Less than any triple takes. An older node reports only the triples of a document, not its size. */
     private static final long TRIPLE_BYTES_MIN = 50;
 
-    /** This part of the heap stays free, whatever the application and other copies use. */
+    /** This part of the heap stays free of ontologies, whatever the application and other copies use. */
     private static final int RESERVE_DIVISOR = 8;
 
     /** The free heap is measured whenever the need has grown by this part of it, so a small taxonomy causes no measurement. */
     private static final int STEP_DIVISOR = 32;
 
-    private final Runtime runtime = Runtime.getRuntime();
-    private final long heapBytes = runtime.maxMemory();
     private final long bytesMax;
+    private final long freeBytesMin;
+    private final Supplier<InvalidArgument> refusal;
     private long chargedBytes;
-    private long measuredBytes = heapBytes / STEP_DIVISOR;
+    private long measuredBytes = HEAP_BYTES / STEP_DIVISOR;
 
-    private OntologyBudget(int heapDivisor) {
-        this.bytesMax = heapBytes / heapDivisor;
+    private OntologyBudget(int heapDivisor, long freeBytesMin, Supplier<InvalidArgument> refusal) {
+        this.bytesMax = HEAP_BYTES / heapDivisor;
+        this.freeBytesMin = freeBytesMin;
+        this.refusal = refusal;
     }
 
     public static OntologyBudget forClosure() {
-        return new OntologyBudget(4);
+        return new OntologyBudget(4, HEAP_BYTES / RESERVE_DIVISOR, OntologyBudget::refusal);
     }
 
     /** A reasoner gets more, because the registry cannot take over its work. */
     public static OntologyBudget forReasoner() {
-        return new OntologyBudget(2);
+        return new OntologyBudget(2, HEAP_BYTES / RESERVE_DIVISOR, OntologyBudget::refusal);
+    }
+
+    /** A reasoner that also reads the tags leaves as much of the heap free as the tags do. */
+    public static OntologyBudget forTagReasoner() {
+        return new OntologyBudget(
+                2,
+                EntryBudget.FREE_BYTES_MIN,
+                () -> refusal("divide the providers into namespaces, or remove an ontology from the registry"));
     }
 
     public static boolean isRefusal(InvalidArgument error) {
@@ -50,10 +63,14 @@ public final class OntologyBudget implements MemoryBudget {
     }
 
     static InvalidArgument refusal() {
+        return refusal("or remove an ontology from the registry");
+    }
+
+    private static InvalidArgument refusal(String otherRemedies) {
         return new InvalidArgument(
                 FIELD,
-                "too large for this process's heap of " + (Runtime.getRuntime().maxMemory() >> 20)
-                        + " MiB; raise it with -Xmx, or remove an ontology from the registry");
+                "too large for this process's heap of " + (HEAP_BYTES >> 20) + " MiB; raise it with -Xmx, "
+                        + otherRemedies);
     }
 
     /** Counts a document that is in memory already. */
@@ -88,20 +105,13 @@ public final class OntologyBudget implements MemoryBudget {
     public void require(long bytes) {
         long neededBytes = chargedBytes + bytes;
         if (neededBytes > bytesMax) {
-            throw refusal();
+            throw refusal.get();
         }
         if (neededBytes > measuredBytes) {
-            measuredBytes = neededBytes + heapBytes / STEP_DIVISOR;
-            if (!hasRoom(bytes)) {
-                runtime.gc(); // the measurement includes garbage
-                if (!hasRoom(bytes)) {
-                    throw refusal();
-                }
+            measuredBytes = neededBytes + HEAP_BYTES / STEP_DIVISOR;
+            if (!FreeHeap.hasRoom(bytes, freeBytesMin)) {
+                throw refusal.get();
             }
         }
-    }
-
-    private boolean hasRoom(long bytes) {
-        return runtime.totalMemory() - runtime.freeMemory() + bytes <= heapBytes - heapBytes / RESERVE_DIVISOR;
     }
 }

@@ -20,6 +20,7 @@ import io.tagbahn.semantics.MatchQuery;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 
 /** The semantic, watch and ontology calls of one registry node. Follows the contract of {@link RegistryNode}. */
@@ -30,7 +31,8 @@ public interface SemanticNode {
     CompletionStage<QueryResult> query(InstanceQuery query, CallContext context);
 
     /** @param wait how long the node waits for a change if there is none yet */
-    CompletionStage<CatalogResponse> catalog(CatalogRequest request, Duration wait, CallContext context);
+    CompletionStage<CatalogResponse> catalog(
+            CatalogRequest request, OptionalInt limit, Duration wait, CallContext context);
 
     /**
      * @param token identifies the result that the caller already has

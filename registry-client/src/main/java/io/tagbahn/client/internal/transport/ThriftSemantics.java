@@ -52,6 +52,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -115,11 +116,13 @@ public record ThriftSemantics(ThriftChannel channel, ThriftPolls longPolls) impl
     }
 
     @Override
-    public CompletionStage<CatalogResponse> catalog(CatalogRequest request, Duration wait, CallContext context) {
+    public CompletionStage<CatalogResponse> catalog(
+            CatalogRequest request, OptionalInt limit, Duration wait, CallContext context) {
         CatalogQuery query = WireCatalog.toWire(request)
                 .setAllowPartial(true)
                 .setWaitMillis(wait.toMillis())
                 .setContext(WireContext.toWire(context));
+        limit.ifPresent(query::setLimit);
         Discovery.catalog_args arguments = new Discovery.catalog_args(query);
         Function<Discovery.catalog_result, CatalogResponse> page =
                 result -> WireCatalog.fromWire(ThriftNode.valueOf(result, result.getSuccess()), request);

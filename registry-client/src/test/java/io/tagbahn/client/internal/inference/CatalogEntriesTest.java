@@ -3,6 +3,8 @@ package io.tagbahn.client.internal.inference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.client.InferenceConfig;
+import io.tagbahn.client.internal.transport.EntryBudget;
 import io.tagbahn.model.CatalogDigests;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +31,9 @@ class CatalogEntriesTest {
             if (random.nextBoolean()) {
                 entries.apply(anyNames(), anyNames());
             } else {
-                entries.replace(Optional.empty()).add(anyNames(), false).commit();
+                entries.replace(Optional.empty(), new EntryBudget(InferenceConfig.defaults()))
+                        .add(anyNames(), false)
+                        .commit();
             }
 
             CatalogDigests.Buckets differing = entries.digests()

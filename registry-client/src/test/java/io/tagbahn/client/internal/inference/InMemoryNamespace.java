@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -222,7 +223,7 @@ final class InMemoryNamespace extends InMemoryNode implements InventoryNode {
 
             @Override
             public CompletionStage<CatalogResponse> catalog(
-                    CatalogRequest request, Duration wait, CallContext context) {
+                    CatalogRequest request, OptionalInt limit, Duration wait, CallContext context) {
                 if (!catalogReloaded.isDone() && request.token().isPresent()) {
                     return respond(() -> CatalogResponse.EXPIRED);
                 }
