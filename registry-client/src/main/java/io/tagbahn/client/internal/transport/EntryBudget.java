@@ -46,7 +46,7 @@ public final class EntryBudget {
     private static final long RESPONSE_BYTES = 16_384_000;
 
     /** The growth of all large namespaces since the heap was last measured. */
-    @GuardedBy("FreeHeap.class")
+    @GuardedBy("EntryBudget.class")
     private static long unmeasuredBytes;
 
     private final int entriesMax;
@@ -125,7 +125,7 @@ public final class EntryBudget {
         if (smallBytes <= STEP_BYTES) {
             smallBytes = Math.max(0, smallBytes + growthBytes);
         }
-        synchronized (FreeHeap.class) { // no other reader may take the same room
+        synchronized (EntryBudget.class) { // no other reader may take the same room
             if (smallBytes > STEP_BYTES && !grow(growthBytes, bytes)) {
                 return false;
             }
@@ -134,7 +134,7 @@ public final class EntryBudget {
         }
     }
 
-    @GuardedBy("FreeHeap.class")
+    @GuardedBy("EntryBudget.class")
     private static boolean grow(long growthBytes, long pendingBytes) {
         if (unmeasuredBytes + growthBytes <= STEP_BYTES) {
             unmeasuredBytes = Math.max(0, unmeasuredBytes + growthBytes);
