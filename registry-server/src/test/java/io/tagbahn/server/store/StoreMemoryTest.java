@@ -189,7 +189,7 @@ class StoreMemoryTest {
         List<Namespace> namespaces = List.of(Namespace.DEFAULT, TEAM);
         for (int step = 1; step <= 3_000; step++) {
             Now now = new Now(step, NOW.epochMillis() + step);
-            RegisterMode mode = RegisterMode.values()[random.nextInt(3)];
+            RegisterMode mode = List.of(RegisterMode.values()).get(random.nextInt(3));
             List<String> tags = random.ints(random.nextInt(6), 0, 30)
                     .sorted()
                     .distinct()
@@ -212,7 +212,7 @@ class StoreMemoryTest {
                     Throwable error = catchThrowable(() -> store.register(command, now));
                     assertThat(error == null
                                     || error instanceof NotFound
-                                    || error.getMessage().contains("persistent"))
+                                    || String.valueOf(error.getMessage()).contains("persistent"))
                             .as("seed %d: %s", seed, error)
                             .isTrue();
                 }
