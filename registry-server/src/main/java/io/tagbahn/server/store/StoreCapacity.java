@@ -43,6 +43,7 @@ final class StoreCapacity {
     void removed(StoredInstance stored) {
         instanceLimit.add(StoreKeys.namespace(stored.id()), -1);
         memory.add(stored.id(), stored.count(0));
+        memory.addChecks(stored.countChecks(0));
     }
 
     /** Counts a slot's bytes again, after a change of its fields, its entries or its persistent record. */
@@ -52,6 +53,7 @@ final class StoreCapacity {
                 ? 0
                 : StoredBytes.inCommon(stored, copy.record().orElseThrow());
         memory.add(stored.id(), stored.count(bytesOf(stored) - countedTwice));
+        memory.addChecks(stored.countChecks(StoredBytes.checks(stored.instance())));
     }
 
     private static long bytesOf(StoredInstance stored) {

@@ -8,6 +8,7 @@ import io.tagbahn.server.limits.MemoryLimits;
 import io.tagbahn.server.limits.SharedLimit;
 import io.tagbahn.server.protocol.FullStore;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -23,6 +24,10 @@ public final class StoreMemory {
 
     private final MemoryLimits limits;
     private final SharedLimit bytes;
+
+    /** The bytes that are set aside for health checks. Most are not in use, so they keep out only what clients add. */
+    private final AtomicLong checkBytes = new AtomicLong();
+
     private volatile BooleanSupplier isRestoring = () -> false;
     private volatile boolean isOpening;
 
@@ -54,7 +59,7 @@ public final class StoreMemory {
         try {
             for (T each : data) {
                 store.accept(each);
-                if (usedBytes() > limits.openedBytesMax()) {
+                if (usedBytes() > limits.openedBytesMax() + checkBytes.get()) {
                     return false;
                 }
             }
@@ -71,6 +76,12 @@ public final class StoreMemory {
         }
     }
 
+    void addChecks(int count) {
+        if (count != 0) {
+            checkBytes.addAndGet((long) StoredBytes.CHECK_BYTES * count);
+        }
+    }
+
     /** Returns true if an instance may take this much more. What adds nothing always fits. */
     public boolean fits(Writer writer, InstanceId id, long amount) {
         if (amount <= 0 || isOpening) {
@@ -80,7 +91,8 @@ public final class StoreMemory {
         return writer == Writer.CLIENT
                 ? bytes.allows(namespace, amount)
                 : bytes.allowsWithin(
-                        isRestoring.getAsBoolean() ? limits.restoredBytesMax() : limits.copyBytesMax(),
+                        (isRestoring.getAsBoolean() ? limits.restoredBytesMax() : limits.copyBytesMax())
+                                + checkBytes.get(),
                         namespace,
                         amount);
     }

@@ -45,7 +45,12 @@ public final class StoredBytes {
     private static final int MAP_ENTRY_BYTES = 16;
 
     /** The state of a health check, and the longest output that it may yet produce. */
-    private static final int CHECK_BYTES = 1_500;
+    static final int CHECK_BYTES = 1_500;
+
+    /** Eureka's API keeps a status other than UP in this key of the metadata. It is not counted, so that it can always change. */
+    private static final String EUREKA_STATUS = "eureka.status";
+
+    private static final int STATUS_CHARS_MAX = 16;
 
     private StoredBytes() {}
 
@@ -80,7 +85,9 @@ public final class StoredBytes {
             bytes += 2 * MAP_ENTRY_BYTES + ofText(port);
         }
         for (Map.Entry<String, String> entry : instance.metadata().entrySet()) {
-            bytes += MAP_ENTRY_BYTES + ofText(entry.getKey()) + ofText(entry.getValue());
+            if (!entry.getKey().equals(EUREKA_STATUS) || entry.getValue().length() > STATUS_CHARS_MAX) {
+                bytes += MAP_ENTRY_BYTES + ofText(entry.getKey()) + ofText(entry.getValue());
+            }
         }
         return bytes + instance.check().map(check -> ofText(check.text())).orElse(0L);
     }
@@ -127,7 +134,7 @@ public final class StoredBytes {
                 + (StoreKeys.isQualified(id) ? INSTANCE_BYTES + ofText(id) : 0);
     }
 
-    private static long checks(Instance instance) {
+    static long checks(Instance instance) {
         return NamedChecks.areDeclaredBy(instance)
                 ? instance.metadata().keySet().stream()
                         .filter(NamedChecks::isKey)

@@ -82,6 +82,9 @@ final class StoredInstance implements Posting {
     /** The bytes that {@link StoreMemory} has counted for this slot. */
     private int countedBytes;
 
+    /** The health checks among them. */
+    private byte countedChecks;
+
     StoredInstance(Instance instance) {
         this.instance = instance;
     }
@@ -318,6 +321,13 @@ final class StoredInstance implements Posting {
         long change = bytes - countedBytes;
         countedBytes = Math.toIntExact(bytes);
         return change;
+    }
+
+    /** Sets the number of the slot's health checks, and returns by how much it has changed. */
+    int countChecks(long checks) {
+        int before = countedChecks;
+        countedChecks = (byte) Math.min(checks, Byte.MAX_VALUE);
+        return countedChecks - before;
     }
 
     int leasePosition() {

@@ -3,10 +3,14 @@ package io.tagbahn.server.edge.eureka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tagbahn.model.HostPort;
+import io.tagbahn.model.Instance;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
 import io.tagbahn.server.edge.eureka.ResponseCache.Representation;
 import io.tagbahn.server.edge.http.LenientJson;
+import io.tagbahn.server.store.StoredBytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -64,6 +68,17 @@ final class EurekaFormatsTest {
               "metadata": {"@class": "java.util.Collections$EmptyMap"}}}"""));
 
     private final Random random = new Random(SEED);
+
+    @Test
+    void changeOfStatusNeedsNoRoomInAFullRegistry() {
+        Instance up = Instance.of(new ServiceName("cards"), HostPort.parse("10.0.0.1:80"));
+
+        for (EurekaStatus status : EurekaStatus.values()) {
+            assertThat(StoredBytes.ofInstance(EurekaRegistration.withStatus(up, status)))
+                    .as(status.name())
+                    .isEqualTo(StoredBytes.ofInstance(up));
+        }
+    }
 
     private static EurekaRegistration read(boolean json, ByteBuffer body) {
         return EurekaRegistration.of((json ? LenientJson.parse(body, 1 << 20) : EurekaXml.read(body)).get("instance"));
