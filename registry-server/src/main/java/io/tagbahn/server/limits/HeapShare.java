@@ -9,6 +9,8 @@ public enum HeapShare {
     /** The status and weight overrides in effect, in all namespaces. */
     OVERRIDES(32),
     TOKENS(32),
+    /** The waiting long polls, with their queries. */
+    POLLS(4),
     /** The hints for all other nodes. */
     HINTS(64),
     /** The removed tags that are remembered for lookups in flight. */

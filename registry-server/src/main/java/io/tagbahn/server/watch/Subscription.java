@@ -18,7 +18,7 @@ final class Subscription {
     private static final int RECENT_RESULTS = 16;
 
     final WatchTarget target;
-    final long pollWeight;
+    final long queryBytes;
     final Set<Reader> readers = new LinkedHashSet<>();
     final Throttle throttle = new Throttle();
 
@@ -62,7 +62,7 @@ final class Subscription {
 
     Subscription(WatchTarget target) {
         this.target = target;
-        this.pollWeight = target.pollWeight();
+        this.queryBytes = target.bytes();
     }
 
     /** Returns the encoder for the current result, unless that result is held back or does not fit in memory. */

@@ -2,7 +2,6 @@
 package io.tagbahn.server.watch;
 
 import io.tagbahn.model.NotReady;
-import io.tagbahn.server.limits.SharedLimit;
 import io.tagbahn.server.watch.WatchHub.Update;
 import java.time.Duration;
 import java.util.Optional;
@@ -14,7 +13,7 @@ import java.util.function.LongSupplier;
  */
 final class WaitingReaders {
 
-    private final SharedLimit polls;
+    private final PollLimit polls;
     private final WatchMemory memory;
     private final WatchPacer pacer;
     private final WatchThread thread;
@@ -22,7 +21,7 @@ final class WaitingReaders {
     private int count;
 
     /** @param polls is charged for each reader while it waits */
-    WaitingReaders(SharedLimit polls, WatchMemory memory, WatchPacer pacer, WatchThread thread, LongSupplier ticker) {
+    WaitingReaders(PollLimit polls, WatchMemory memory, WatchPacer pacer, WatchThread thread, LongSupplier ticker) {
         this.polls = polls;
         this.memory = memory;
         this.pacer = pacer;
@@ -37,7 +36,7 @@ final class WaitingReaders {
     /** Lets a reader wait for a subscription, and starts its timeout. */
     void add(Subscription subscription, Subscription.Reader reader, long nowNanos) {
         count++;
-        polls.add(subscription.target.namespace(), subscription.pollWeight);
+        polls.add(subscription.target.namespace(), subscription.queryBytes);
         reader.arrivedNanos = nowNanos;
         subscription.readers.add(reader);
         subscription.lastWatcher = reader.watcher;
@@ -120,7 +119,7 @@ final class WaitingReaders {
         if (subscription.readers.remove(reader)) {
             count--;
             pacer.remove(reader);
-            polls.add(subscription.target.namespace(), -subscription.pollWeight);
+            polls.remove(subscription.target.namespace(), subscription.queryBytes);
             if (reader.end != null) {
                 reader.end.cancel();
             }

@@ -13,7 +13,6 @@ import io.tagbahn.server.cluster.read.ChangeFeed;
 import io.tagbahn.server.cluster.read.LogFollower;
 import io.tagbahn.server.cluster.read.ReadGap;
 import io.tagbahn.server.inference.ClusterInference;
-import io.tagbahn.server.limits.SharedLimit;
 import io.tagbahn.server.ontology.cluster.OntologyReplicator;
 import io.tagbahn.server.protocol.LoggedChange;
 import java.time.Duration;
@@ -87,7 +86,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
     private final WaitingReaders readers;
     private String closureVersion = "";
     private int runningQueries;
-    private final SharedLimit polls;
+    private final PollLimit polls;
     private boolean stopping;
     private long polledNanos;
 
@@ -104,7 +103,7 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
         this.cluster = cluster;
         this.inference = inference;
         this.memory = new WatchMemory(config);
-        this.polls = new SharedLimit(config.readersMax());
+        this.polls = new PollLimit(config.readersMax());
         this.pacer = new WatchPacer(load, ticker.getAsLong());
         this.ticker = ticker;
         this.thread = new WatchThread(timer);
@@ -221,13 +220,13 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
         thread.submit(woken, () -> {
             if (stopping) {
                 woken.completeExceptionally(WatchThread.stopping());
-            } else if (!polls.allows(namespace, 1)) {
+            } else if (!polls.allows(namespace, 0)) {
                 woken.completeExceptionally(tooMany());
             } else {
-                polls.add(namespace, 1);
+                polls.add(namespace, 0);
                 waiters(log).add(nodes, seen, wait, woken);
                 CompletionStage<Boolean> ended = woken;
-                ended.whenComplete((changed, error) -> polls.add(namespace, -1));
+                ended.whenComplete((changed, error) -> polls.remove(namespace, 0));
             }
         });
         return woken;
@@ -239,8 +238,8 @@ public final class WatchHub implements WatchPeer, AutoCloseable {
             return;
         }
         Subscription subscription = subscriptions.get(target);
-        long weight = subscription == null ? target.pollWeight() : subscription.pollWeight;
-        if (!polls.allows(target.namespace(), weight) || (subscription == null && !memory.hasCapacityFor(target))) {
+        long queryBytes = subscription == null ? target.bytes() : subscription.queryBytes;
+        if (!polls.allows(target.namespace(), queryBytes) || (subscription == null && !memory.hasCapacityFor(target))) {
             reader.response.completeExceptionally(tooMany());
             return;
         }

@@ -19,16 +19,8 @@ public sealed interface WatchTarget {
     /** Estimated memory overhead per query and per entry, excluding the text. */
     long FIXED_BYTES = 256;
 
-    /** The size of a query that takes about as much memory as the rest of a poll. */
-    long POLL_BYTES = 4_096;
-
     /** Returns the approximate memory size in bytes, including the index entries. */
     long bytes();
-
-    /** Returns how many readers a poll of this query counts as. Each poll holds its own copy of the query. */
-    default long pollWeight() {
-        return 1 + bytes() / POLL_BYTES;
-    }
 
     /** Returns what the readers may see, and in which namespaces they look. */
     Visibility visibility();

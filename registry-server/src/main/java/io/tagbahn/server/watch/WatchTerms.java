@@ -7,7 +7,7 @@ package io.tagbahn.server.watch;
  * @param targetsMax maximum distinct watched queries; further ones are rejected
  * @param bytesMax memory limit for queries and cached results; beyond it, new queries are rejected and results are not
  *     cached
- * @param readersMax maximum waiting long polls, counted by their {@linkplain WatchTarget#pollWeight weight}; further ones are rejected
+ * @param readersMax maximum waiting long polls; further ones are rejected
  * @param changesMax maximum entry additions and removals retained for catalog readers
  * @param changeBytesMax memory limit for those changes
  */

@@ -352,18 +352,19 @@ class WatchSimulationTest {
     }
 
     @Test
-    void pollWithALargeQueryCountsAsSeveralReadersUntilItEnds() {
+    void pollsWithLargeQueriesAreLimitedByTheirMemoryUntilTheyEnd() {
         SimulatedCluster cluster = started(1, 1);
-        WatchHub hub = hub(cluster, cluster.node("n0"), new WatchTerms(1_000, 1 << 20, 100, 1_000, 100_000));
         WatchTarget large = new WatchTarget.Entries(
-                IntStream.range(0, 500).mapToObj(i -> "tag-" + i).toList());
+                IntStream.range(0, 500).mapToObj(i -> i + "x".repeat(1_000)).toList());
+        int fitting = (int) (Runtime.getRuntime().maxMemory() / 4 / large.bytes());
+        WatchHub hub = hub(cluster, cluster.node("n0"), new WatchTerms(1_000, 1 << 24, 2 * fitting, 1_000, 100_000));
         Optional<String> token = Optional.of(first(cluster, hub, large));
-        List<CompletableFuture<WatchHub.Update>> polls = IntStream.range(0, 10)
+        List<CompletableFuture<WatchHub.Update>> polls = IntStream.rangeClosed(0, fitting)
                 .mapToObj(i -> watch(hub, large, token, Duration.ofSeconds(5)))
                 .toList();
         cluster.run(Duration.ofSeconds(1));
         assertThat(polls.stream().filter(CompletableFuture::isDone))
-                .hasSize(7)
+                .hasSizeBetween(1, 2 + fitting / 100)
                 .allSatisfy(refused -> assertThat(failure(refused)).isInstanceOf(Overloaded.class));
 
         cluster.run(Duration.ofSeconds(10));

@@ -19,12 +19,8 @@ public final class WatchSettings {
             "Memory for watched queries and their results. Beyond it, new queries are rejected and results"
                     + " are not cached. Unless set, at most its share of the cache budget.");
 
-    public static final Setting<Integer> READERS = Setting.count(
-            "watch.readers",
-            50_000,
-            1,
-            100_000_000,
-            "Requests waiting for a change. One with a large query counts as several. Unless set, at most one for every 20 KiB of the heap.");
+    public static final Setting<Integer> READERS =
+            Setting.count("watch.readers", 50_000, 1, 100_000_000, "Requests waiting for a change.");
 
     public static final Setting<Integer> CHANGES = Setting.count(
             "watch.changes",
@@ -48,7 +44,7 @@ public final class WatchSettings {
         return new WatchTerms(
                 settings.get(TARGETS),
                 settings.within(BYTES, CacheBudget.WATCHES.bytesMax()),
-                (int) settings.withinHeap(READERS, 20 << 10),
+                settings.get(READERS),
                 settings.get(CHANGES),
                 settings.within(CHANGE_BYTES, CacheBudget.CHANGE_LOGS.bytesMax() / ChangeLogs.FULL_SIZE_LOGS));
     }
