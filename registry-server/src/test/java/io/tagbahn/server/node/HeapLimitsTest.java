@@ -77,12 +77,12 @@ class HeapLimitsTest {
     @Test
     void largeHeadsAreRefusedAtTheirLimitUntilAConnectionCloses() throws IOException {
         List<Socket> open = new ArrayList<>();
-        try (Node node = TestNodes.start(folder, Map.of("http.inbound-bytes", "2MiB", "http.body-bytes", "1MiB"))) {
+        try (Node node = TestNodes.start(folder, Map.of("http.inbound-bytes", "1MiB", "http.body-bytes", "1MiB"))) {
             InetSocketAddress address = node.httpAddress().orElseThrow();
             TestingWeb web = new TestingWeb(address);
             String cookie = "c".repeat(30_000);
             String head = "GET /v1/status HTTP/1.1\r\nHost: localhost\r\nCookie: " + cookie + "\r\n";
-            for (int i = 0; i < 4; i++) {
+            for (int i = 0; i < 9; i++) {
                 assertThat(statusLine(address, head + "\r\n", open)).contains("200");
             }
 
@@ -117,7 +117,7 @@ class HeapLimitsTest {
     @Test
     @Tag("extended")
     void defaultLimitsFollowTheHeap() throws IOException {
-        assertThat(limitsIn("128m")).isEqualTo("6553 4096 2048 2048");
+        assertThat(limitsIn("128m")).isEqualTo("50000 4096 2048 2048");
         assertThat(limitsIn("1g")).isEqualTo("50000 10000 4096 5000");
     }
 

@@ -17,9 +17,6 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class HeadMemory {
 
-    /** The heads of a port may take this part of the memory for its bodies, in addition to it. */
-    private static final int INBOUND_DIVISOR = 4;
-
     private static final int UNCOUNTED_BYTES = 8 << 10;
 
     /** The text is in the decoder's buffer, in the request, and in the parameters and the query that are made from it. */
@@ -35,7 +32,7 @@ final class HeadMemory {
     /** @param portBytes the bytes that all connections of the port hold */
     HeadMemory(AtomicLong portBytes, HttpLimits limits) {
         this.portBytes = portBytes;
-        this.portBytesMax = Math.max(limits.inboundBytesMax() / INBOUND_DIVISOR, 4L * COPIES * limits.headBytesMax());
+        this.portBytesMax = Math.max(limits.inboundBytesMax(), 4L * COPIES * limits.headBytesMax());
     }
 
     /** Counts a head of which this much has arrived. Returns false if it does not fit. */
