@@ -4,8 +4,8 @@ package io.tagbahn.router;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The estimated memory that the calls of all listeners hold. New calls are refused first, so that the transfers in progress have
- * room to continue. Thread-safe.
+ * The estimated memory that the calls of all listeners hold. Slow transfers are cut off first, because one of them takes as much as
+ * fifty ordinary calls. Thread-safe.
  */
 public final class ClientMemory {
 
@@ -14,22 +14,27 @@ public final class ClientMemory {
             (int) Math.min(10_000, Runtime.getRuntime().maxMemory() / (24 << 10));
 
     private final AtomicLong bytes = new AtomicLong();
-    private final long admittedBytesMax;
     private final long bytesMax;
+    private final long transferBytesMax;
 
     public ClientMemory(long heapBytes) {
-        this.admittedBytesMax = heapBytes / 3;
-        this.bytesMax = heapBytes / 2;
+        this.bytesMax = heapBytes / 8 * 5;
+        this.transferBytesMax = heapBytes / 16 * 9;
     }
 
-    /** Reserves memory for something that can be refused without harm. Returns false if there is none. */
+    /** Reserves memory for a call or its head. Returns false if there is none. */
     public boolean admit(long amount) {
-        return reserve(amount, admittedBytesMax);
+        return reserve(amount, bytesMax);
     }
 
-    /** Reserves memory without which a connection or a transfer must be cut off. Returns false if there is none. */
-    public boolean extend(long amount) {
-        return reserve(amount, bytesMax);
+    /** Reserves memory for reading a head. It has more room than a call, so that a refusal can be a response. */
+    public boolean admitInput(long amount) {
+        return reserve(amount, bytesMax + bytesMax / 32);
+    }
+
+    /** Reserves memory for a transfer whose receiver is slow. Returns false if there is none. */
+    boolean extend(long amount) {
+        return reserve(amount, transferBytesMax);
     }
 
     private boolean reserve(long amount, long max) {

@@ -155,10 +155,6 @@ final class Exchange implements RelayedCall<Attempt>, RequestBody.Observer {
         Duration timeout =
                 route.timeout().orElse(loop.dispatcher.config().calls().timeout());
         PausedInput input = pausedInput(request.version(), head.length());
-        if (head.length() > RequestBody.REPLAY_BYTES_MAX && !input.admit()) {
-            cutOff();
-            return;
-        }
         routed = new Routed(head, route, new RequestBody(loop, request, head, input, this), timeout);
         if (head.length() == 0) {
             relay();

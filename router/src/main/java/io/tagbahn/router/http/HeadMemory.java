@@ -28,7 +28,7 @@ final class HeadMemory {
         if (growth <= 0 || closed) {
             return true;
         }
-        boolean isGranted = memory.extend(growth);
+        boolean isGranted = memory.admitInput(growth);
         decodingBytes += isGranted ? growth : 0;
         return isGranted;
     }

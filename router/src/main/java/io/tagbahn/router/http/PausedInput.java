@@ -15,7 +15,6 @@ final class PausedInput {
     private final RoutedCall call;
     private final long bytes;
     private final Runnable cutOff;
-    private boolean isAdmitted;
     private boolean isReserved;
 
     /**
@@ -29,17 +28,8 @@ final class PausedInput {
         this.cutOff = cutOff;
     }
 
-    /** Reserves the memory for the whole call, so that the stream is never cut off. Returns false if there is none. */
-    boolean admit() {
-        isAdmitted = call.admit(bytes);
-        return isAdmitted;
-    }
-
     /** Call it before the stream is paused. Returns false if it has cut off the exchange instead. */
     boolean reserve() {
-        if (isAdmitted) {
-            return true;
-        }
         isReserved = isReserved || call.reserve(bytes);
         if (!isReserved) {
             cutOff.run();

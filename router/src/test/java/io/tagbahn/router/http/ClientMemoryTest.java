@@ -102,11 +102,17 @@ class ClientMemoryTest {
         other.end("200", false);
     }
 
-    private static void takeAll(LongPredicate take) {
+    private static long takeAll(LongPredicate take) {
+        long taken = 0;
         long bytes = Runtime.getRuntime().maxMemory();
         while (bytes > 0) {
-            bytes /= take.test(bytes) ? 1 : 2;
+            if (take.test(bytes)) {
+                taken += bytes;
+            } else {
+                bytes /= 2;
+            }
         }
+        return taken;
     }
 
     private HttpResponse<String> getWithCookie(int chars) {
@@ -136,27 +142,43 @@ class ClientMemoryTest {
     }
 
     @Test
-    void largeHeadOrUploadNeedsMoreMemory() throws IOException {
+    void slowTransfersLeaveRoomForOrdinaryCalls() {
+        takeAll(other::reserve);
+
+        assertThat(getWithCookie(6_000).statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void uploadNeedsNoMoreMemoryWhileItsInstanceKeepsUp() throws IOException {
         takeAll(other::admit);
         other.release(20_000);
 
         try (Socket upload =
                 send("PUT / HTTP/1.1\r\nHost: localhost\r\nTagbahn-Service: cards\r\nContent-Length: 100000\r\n\r\n")) {
             assertThat(new String(upload.getInputStream().readNBytes(12), US_ASCII))
-                    .isEqualTo("HTTP/1.1 503");
+                    .isEqualTo("HTTP/1.1 200");
         }
+    }
+
+    @Test
+    void largeHeadNeedsMoreMemory() {
+        takeAll(other::admit);
+        other.release(20_000);
+
         assertThat(getWithCookie(30_000).statusCode()).isEqualTo(503);
         assertThat(getWithCookie(1).statusCode()).isEqualTo(200);
     }
 
     @Test
     void unfinishedHeadThatDoesNotFitClosesItsConnection() throws IOException {
-        takeAll(other::reserve);
+        long taken = takeAll(dispatcher.memory()::admitInput);
 
         try (Socket socket = send("GET / HTTP/1.1\r\nCookie: " + "c".repeat(20_000))) {
             await().untilAsserted(() -> assertThatThrownBy(
                             () -> socket.getOutputStream().write('c'))
                     .isInstanceOf(IOException.class));
+        } finally {
+            dispatcher.memory().release(taken);
         }
     }
 
