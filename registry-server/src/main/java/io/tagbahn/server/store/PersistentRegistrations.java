@@ -161,6 +161,12 @@ public final class PersistentRegistrations {
                     "the limit of " + SIZE_MAX + " persistent ids, including those deregistered in the last "
                             + TOMBSTONE_DAYS + " days, is reached; reuse an id or register with a lease");
         }
+        if (known == null && !table.hasRoomForTombstone(id)) {
+            throw new InvalidArgument(
+                    "instance",
+                    "the persistent ids that were deregistered in the last " + TOMBSTONE_DAYS
+                            + " days take half of limits.bytes; reuse an id, register with a lease, or raise the heap with -Xmx");
+        }
         StoredInstance stored = state.find(id);
         if (stored == null && isHome.test(id)) {
             state.capacity.checkInstanceLimit(id);

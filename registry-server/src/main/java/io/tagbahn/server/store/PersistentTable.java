@@ -24,6 +24,10 @@ final class PersistentTable {
     private final long[] digests = new long[Buckets.COUNT];
     private final long[] verdictDigests = new long[Buckets.COUNT];
     private final StoreMemory memory;
+
+    /** Nothing removes a tombstone early, so they must leave memory to the instances. */
+    private final SharedLimit tombstoneBytes;
+
     private final SharedLimit liveLimit;
     private final SharedLimit sizeLimit = new SharedLimit(PersistentRegistrations.SIZE_MAX);
     private long digest;
@@ -33,6 +37,7 @@ final class PersistentTable {
 
     PersistentTable(int liveMax, StoreMemory memory) {
         this.memory = memory;
+        this.tombstoneBytes = new SharedLimit(memory.bytesMax() / 2);
         this.liveLimit = new SharedLimit(liveMax);
         for (int i = 0; i < Buckets.COUNT; i++) {
             buckets.add(new ConcurrentSkipListMap<>());
@@ -90,7 +95,9 @@ final class PersistentTable {
         size += sign;
         liveCount += copy.isLive() ? sign : 0;
         Namespace namespace = StoreKeys.namespace(copy.id());
-        memory.add(copy.id(), sign * StoredBytes.ofPersistent(copy));
+        long bytes = sign * StoredBytes.ofPersistent(copy);
+        memory.add(copy.id(), bytes);
+        tombstoneBytes.add(namespace, copy.isLive() ? 0 : bytes);
         sizeLimit.add(namespace, sign);
         liveLimit.add(namespace, copy.isLive() ? sign : 0);
     }
@@ -101,6 +108,10 @@ final class PersistentTable {
 
     boolean hasRoomForId(InstanceId id) {
         return sizeLimit.allows(StoreKeys.namespace(id), 1);
+    }
+
+    boolean hasRoomForTombstone(InstanceId id) {
+        return tombstoneBytes.allows(StoreKeys.namespace(id), 1);
     }
 
     long digest(DigestScope scope) {

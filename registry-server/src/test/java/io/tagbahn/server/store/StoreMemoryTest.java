@@ -170,6 +170,22 @@ class StoreMemoryTest {
     }
 
     @Test
+    void tombstonesOfPersistentInstancesLeaveRoomForOthers() {
+        int count = countUntil(number -> {
+            Throwable error = catchThrowable(() -> store.persistent().checkRegistration(command(number), NOW));
+            if (error == null) {
+                store.persistent().merge(PersistentCopy.tombstone(new InstanceId("i" + number), 1, 19_675), NOW);
+            }
+            return error != null;
+        });
+
+        assertThatThrownBy(() -> store.persistent().checkRegistration(command(count), NOW))
+                .hasMessageContaining("reuse an id");
+        store.persistent().checkRegistration(command(0), NOW);
+        assertThat(fill()).isGreaterThan(50);
+    }
+
+    @Test
     void sharedTagsCountOnce() {
         String shared = "urn:" + "x".repeat(8_000);
         store.register(command(0, shared), NOW);
