@@ -3,9 +3,11 @@ package io.tagbahn.client;
 
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.client.internal.transport.RegistryNode;
+import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.NodeReport;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 
 /**
  * What a client carries from one test to the next, for the JUnit extension.
@@ -27,6 +29,11 @@ public final class ClientState {
     /** Like {@link RegistryClient#status}, with the node's memory. */
     public static NodeReport report(RegistryClient client) {
         return client.runtime().awaitRead(client.runtime().calls().read(RegistryNode::report));
+    }
+
+    /** Returns the outcome of a registration's first attempt. After a failure, the client may keep trying. */
+    public static CompletionStage<LeaseGrant> firstResponse(Registration registration) {
+        return registration.firstResponse();
     }
 
     /** Forgets the results of earlier lookups. */

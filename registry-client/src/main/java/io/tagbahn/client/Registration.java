@@ -174,6 +174,10 @@ public final class Registration implements AutoCloseable {
         return id() + " " + state();
     }
 
+    CompletionStage<LeaseGrant> firstResponse() {
+        return keeper.callbacks().on(lease.firstResponse());
+    }
+
     /** Waits for the first attempt. If that throws, the caller gets no handle, so the registration is abandoned. */
     Registration acceptedOrAbandoned() {
         try {

@@ -199,7 +199,7 @@ public final class RegisterCommand implements Callable<Integer> {
             names = "--wait",
             paramLabel = "DURATION",
             description =
-                    "Wait this long for a registry that is not up yet. Default: --timeout or 1m; 0s with --once or --persistent.")
+                    "Wait this long for a registry that is not up yet or, while the command keeps the lease, is full. Default: --timeout or 1m; 0s with --once or --persistent.")
     private @Nullable Duration wait;
 
     @Parameters(paramLabel = "COMMAND", hidden = true) // the synopsis would show it before the options
@@ -395,9 +395,8 @@ public final class RegisterCommand implements Callable<Integer> {
         List<Tag> all = withConcepts(given, client);
         long start = environment.nanos().getAsLong();
         Listener listener = new Listener(environment);
-        CompletableFuture<Registration> registering =
-                client.registerAsync(instance, all, listener).toCompletableFuture();
-        environment.stop().awaitOr(registering);
+        CompletableFuture<Registration> registering = RegistryWait.untilRoom(
+                () -> client.registerAsync(instance, all, listener), waitWhileRunning(), environment);
         if (environment.stop().isRaised() && !registering.isDone()) {
             return ExitCode.DONE; // closing the client cancels the pending registration
         }

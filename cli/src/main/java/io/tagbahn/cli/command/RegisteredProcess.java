@@ -4,8 +4,11 @@ package io.tagbahn.cli.command;
 import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.ExitCode;
 import io.tagbahn.cli.console.ProcessSignals;
+import io.tagbahn.client.ClientState;
 import io.tagbahn.client.Registration;
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.LeaseGrant;
+import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.text.Causes;
 import java.io.IOException;
@@ -79,6 +82,11 @@ final class RegisteredProcess {
             Registration kept = register.get();
             registration = kept;
             kept.registered().thenAccept(this::printRegistered);
+            ClientState.firstResponse(kept).whenComplete((grant, error) -> {
+                if (error != null && Futures.cause(error) instanceof Overloaded refusal) {
+                    environment.printWarning("not registered yet; retrying: " + refusal.getMessage());
+                }
+            });
             ended.thenAccept(reason -> events.add(() -> onEnded(kept, reason)));
             while (process.isAlive()) {
                 events.take().run();

@@ -5,10 +5,12 @@ import io.tagbahn.cli.console.Environment;
 import io.tagbahn.cli.console.UsageError;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.OutcomeUnknown;
+import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Unreachable;
@@ -18,11 +20,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
-/** Waits for a registry that is not up yet. */
+/** Waits for a registry that is not up yet, or is full. */
 final class RegistryWait implements AutoCloseable {
 
     private static final Duration POLL = Duration.ofMillis(250);
+
+    private static final Duration FULL_POLL = Duration.ofSeconds(1);
 
     private final RegistryClient client;
     private final RegistryClientConfig config;
@@ -41,6 +48,31 @@ final class RegistryWait implements AutoCloseable {
     static void await(RegistryClient client, RegistryClientConfig config, Duration longest, Environment environment) {
         try (RegistryWait wait = new RegistryWait(client, config)) {
             wait.poll(longest, environment);
+        }
+    }
+
+    /** Repeats a request while the registry is full, and returns the last attempt. That is incomplete if the command was stopped. */
+    static <T> CompletableFuture<T> untilRoom(
+            Supplier<CompletionStage<T>> request, Duration longest, Environment environment) {
+        long startNanos = environment.nanos().getAsLong();
+        for (boolean isFirst = true; ; isFirst = false) {
+            CompletableFuture<T> attempt = request.get().toCompletableFuture();
+            environment.stop().awaitOr(attempt);
+            Throwable error = attempt.handle((done, failure) -> failure).getNow(null);
+            if (error == null
+                    || !(Futures.cause(error) instanceof Overloaded refusal && refusal.isDueTo(ErrorCause.HEAP_LIMIT))
+                    || Duration.ofNanos(environment.nanos().getAsLong() - startNanos)
+                                    .compareTo(longest)
+                            >= 0) {
+                return attempt;
+            }
+            if (isFirst) {
+                environment.printStatus(
+                        "waiting up to " + UsageError.format(longest) + " for room: " + refusal.getMessage());
+            }
+            if (environment.stop().await(FULL_POLL)) {
+                return new CompletableFuture<>();
+            }
         }
     }
 
