@@ -211,8 +211,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Registrations take {{ $value | humanizePercentage }} of their memory on {{ $labels.instance }}."
-          command: "tagbahn node"
-          description: "At 100%, the node refuses new instances and tags. Deregister those of a runaway client, or raise the heap with `-Xmx`."
+          command: "tagbahn services -A"
+          description: "At 100%, the registry refuses new instances and tags. Stop a runaway client, or raise the heap with `-Xmx`, and `limits.bytes` if it is set."
           runbook_url: docs/reference/alerts.md#tagbahnregistryalmostfull
       - alert: TagbahnFileDescriptorsLow
         expr: process_files_open_files / process_files_max_files > 0.8 and on (job, instance) tagbahn_ready

@@ -112,7 +112,7 @@ public final class NodeCommand implements Callable<Integer> {
                 "%.1f of %.1f MiB for registrations (%d%%)",
                 memory.bytes() / MEBIBYTE,
                 memory.bytesMax() / MEBIBYTE,
-                100 * memory.bytes() / Math.max(1, memory.bytesMax()));
+                Math.round(100.0 * memory.bytes() / memory.bytesMax()));
     }
 
     /** A status has no reason, but the refusal of a request does. */

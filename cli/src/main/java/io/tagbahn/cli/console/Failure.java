@@ -126,7 +126,7 @@ public record Failure(int exitCode, String message, Optional<String> hint) {
                                 case RETRY_AFTER -> retryHint(overloaded.retryAfter());
                                 case STOP ->
                                     overloaded.isDueTo(ErrorCause.HEAP_LIMIT)
-                                            ? "'tagbahn node' shows the memory in use, and 'tagbahn services' what is registered"
+                                            ? "an operator sees each node's memory with 'tagbahn node HOST:PORT', and all services with 'tagbahn services -A'"
                                             : "the registry is overloaded; do not retry";
                             }));
         }

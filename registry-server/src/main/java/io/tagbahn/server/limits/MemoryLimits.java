@@ -17,6 +17,11 @@ public record MemoryLimits(long heapBytes, long bytesMax) {
         return new MemoryLimits(heapBytes, eighths(3, heapBytes));
     }
 
+    /** Returns false if clients alone may fill the room that the node needs for copies and caches. */
+    public boolean leavesRoom() {
+        return bytesMax <= eighths(5, heapBytes);
+    }
+
     /** Returns the bytes beyond which the node takes no more copies from other nodes. */
     public long copyBytesMax() {
         long usual = eighths(5, heapBytes);

@@ -6,6 +6,7 @@ import io.tagbahn.server.changes.ChangeLogs;
 import io.tagbahn.server.changes.Retention;
 import io.tagbahn.server.cluster.replica.LocalStore;
 import io.tagbahn.server.inference.InferenceEngine;
+import io.tagbahn.server.limits.MemoryLimits;
 import io.tagbahn.server.node.disk.CheckpointFile;
 import io.tagbahn.server.node.disk.DataDirectory;
 import io.tagbahn.server.node.disk.LeaseEventFile;
@@ -17,6 +18,8 @@ import io.tagbahn.server.store.EntryListener;
 import io.tagbahn.server.store.StoreLimits;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A node's store and the indexes that follow it, restored from the data directory.
@@ -30,9 +33,18 @@ record NodeStorage(
         CheckpointFile checkpointFile,
         CompletableFuture<Optional<Checkpoint>> loaded) {
 
+    private static final Logger log = LoggerFactory.getLogger(NodeStorage.class);
+
     static NodeStorage open(NodeResources resources, CloseStack opened) {
         NodeConfig config = resources.config();
         Node.Sources sources = resources.sources();
+        MemoryLimits memory = config.limits().store().memory();
+        if (!memory.leavesRoom()) {
+            log.warn(
+                    "limits.bytes is too high for the heap of {} MiB, so registrations may exhaust the heap; unset it, or raise"
+                            + " the heap with -Xmx",
+                    memory.heapBytes() >> 20);
+        }
         DataDirectory directory = resources.directory();
         OperatorStatusFile statuses = opened.add(new OperatorStatusFile(directory));
         PersistentLog registrations = opened.add(new PersistentLog(directory));

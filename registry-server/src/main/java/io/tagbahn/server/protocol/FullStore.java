@@ -29,7 +29,7 @@ public record FullStore(long bytesMax, long heapBytes, Optional<Namespace> onlyF
                         String.format(
                                 Locale.ROOT,
                                 "the registry is full: registrations have reached a node's limit of %.1f MiB (limits.bytes)"
-                                        + " in its heap of %d MiB; deregister instances, or raise the heap with -Xmx",
+                                        + " in its heap of %d MiB; deregister instances, or raise the heap with -Xmx, and limits.bytes if it is set",
                                 bytesMax / (double) (1 << 20),
                                 heapBytes >> 20),
                         Signal.STOP,

@@ -100,6 +100,7 @@ public final class LocalStore implements AutoCloseable {
     private volatile long listenedNanos;
 
     private final ExpiryLog expiryLog;
+    private final MemoryLog memoryLog = new MemoryLog();
     private volatile int leases;
     private volatile boolean hasOverrides;
     private final LongAdder expired = new LongAdder();
@@ -406,6 +407,7 @@ public final class LocalStore implements AutoCloseable {
         Expiry expiry = store.tick(now);
         logSelfPreservation(pausesBefore, store.expiryPauses());
         report(expiry, now);
+        memoryLog.update(memory());
         leases = store.leaseCount();
         hasOverrides = store.overrides().digest() != 0;
         leaseEvents.forget(now.epochMillis());

@@ -11,7 +11,7 @@ public final class LimitSettings {
             "limits.bytes",
             "1024GiB",
             65_536,
-            "Memory for registrations. Beyond it, those that add something are refused. Unless set, at most 3/8 of the heap"
+            "Memory for registrations. Beyond it, new instances, tags and metadata are refused. Unless set, it is 3/8 of the heap"
                     + " after its first 24 MiB.");
 
     public static final Setting<Integer> INSTANCES =
