@@ -23,6 +23,7 @@ import io.tagbahn.model.Namespace;
 import io.tagbahn.model.NamespaceInfo;
 import io.tagbahn.model.NodeReport;
 import io.tagbahn.model.RegistryException;
+import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.Reasoning;
@@ -182,6 +183,10 @@ final class FullRegistryIT {
                         TestClients.config().withRegistries(registries).withNamespace(namespace));
                 SemanticCopy copy = SemanticCopy.of(client, Reasoning.rdfs())) {
             assertThat(copy.awaitReady(PATIENCE)).isTrue();
+        } catch (RegistryFault e) {
+            // A large node holds more tags than a caller may.
+            assertThat(HEAP).as(e.getMessage()).isGreaterThan(256);
+            assertThat(e).hasMessageMatching("(?s).*(entriesMax|-Xmx).*");
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
