@@ -8,7 +8,6 @@ import io.tagbahn.server.limits.MemoryLimits;
 import io.tagbahn.server.limits.SharedLimit;
 import io.tagbahn.server.protocol.FullStore;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -26,7 +25,7 @@ public final class StoreMemory {
     private final SharedLimit bytes;
 
     /** The bytes that are set aside for health checks. Most are not in use, so they keep out only what clients add. */
-    private final AtomicLong checkBytes = new AtomicLong();
+    private volatile long checkBytes;
 
     private volatile BooleanSupplier isRestoring = () -> false;
     private volatile boolean isOpening;
@@ -59,7 +58,7 @@ public final class StoreMemory {
         try {
             for (T each : data) {
                 store.accept(each);
-                if (usedBytes() > limits.openedBytesMax() + checkBytes.get()) {
+                if (usedBytes() > limits.openedBytesMax() + checkBytes) {
                     return false;
                 }
             }
@@ -76,10 +75,9 @@ public final class StoreMemory {
         }
     }
 
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the store's writer calls it
     void addChecks(int count) {
-        if (count != 0) {
-            checkBytes.addAndGet((long) StoredBytes.CHECK_BYTES * count);
-        }
+        checkBytes += (long) StoredBytes.CHECK_BYTES * count;
     }
 
     /** Returns true if an instance may take this much more. What adds nothing always fits. */
@@ -91,8 +89,7 @@ public final class StoreMemory {
         return writer == Writer.CLIENT
                 ? bytes.allows(namespace, amount)
                 : bytes.allowsWithin(
-                        (isRestoring.getAsBoolean() ? limits.restoredBytesMax() : limits.copyBytesMax())
-                                + checkBytes.get(),
+                        (isRestoring.getAsBoolean() ? limits.restoredBytesMax() : limits.copyBytesMax()) + checkBytes,
                         namespace,
                         amount);
     }
