@@ -71,11 +71,16 @@ final class QueryCommandsTest {
                         "tags",
                         "instances",
                         "ontologyVersion",
-                        "uptimeMillis");
+                        "uptimeMillis",
+                        "bytes",
+                        "bytesMax");
+        assertThat(status.get("bytes").getAsLong())
+                .isBetween(1L, status.get("bytesMax").getAsLong());
         assertThat(status.get("id").getAsString()).isEqualTo(node.id());
         assertThat(status.get("ready").getAsBoolean()).isTrue();
         assertThat(status.get("hasMajority").getAsBoolean()).isTrue();
-        assertThat(TestingRun.at(node, "node").out()).contains(node.id(), "majority   yes");
+        assertThat(TestingRun.at(node, "node").out())
+                .contains(node.id(), "majority   yes", "MiB for registrations (0%)");
     }
 
     @Test
