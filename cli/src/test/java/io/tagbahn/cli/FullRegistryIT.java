@@ -25,7 +25,6 @@ import io.tagbahn.model.NodeReport;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.ServiceName;
-import io.tagbahn.model.TagPeers;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.testsupport.FreePorts;
 import java.nio.file.Path;
@@ -36,7 +35,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -166,14 +165,13 @@ final class FullRegistryIT {
                         .unknown())
                 .isEmpty();
         assertThat(client.tagDiscover(RunawayClient.service(0)).allInstances()).hasSize(20);
-        AtomicReference<TagPeers> watched = new AtomicReference<>();
-        Watch watch = client.watch(List.of("early"), watched::set);
+        AtomicInteger watched = new AtomicInteger(-1);
+        Watch watch = client.watch(
+                List.of("early"), peers -> watched.set(peers.allInstances().size()));
         try (watch) {
-            await().atMost(PATIENCE)
-                    .until(() -> watched.get() != null
-                            && watched.get().allInstances().size() == 1);
+            await().atMost(PATIENCE).until(() -> watched.get() == 1);
             client.setStatus(early.id(), InstanceStatus.OUT_OF_SERVICE);
-            await().atMost(PATIENCE).until(() -> watched.get().allInstances().isEmpty());
+            await().atMost(PATIENCE).until(() -> watched.get() == 0);
         }
     }
 

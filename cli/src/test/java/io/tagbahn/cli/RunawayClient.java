@@ -191,7 +191,7 @@ final class RunawayClient implements AutoCloseable {
                     api == Api.PERSISTENT));
             return true;
         } catch (Overloaded e) {
-            assertNamesRemedy(e.getMessage());
+            assertNamesRemedy(String.valueOf(e.getMessage()));
             return false;
         }
     }
