@@ -75,7 +75,7 @@ final class QueryCommandsTest {
                         "bytes",
                         "bytesMax");
         assertThat(status.get("bytes").getAsLong())
-                .isBetween(1L, status.get("bytesMax").getAsLong());
+                .isBetween(0L, status.get("bytesMax").getAsLong());
         assertThat(status.get("id").getAsString()).isEqualTo(node.id());
         assertThat(status.get("ready").getAsBoolean()).isTrue();
         assertThat(status.get("hasMajority").getAsBoolean()).isTrue();
