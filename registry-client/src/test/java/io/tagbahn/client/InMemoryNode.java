@@ -22,6 +22,7 @@ import io.tagbahn.model.NodeReport;
 import io.tagbahn.model.NodeStatus;
 import io.tagbahn.model.OutcomeUnknown;
 import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.Registrant;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.TagPeers;
@@ -87,7 +88,7 @@ public class InMemoryNode implements RegistryNode {
     }
 
     @Override
-    public CompletionStage<LeaseGrant> advertise(RegisterRequest request, CallContext context) {
+    public CompletionStage<LeaseGrant> advertise(RegisterRequest request, Registrant registrant, CallContext context) {
         return call(context, () -> registry.register(request));
     }
 

@@ -11,6 +11,7 @@ import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.Registrant;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagWarning;
@@ -46,6 +47,16 @@ public final class WireLease {
 
     public static RegisterQuery toWire(RegisterRequest request, CallContext context) {
         return toWire(request).setContext(WireContext.toWire(context));
+    }
+
+    public static Registrant registrant(RegisterQuery wire) {
+        return !wire.isSetNewProcess()
+                ? Registrant.UNKNOWN
+                : wire.isNewProcess() ? Registrant.NEW_PROCESS : Registrant.SAME_PROCESS;
+    }
+
+    public static RegisterQuery withRegistrant(RegisterQuery wire, Registrant registrant) {
+        return registrant == Registrant.UNKNOWN ? wire : wire.setNewProcess(registrant == Registrant.NEW_PROCESS);
     }
 
     static RegisterQuery toWire(RegisterRequest request) {

@@ -61,7 +61,7 @@ final class CheckState {
         this.instance = instance;
         this.options = ProbeOptions.of(instance);
         this.verdict = verdict;
-        this.awaitsFirstPass = verdict.awaitsFirstProbe();
+        this.awaitsFirstPass = verdict.awaitsFirstPass();
     }
 
     HealthCheck check() {

@@ -282,6 +282,9 @@ public final class HealthChecks {
             state.reached = false;
         }
         String reason = warns(state, nowNanos) ? NamedProbes.warning(result.reason()) : result.reason();
+        if (state.awaitsFirstPass && state.key.checkId().equals(CheckKey.OWN)) {
+            reason = HealthVerdict.notPassed(reason);
+        }
         List<HealthEffect> effects = new ArrayList<>(explained(subject(state), reason));
         effects.addAll(requestConfirmation(state, nowNanos));
         return effects;

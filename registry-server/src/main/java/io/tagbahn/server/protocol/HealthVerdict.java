@@ -25,6 +25,9 @@ public record HealthVerdict(boolean failing, String reason, long version, List<C
     /** The reason of a check that has not run yet. */
     public static final String NOT_CHECKED_YET = NOT_CHECKED + " yet";
 
+    /** Like {@link #NOT_CHECKED}, for a hidden instance whose probes have all failed. */
+    private static final String NOT_PASSED = "not passed yet: ";
+
     /** What the probes show. An instance can stay in service although they fail, until the failure is confirmed. */
     public enum Result {
         NOT_CHECKED,
@@ -68,6 +71,11 @@ public record HealthVerdict(boolean failing, String reason, long version, List<C
         return NOT_CHECKED + ": " + why;
     }
 
+    /** Returns the reason for a failed probe of an instance that is hidden until its first pass. */
+    public static String notPassed(String why) {
+        return NOT_PASSED + why;
+    }
+
     public Result result() {
         if (reason.startsWith(NOT_CHECKED)) {
             return Result.NOT_CHECKED;
@@ -83,6 +91,11 @@ public record HealthVerdict(boolean failing, String reason, long version, List<C
     /** Returns true if the instance asked to be hidden until its check passes, and the check has not run. */
     public boolean awaitsFirstProbe() {
         return failing && result() == Result.NOT_CHECKED;
+    }
+
+    /** Returns true if the instance asked to be hidden until its check passes, and no probe has passed. */
+    public boolean awaitsFirstPass() {
+        return awaitsFirstProbe() || (failing && reason.startsWith(NOT_PASSED));
     }
 
     /** Returns true if the verdicts differ at most in their versions and in the wording of their reasons. */

@@ -5,6 +5,7 @@ import io.tagbahn.model.Instance;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.Registrant;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.model.Tag;
 import java.time.Duration;
@@ -20,7 +21,21 @@ import java.util.OptionalLong;
  * @param tags distinct, in canonical spelling and in {@link Tag#SPELLING_ORDER}
  */
 public record RegisterCommand(
-        Instance instance, List<String> tags, Optional<Duration> lease, RegisterMode mode, OptionalLong generation) {
+        Instance instance,
+        List<String> tags,
+        Optional<Duration> lease,
+        RegisterMode mode,
+        OptionalLong generation,
+        Registrant registrant) {
+
+    public RegisterCommand(
+            Instance instance,
+            List<String> tags,
+            Optional<Duration> lease,
+            RegisterMode mode,
+            OptionalLong generation) {
+        this(instance, tags, lease, mode, generation, Registrant.UNKNOWN);
+    }
 
     public static RegisterCommand of(RegisterRequest request) {
         return of(Namespace.DEFAULT, request);
@@ -42,7 +57,7 @@ public record RegisterCommand(
 
     /** Returns a copy with other tags, which must be in canonical spelling and may be in any order. */
     public RegisterCommand withTags(List<String> newTags) {
-        return new RegisterCommand(instance, inOrder(new ArrayList<>(newTags)), lease, mode, generation);
+        return new RegisterCommand(instance, inOrder(new ArrayList<>(newTags)), lease, mode, generation, registrant);
     }
 
     private static List<String> inOrder(List<String> all) {
@@ -71,6 +86,10 @@ public record RegisterCommand(
 
     /** Returns a copy with another generation. If it is empty, the primary chooses one. */
     public RegisterCommand withGeneration(OptionalLong newGeneration) {
-        return new RegisterCommand(instance, tags, lease, mode, newGeneration);
+        return new RegisterCommand(instance, tags, lease, mode, newGeneration, registrant);
+    }
+
+    public RegisterCommand from(Registrant newRegistrant) {
+        return new RegisterCommand(instance, tags, lease, mode, generation, newRegistrant);
     }
 }

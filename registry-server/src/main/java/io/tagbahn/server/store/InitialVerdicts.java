@@ -2,6 +2,7 @@
 package io.tagbahn.server.store;
 
 import io.tagbahn.model.Instance;
+import io.tagbahn.model.Registrant;
 import io.tagbahn.server.protocol.HealthVerdict;
 import io.tagbahn.server.protocol.NamedChecks;
 import java.util.function.LongSupplier;
@@ -16,7 +17,7 @@ public final class InitialVerdicts {
     private InitialVerdicts() {}
 
     /**
-     * Returns the verdict of a registration. A new one, or one with a different check, starts as not checked. The verdict
+     * Returns the verdict of a registration. A new one, a new process, or one with a different check starts as not checked. The verdict
      * gets a version even if none is known here, because a node that missed the end of the previous registration still has
      * its verdict.
      *
@@ -25,20 +26,27 @@ public final class InitialVerdicts {
      * @param version supplies a version above the previous one
      */
     public static HealthVerdict registered(
-            Instance instance, @Nullable Instance before, HealthVerdict previous, LongSupplier version) {
+            Instance instance,
+            Registrant registrant,
+            @Nullable Instance before,
+            HealthVerdict previous,
+            LongSupplier version) {
         if (NamedChecks.areDeclaredBy(instance)) {
             return before != null && before.host().equals(instance.host())
                     ? NamedChecks.of(instance).registered(NamedChecks.of(before), previous, version.getAsLong())
                     : NamedChecks.of(instance).registered(NamedChecks.NONE, HealthVerdict.NONE, version.getAsLong());
         }
         boolean checkedAsBefore = before != null
+                && (registrant != Registrant.NEW_PROCESS || instance.check().isEmpty())
                 && before.isCheckedAs(instance)
                 && previous.checks().isEmpty();
         if (checkedAsBefore || (previous.version() == 0 && instance.check().isEmpty())) {
             return previous;
         }
+        // The registry has lost a running process, whose callers must not wait for another probe.
+        boolean wasLost = before == null && registrant == Registrant.SAME_PROCESS;
         return instance.check()
-                .map(check -> HealthVerdict.initial(check.hiddenUntilPass(), version.getAsLong()))
+                .map(check -> HealthVerdict.initial(check.hiddenUntilPass() && !wasLost, version.getAsLong()))
                 .orElseGet(() -> new HealthVerdict(false, "", version.getAsLong()));
     }
 
@@ -51,6 +59,6 @@ public final class InitialVerdicts {
     static HealthVerdict restored(Instance instance) {
         return NamedChecks.areDeclaredBy(instance)
                 ? HealthVerdict.of(NamedChecks.of(instance).results(HealthVerdict.NONE), RESTORED)
-                : registered(instance, null, HealthVerdict.NONE, () -> RESTORED);
+                : registered(instance, Registrant.UNKNOWN, null, HealthVerdict.NONE, () -> RESTORED);
     }
 }

@@ -109,16 +109,17 @@ final class LeaseWrites {
         PostingDiff diff = state.postingDiff(known, state.ownedOf(entries));
         state.capacity.checkRoom(StoreMemory.Writer.CLIENT, known, instance, entries, diff);
         StoredInstance stored = state.upsert(
-                known, instance, ContentHash.fingerprint(instance, entries), newVerdict(known, instance, now), now);
+                known, instance, ContentHash.fingerprint(instance, entries), newVerdict(known, command, now), now);
         state.record(stored, entries, diff);
         stored.origin(ContentHash.of(instance, entries));
         return grantLease(stored, generation, state.leaseLimits.clampedMillis(command.lease()), removed, now);
     }
 
-    private HealthVerdict newVerdict(@Nullable StoredInstance known, Instance instance, Now now) {
+    private HealthVerdict newVerdict(@Nullable StoredInstance known, RegisterCommand command, Now now) {
         HealthVerdict previous = known == null ? HealthVerdict.NONE : known.verdict();
         return InitialVerdicts.registered(
-                instance,
+                command.instance(),
+                command.registrant(),
                 known == null ? null : known.instance(),
                 previous,
                 () -> state.clock.after(previous.version(), now));

@@ -146,6 +146,9 @@ public final class RegistrationStore {
         if (stored == null || !stored.isHome() || !stored.instance().isCheckedAs(checked)) {
             return Optional.empty();
         }
+        if (failing && stored.verdict().awaitsFirstPass()) {
+            return Optional.empty(); // The failure is that of a predecessor.
+        }
         long version = state.clock.after(stored.verdict().version(), now);
         return setVerdict(stored.id(), new HealthVerdict(failing, reason, version), now);
     }

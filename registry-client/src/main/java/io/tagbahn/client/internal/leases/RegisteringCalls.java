@@ -12,6 +12,7 @@ import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.Registrant;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagWarning;
@@ -34,18 +35,23 @@ record RegisteringCalls(RegistryCalls calls, RegistryClientConfig config, Timing
      * Replaces the instance's registration: one REPLACE, then one ADD per further part, in sequence and with the same
      * generation. Fails if any call fails.
      */
-    CompletionStage<LeaseGrant> register(LeaseData data) {
+    CompletionStage<LeaseGrant> register(LeaseData data, Registrant registrant) {
         List<List<Tag>> parts = TagParts.split(
                 data.tags(),
                 config.lease().tagsPerCallMax(),
                 config.connection().frameBytesMax(),
                 Tag::spelling);
         long deadlineNanos = timing.nowNanos() + config.call().writeTimeout().toNanos();
-        return register(data, parts, 0, 0, deadlineNanos);
+        return register(data, registrant, parts, 0, 0, deadlineNanos);
     }
 
     private CompletableFuture<LeaseGrant> register(
-            LeaseData data, List<List<Tag>> parts, int index, int tagsBefore, long deadlineNanos) {
+            LeaseData data,
+            Registrant registrant,
+            List<List<Tag>> parts,
+            int index,
+            int tagsBefore,
+            long deadlineNanos) {
         RegisterRequest request = new RegisterRequest(
                 data.instance(),
                 parts.get(index),
@@ -54,14 +60,15 @@ record RegisteringCalls(RegistryCalls calls, RegistryClientConfig config, Timing
                 OptionalLong.of(data.generation()));
         Duration left = Duration.ofNanos(Math.max(1, deadlineNanos - timing.nowNanos()));
         CompletableFuture<LeaseGrant> part = calls.call(
-                        left, Criticality.CRITICAL, (node, context) -> node.advertise(request, context))
+                        left, Criticality.CRITICAL, (node, context) -> node.advertise(request, registrant, context))
                 .exceptionallyCompose(error -> CompletableFuture.failedFuture(withListIndex(error, tagsBefore)));
         if (index == parts.size() - 1) {
             return part;
         }
         int tagsSoFar = tagsBefore + parts.get(index).size();
-        return part.thenCompose(grant -> register(data, parts, index + 1, tagsSoFar, deadlineNanos)
-                .thenApply(last -> withWarnings(grant, last)));
+        return part.thenCompose(
+                grant -> register(data, Registrant.SAME_PROCESS, parts, index + 1, tagsSoFar, deadlineNanos)
+                        .thenApply(last -> withWarnings(grant, last)));
     }
 
     CompletionStage<Void> deregister(LeaseRef lease, Duration timeout) {

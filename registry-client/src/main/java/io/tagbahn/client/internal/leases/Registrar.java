@@ -14,6 +14,7 @@ import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
+import io.tagbahn.model.Registrant;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Signal;
 import io.tagbahn.model.StaleGeneration;
@@ -118,7 +119,7 @@ final class Registrar {
         lease.inFlight = true;
         lease.recordSent(sent.generation());
         long sentAtNanos = timing.nowNanos();
-        calls.register(sent)
+        calls.register(sent, lease.accepted.isEmpty() ? Registrant.NEW_PROCESS : Registrant.SAME_PROCESS)
                 .whenComplete((grant, error) -> timing.post(() -> {
                     lease.inFlight = false;
                     if (lease.state.isFinal()) {

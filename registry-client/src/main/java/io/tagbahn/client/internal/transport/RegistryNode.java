@@ -14,6 +14,7 @@ import io.tagbahn.model.NamesPage;
 import io.tagbahn.model.NodeReport;
 import io.tagbahn.model.NodeStatus;
 import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.Registrant;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.TagPeers;
 import java.util.List;
@@ -30,7 +31,11 @@ public interface RegistryNode {
 
     HostPort address();
 
-    CompletionStage<LeaseGrant> advertise(RegisterRequest request, CallContext context);
+    CompletionStage<LeaseGrant> advertise(RegisterRequest request, Registrant registrant, CallContext context);
+
+    default CompletionStage<LeaseGrant> advertise(RegisterRequest request, CallContext context) {
+        return advertise(request, Registrant.UNKNOWN, context);
+    }
 
     CompletionStage<HeartbeatResult> heartbeat(List<LeaseRef> leases, CallContext context);
 

@@ -19,6 +19,7 @@ import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.Registrant;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.ServiceName;
@@ -56,8 +57,9 @@ import org.jspecify.annotations.Nullable;
 public record ThriftNode(HostPort address, ThriftChannel channel, ThriftPolls longPolls) implements RegistryNode {
 
     @Override
-    public CompletionStage<LeaseGrant> advertise(RegisterRequest request, CallContext context) {
-        var arguments = new Discovery.advertise_args(WireLease.toWire(request, context));
+    public CompletionStage<LeaseGrant> advertise(RegisterRequest request, Registrant registrant, CallContext context) {
+        var arguments =
+                new Discovery.advertise_args(WireLease.withRegistrant(WireLease.toWire(request, context), registrant));
         return channel.call("advertise", arguments, Discovery.advertise_result::new, context)
                 .thenApply(
                         result -> checkPersistence(request, WireLease.fromWire(valueOf(result, result.getSuccess()))));

@@ -13,6 +13,7 @@ import io.tagbahn.model.Member;
 import io.tagbahn.model.NamesPage;
 import io.tagbahn.model.NodeReport;
 import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.Registrant;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.TagPeers;
 import java.util.List;
@@ -39,7 +40,7 @@ record VerificationConnection(RegistryNode to) implements RegistryNode {
     }
 
     @Override
-    public CompletionStage<LeaseGrant> advertise(RegisterRequest request, CallContext context) {
+    public CompletionStage<LeaseGrant> advertise(RegisterRequest request, Registrant registrant, CallContext context) {
         throw new UnsupportedOperationException();
     }
 

@@ -58,9 +58,9 @@ public final class WithdrawnInstances {
         });
     }
 
-    /** An instance that has asked to be hidden until its first probe fails no check. */
+    /** An instance that has asked to be hidden until its check passes is starting, and must get no call. */
     private static boolean isWithdrawn(Change.RecordCopy record, boolean ignoresChecks) {
-        if (ignoresChecks && record.verdict().isConfirmedFailure()) {
+        if (ignoresChecks && record.verdict().failing() && !record.verdict().awaitsFirstPass()) {
             return record.instance().status().stricter(record.override().status()) != InstanceStatus.UP;
         }
         return !RecordBatch.isAvailable(record);

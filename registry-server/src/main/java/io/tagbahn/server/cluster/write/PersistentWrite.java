@@ -6,6 +6,7 @@ import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.LeaseRef;
+import io.tagbahn.model.Registrant;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.server.cluster.ownership.ClusterContext;
 import io.tagbahn.server.cluster.replica.FeatureSupport;
@@ -182,6 +183,7 @@ final class PersistentWrite {
         HealthVerdict previous = replaced == null ? HealthVerdict.NONE : replaced.verdict();
         HealthVerdict verdict = InitialVerdicts.registered(
                 instance,
+                isRepeated ? Registrant.UNKNOWN : command.registrant(),
                 replaced == null ? null : replaced.instance(),
                 previous,
                 () -> Math.max(millis, previous.version() + 1));

@@ -18,11 +18,14 @@ final class WireRegisterCommand {
                 wire.getServiceTags(),
                 WireLease.lease(wire),
                 WireLease.fromWire(wire.getMode()),
-                WireLease.generation(wire));
+                WireLease.generation(wire),
+                WireLease.registrant(wire));
     }
 
     static RegisterQuery toWire(RegisterCommand command) {
-        return WireLease.query(
-                command.instance(), command.tags(), command.lease(), command.mode(), command.generation());
+        return WireLease.withRegistrant(
+                WireLease.query(
+                        command.instance(), command.tags(), command.lease(), command.mode(), command.generation()),
+                command.registrant());
     }
 }

@@ -229,7 +229,8 @@ public final class ThriftEdge {
 
     private CompletionStage<LeaseGrant> register(RegisterQuery query, RpcCall call) {
         CallContext context = admit(query.getContext(), call);
-        return registry.register(WireLease.fromWire(query), context).thenApply(WireLease::toWire);
+        return registry.register(WireLease.fromWire(query), WireLease.registrant(query), context)
+                .thenApply(WireLease::toWire);
     }
 
     private static InstanceId instanceId(String text) {

@@ -8,6 +8,7 @@ import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.RegisterMode;
 import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.Registrant;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.StoreKeys;
@@ -43,6 +44,7 @@ final class RegisterSteps {
     private final Principal caller;
     private final CallContext context;
     private final RegisterRequest request;
+    private final Registrant registrant;
     private final ReservedKeys keys;
     private final Generation reservation;
     private final long deadlineNanos;
@@ -52,6 +54,7 @@ final class RegisterSteps {
             Principal caller,
             CallContext context,
             RegisterRequest request,
+            Registrant registrant,
             ReservedKeys keys,
             Generation reservation,
             long deadlineNanos) {
@@ -59,6 +62,7 @@ final class RegisterSteps {
         this.caller = caller;
         this.context = context;
         this.request = request;
+        this.registrant = registrant;
         this.keys = keys;
         this.reservation = reservation;
         this.deadlineNanos = deadlineNanos;
@@ -161,7 +165,8 @@ final class RegisterSteps {
      * from the stored one.
      */
     private CompletionStage<WriteResult> write(Optional<Change.RecordCopy> stored) {
-        RegisterCommand command = RegisterCommand.of(caller.namespace(), request);
+        RegisterCommand command =
+                RegisterCommand.of(caller.namespace(), request).from(registrant);
         if (request.mode() != RegisterMode.REPLACE || isAllowedByCurrentOntologies()) {
             return passGate(command);
         }

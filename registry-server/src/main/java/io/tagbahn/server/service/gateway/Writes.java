@@ -11,6 +11,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseRef;
 import io.tagbahn.model.NotFound;
 import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.Registrant;
 import io.tagbahn.model.StoreKeys;
 import io.tagbahn.server.access.Permissions;
 import io.tagbahn.server.access.Principal;
@@ -60,7 +61,12 @@ public final class Writes {
 
     /** Registers an instance, or changes its tags. */
     public CompletionStage<WriteResult> register(RegisterRequest request, ReservedKeys keys, long deadlineNanos) {
-        return register(request, keys, RegisterSteps.Generation.UNRESERVED, deadlineNanos);
+        return register(request, Registrant.UNKNOWN, keys, RegisterSteps.Generation.UNRESERVED, deadlineNanos);
+    }
+
+    /** Registers an instance through the native APIs, which reserve no keys. */
+    public CompletionStage<WriteResult> register(RegisterRequest request, Registrant registrant, long deadlineNanos) {
+        return register(request, registrant, ReservedKeys.NONE, RegisterSteps.Generation.UNRESERVED, deadlineNanos);
     }
 
     /**
@@ -68,12 +74,17 @@ public final class Writes {
      * generation 7, only one of them can write generation 8.
      */
     public CompletionStage<WriteResult> update(RegisterRequest request, ReservedKeys keys, long deadlineNanos) {
-        return register(request, keys, RegisterSteps.Generation.RESERVED, deadlineNanos);
+        return register(request, Registrant.UNKNOWN, keys, RegisterSteps.Generation.RESERVED, deadlineNanos);
     }
 
     private CompletionStage<WriteResult> register(
-            RegisterRequest request, ReservedKeys keys, RegisterSteps.Generation generation, long deadlineNanos) {
-        RegisterSteps steps = new RegisterSteps(guard, caller, context, request, keys, generation, deadlineNanos);
+            RegisterRequest request,
+            Registrant registrant,
+            ReservedKeys keys,
+            RegisterSteps.Generation generation,
+            long deadlineNanos) {
+        RegisterSteps steps =
+                new RegisterSteps(guard, caller, context, request, registrant, keys, generation, deadlineNanos);
         return withinLimits(request.instance().id(), deadlineNanos, steps::run);
     }
 

@@ -18,6 +18,7 @@ import io.tagbahn.model.NotFound;
 import io.tagbahn.model.NotReady;
 import io.tagbahn.model.PartialHeartbeat;
 import io.tagbahn.model.RegisterRequest;
+import io.tagbahn.model.Registrant;
 import io.tagbahn.model.Scope;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
@@ -87,7 +88,15 @@ public final class RegistryService {
      * @return fails with {@link InvalidArgument}, {@link StaleGeneration} or {@link NotFound}
      */
     public CompletionStage<LeaseGrant> register(RegisterRequest request, CallContext context) {
-        return register(request, ReservedKeys.NONE, context);
+        return register(request, Registrant.UNKNOWN, context);
+    }
+
+    /** Registers an instance for a client that says whether its process is new. */
+    public CompletionStage<LeaseGrant> register(RegisterRequest request, Registrant registrant, CallContext context) {
+        return grant(
+                request,
+                context,
+                (deadlineNanos, gateway) -> gateway.writes().register(request, registrant, deadlineNanos));
     }
 
     /** Registers an instance for the API of another registry, which has set the metadata keys that it reserves. */
