@@ -51,9 +51,12 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
 
     /** @param follow starts the probe that follows a redirect */
     static void addTo(ChannelPipeline pipeline, ProbeInFlight probe, Consumer<ProbeInFlight> follow) {
-        HttpDecoderConfig bounds =
-                new HttpDecoderConfig().setMaxInitialLineLength(LINE_BYTES_MAX).setMaxHeaderSize(HEAD_BYTES_MAX);
-        pipeline.addLast(new HttpClientCodec(bounds, false, false), new HttpProbe(probe, follow));
+        // RFC 9112, section 2.2, lets a recipient accept a bare LF. Nothing is forwarded, so nothing can be smuggled.
+        HttpDecoderConfig decoding = new HttpDecoderConfig()
+                .setMaxInitialLineLength(LINE_BYTES_MAX)
+                .setMaxHeaderSize(HEAD_BYTES_MAX)
+                .setStrictLineParsing(false);
+        pipeline.addLast(new HttpClientCodec(decoding, false, false), new HttpProbe(probe, follow));
     }
 
     @Override

@@ -133,6 +133,20 @@ class NettyProberTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "HTTP/1.0 200 OK|Content-Length: 2||ok, PASSED",
+        "HTTP/1.1 103 Early Hints||HTTP/1.1 204 No Content||, PASSED",
+        "HTTP/1.1 503 Busy||, FAILED"
+    })
+    void bareLineFeedsGiveTheSameResult(String lines, ProbeResult.Kind kind) throws Exception {
+        HealthProbe probe = new HealthProbe.Http("/", "");
+        ProbeResult result = found(probe, says(lines.replace("|", "\n")));
+
+        assertThat(result).isEqualTo(found(probe, says(lines.replace("|", "\r\n"))));
+        assertThat(result.kind()).isEqualTo(kind);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"Content-Length: 99999\r\n\r\n", "Transfer-Encoding: chunked\r\n\r\nfffff\r\n", "\r\n"})
     void bodyThatHangsFailsUnlessItIsLong(String framing) throws Exception {
         HealthProbe probe = new HealthProbe.Http("/", "");
