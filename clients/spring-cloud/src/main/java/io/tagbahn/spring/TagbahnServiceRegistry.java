@@ -29,12 +29,15 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
+import org.springframework.http.HttpStatus;
+import org.springframework.web.bind.annotation.ResponseStatus;
 
 /**
  * Spring Cloud's {@link ServiceRegistry}, backed by the registry client. Each instance stays registered until it is
  * deregistered or this object is closed.
  *
- * <p>The statuses are {@code UP}, {@code DRAINING} and {@code OUT_OF_SERVICE}, in any letter case.
+ * <p>The statuses are {@code UP}, {@code DRAINING} and {@code OUT_OF_SERVICE}, in any letter case. {@code DOWN},
+ * {@code STARTING} and {@code UNKNOWN}, which scripts for Eureka send, mean {@code OUT_OF_SERVICE}.
  *
  * <p>It takes a {@link TagbahnRegistration} or the application's {@code Registration} bean. The interface is therefore
  * raw, and Spring injects it as a {@code ServiceRegistry} of either type.
@@ -198,11 +201,22 @@ public final class TagbahnServiceRegistry implements ServiceRegistry {
 
     private static InstanceStatus status(String requested) {
         String name = requested.strip().toUpperCase(Locale.ROOT).replace('-', '_');
-        try {
-            return InstanceStatus.valueOf(name);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    "status must be one of UP, DRAINING, OUT_OF_SERVICE, got '" + requested + "'", e);
+        return switch (name) {
+            case "UP" -> InstanceStatus.UP;
+            case "DRAINING" -> InstanceStatus.DRAINING;
+            case "OUT_OF_SERVICE", "DOWN", "STARTING", "UNKNOWN" -> InstanceStatus.OUT_OF_SERVICE;
+            default -> throw new InvalidStatus(requested);
+        };
+    }
+
+    /** The annotation sets the response of {@code /actuator/serviceregistry}. Without Spring Web, the JVM ignores it. */
+    @ResponseStatus(HttpStatus.BAD_REQUEST)
+    private static final class InvalidStatus extends IllegalArgumentException {
+
+        private static final long serialVersionUID = 1;
+
+        InvalidStatus(String requested) {
+            super("status must be one of UP, DRAINING, OUT_OF_SERVICE, got '" + requested + "'");
         }
     }
 

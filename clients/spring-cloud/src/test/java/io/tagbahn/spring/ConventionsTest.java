@@ -386,10 +386,20 @@ class ConventionsTest {
     }
 
     @Test
-    void actuatorTakesTheInstanceOutOfService() {
+    void actuatorRefusesAnUndefinedStatusAsABadRequest() {
+        assertThatThrownBy(() -> setStatus("SLEEPY"))
+                .isInstanceOfSatisfying(
+                        RestClientResponseException.class,
+                        error -> assertThat(error.getStatusCode().value()).isEqualTo(400));
+        assertThat(routed("actuator/serviceregistry")).contains("UP");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"OUT_OF_SERVICE", "DOWN", "starting", "UNKNOWN"})
+    void actuatorTakesTheInstanceOutOfService(String status) {
         eventually(() -> assertThat(instances("gateway")).hasSize(1));
 
-        setStatus("OUT_OF_SERVICE");
+        setStatus(status);
         assertThat(routed("actuator/serviceregistry")).contains("OUT_OF_SERVICE");
         eventually(() -> assertThat(instances("gateway")).isEmpty());
 
