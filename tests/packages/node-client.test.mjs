@@ -233,6 +233,7 @@ test('a registration can be updated and drained', async () => {
   await registration.update({ draining: false });
   const found = (await reader.discover({ service: 'moving', allOf: ['shipping', 'eu'] })).pick();
   assert.deepEqual([found.metadata, found.weight], [{ b: '2' }, 5]);
+  assert.ok([found, found.metadata, found.namedPorts, found.locality].every((shared) => Object.isFrozen(shared)));
   await registration.close();
   await assert.rejects(registration.drain(), /closed/);
 });

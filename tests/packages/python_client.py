@@ -1,9 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """Tests the installed wheel. test_installation.py provides the nodes, the variables and the working directory."""
 
+import copy
 import dataclasses
 import json
 import logging
+import operator
 import os
 import pickle
 import re
@@ -254,6 +256,24 @@ class ClientTest(unittest.TestCase):
         self.assertEqual(result.pick(), pickle.loads(pickle.dumps(result)).pick())
         (instance,) = json.loads(json.dumps(dataclasses.asdict(result)))["instances"]
         self.assertEqual(({"a": "1"}, {"admin": 1}), (instance["metadata"], instance["named_ports"]))
+
+    def test_a_caller_cannot_change_the_results_of_a_watch(self):
+        client = self.client()
+        client.register("shared", ADDRESS, metadata={"a": "1"}, named_ports={"a": 1})
+        watch = client.watch("shared")
+        until(lambda: watch.result.instances)
+        for shared in watch.pick().metadata, watch.pick().named_ports:
+            self.assertRaises(TypeError, operator.setitem, shared, "a", "2")
+            self.assertRaises(TypeError, operator.delitem, shared, "a")
+            self.assertRaises(TypeError, operator.ior, shared, {"a": "2"})
+            self.assertRaises(TypeError, shared.update, a="2")
+            self.assertRaises(TypeError, shared.setdefault, "b", "2")
+            self.assertRaises(TypeError, shared.pop, "a")
+            self.assertRaises(TypeError, shared.popitem)
+            self.assertRaises(TypeError, shared.clear)
+            shared.copy().clear()
+            copy.deepcopy(shared).clear()
+        self.assertEqual(({"a": "1"}, {"a": 1}), (watch.pick().metadata, watch.pick().named_ports))
 
     def test_an_unknown_token_is_logged_once_and_retried_until_the_file_changes(self):
         file = Path("late-python.token")

@@ -6,10 +6,23 @@ import random
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import Any
+from typing import Any, NoReturn
 
 from ._checks import Address
 from ._errors import NoInstances
+
+
+class _ReadOnlyDict(dict[str, Any]):
+    """A dict that results can share. Unlike a MappingProxyType, it can be pickled and turned into JSON."""
+
+    def _refuse(self, *arguments: Any, **options: Any) -> NoReturn:
+        raise TypeError("results are shared and read-only; change a copy, such as dict(instance.metadata)")
+
+    __setitem__ = __delitem__ = __ior__ = clear = pop = popitem = setdefault = update = _refuse
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        """Copies are not shared, so they are ordinary dicts."""
+        return dict, (dict(self),)
 
 
 @dataclass(frozen=True)
@@ -70,8 +83,8 @@ def instance_from_wire(peer: Any, preferred: int = 0) -> Instance:
         port=wire.port,
         weight=100 if wire.weight is None else wire.weight,
         locality=Locality(place.node, place.zone, place.region) if place else Locality(),
-        named_ports=wire.namedPorts or {},
-        metadata=wire.metadata or {},
+        named_ports=_ReadOnlyDict(wire.namedPorts or {}),
+        metadata=_ReadOnlyDict(wire.metadata or {}),
         preferred=preferred,
     )
 
