@@ -41,4 +41,4 @@ with tagbahn.Client(registry_address) as registry:
     registry.register(name, address, description=Path(description).read_text("utf-8"))
     print("ready", address, flush=True)
     stopping.wait()
-time.sleep(2)  # Keep serving until the callers have noticed the deregistration.
+time.sleep(5)  # Keep serving until the callers have noticed, and the longest charge has ended.

@@ -24,6 +24,7 @@ import java.time.Duration;
 public final class Checkout implements AutoCloseable {
 
     private static final String SHOP = "https://shop.example/ns#";
+    private static final int PAYMENT_SECONDS_MAX = 10;
 
     private final Duration timeout;
     private final SparqlSelector cheapest;
@@ -69,10 +70,10 @@ public final class Checkout implements AutoCloseable {
         }
         RegistryClient registry = RegistryClient.connect(
                 RegistryClientConfig.defaults().withRegistries(args[0]).withCaller("checkout"));
-        Checkout checkout = new Checkout(registry, Path.of(args[1]), Duration.ofSeconds(10));
+        Checkout checkout = new Checkout(registry, Path.of(args[1]), Duration.ofSeconds(PAYMENT_SECONDS_MAX));
         HttpServer server = Http.serve(Integer.parseInt(args[2]), "/pay/", checkout::handle);
         registry.closeOnShutdown(Duration.ZERO, () -> {
-            server.stop(1);
+            server.stop(PAYMENT_SECONDS_MAX); // Stopping must outlast the longest payment.
             checkout.close();
         });
         System.out.println("ready " + Http.address(server));

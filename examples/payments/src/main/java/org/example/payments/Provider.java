@@ -40,7 +40,8 @@ public final class Provider {
         RegistryClient registry = RegistryClient.connect(args[0]);
         Provider provider = new Provider(registry, args[1], Path.of(args[2]), Integer.parseInt(args[3]));
         // On SIGTERM, deregister first, and keep serving until the callers have noticed.
-        registry.closeOnShutdown(Duration.ofSeconds(2), provider::stop);
+        // Stopping must then outlast the longest charge, which here takes under a second.
+        registry.closeOnShutdown(Duration.ofSeconds(5), () -> provider.server.stop(1));
         System.out.println("ready " + Http.address(provider.server));
     }
 }
