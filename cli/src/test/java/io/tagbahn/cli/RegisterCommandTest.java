@@ -472,7 +472,7 @@ final class RegisterCommandTest {
     private CompletableFuture<Outcome> runChild(TestingRun run, String script) {
         run.with(RegistryOptions.VARIABLE, node.address());
         CompletableFuture<Outcome> ended = CompletableFuture.supplyAsync(() ->
-                run.run(films("--", "sh", "-c", script, folder.resolve("flag").toString())));
+                run.run(films("--drain", "0s", "--", "sh", "-c", script, folder.resolve("flag").toString())));
         await().atMost(SOON).until(() -> names().equals(List.of("films")));
         return ended.orTimeout(SOON.toSeconds(), TimeUnit.SECONDS);
     }
@@ -502,6 +502,7 @@ final class RegisterCommandTest {
     void childNeedsTheDelimiterAndAProgram() {
         assertThat(TestingRun.of(films("stray")).err()).contains("unexpected argument 'stray'");
         assertThat(TestingRun.of("apply", "db.yaml").err()).contains("did you mean --file db.yaml?");
+        assertThat(TestingRun.of(films("--drain", "1s")).err()).contains("--drain needs a command");
         assertThat(TestingRun.of(films("--once", "--", "true")).err()).contains("--once cannot be combined");
         assertThat(new TestingRun()
                         .with(RegistryOptions.VARIABLE, node.address())

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,8 @@ final class RegisterIT {
         // Not SIGHUP: under nohup it is ignored, also by every child process.
         String script = """
                 trap 'echo reloading now' USR1
+                trap 'echo USR2 received' USR2
+                trap 'echo WINCH received' WINCH
                 trap 'trap "exit 5" USR1; echo stopping now' TERM
                 echo started now
                 while kill -0 $PPID; do sleep 0.05; done""";
@@ -37,6 +40,8 @@ final class RegisterIT {
                         "web",
                         "--address",
                         "127.0.0.1:8000",
+                        "--drain",
+                        "0s",
                         "--",
                         "sh",
                         "-c",
@@ -45,6 +50,10 @@ final class RegisterIT {
             await().untilAsserted(() -> assertThat(register.err()).contains("registered web"));
             register.signal("USR1");
             register.awaitLine("reloading ");
+            for (String signal : List.of("USR2", "WINCH")) {
+                register.signal(signal);
+                register.awaitLine(signal);
+            }
             assertThat(TestingRun.at(node, "discover", "web").exitCode()).isZero();
 
             register.signal("TERM");

@@ -2,6 +2,7 @@
 package io.tagbahn.cli;
 
 import static io.tagbahn.testsupport.Timeouts.PATIENCE;
+import static java.util.Objects.requireNonNull;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
@@ -16,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Runs the command in this process and captures its output. */
 final class TestingRun {
@@ -23,7 +25,8 @@ final class TestingRun {
     private final Map<String, String> variables = new HashMap<>();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-    private final StopSignal stop = new StopSignal();
+    private final Map<String, Runnable> signalHandlers = new ConcurrentHashMap<>();
+    private final StopSignal stop = new StopSignal(signalHandlers::put);
     private byte[] in = {};
     private boolean isInteractive;
     private Duration timeoutMin = PATIENCE;
@@ -67,6 +70,11 @@ final class TestingRun {
 
     StopSignal stop() {
         return stop;
+    }
+
+    /** Delivers a signal that the command has intercepted. */
+    void signal(String name) {
+        requireNonNull(signalHandlers.get(name), name).run();
     }
 
     /** The standard output so far. */

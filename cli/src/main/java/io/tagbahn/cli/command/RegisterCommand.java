@@ -18,6 +18,7 @@ import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.RegistryClientConfig;
 import io.tagbahn.client.RegistryOntologies;
 import io.tagbahn.model.ConceptQuery;
+import io.tagbahn.model.HealthCheck;
 import io.tagbahn.model.HostPort;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -96,6 +97,9 @@ public final class RegisterCommand implements Callable<Integer> {
     private static final Duration DEREGISTER_MAX = Duration.ofSeconds(4);
 
     private static final Duration WAIT_DEFAULT = Duration.ofMinutes(1);
+
+    /** Limits how long an unresponsive registry can delay the start of a command that is hidden until its check passes. */
+    private static final Duration START_DELAY_MAX = Duration.ofSeconds(2);
 
     private final Environment environment;
 
@@ -202,6 +206,13 @@ public final class RegisterCommand implements Callable<Integer> {
                     "Wait this long for a registry that is not up yet or, while the command keeps the lease, is full. Default: --timeout or 1m; 0s with --once or --persistent.")
     private @Nullable Duration wait;
 
+    @Option(
+            names = "--drain",
+            paramLabel = "DURATION",
+            description =
+                    "On SIGINT or SIGTERM, let COMMAND serve this long after deregistering, and then forward the signal. A second signal ends the wait. Default: 5s.")
+    private Duration drain = Duration.ofSeconds(5);
+
     @Parameters(paramLabel = "COMMAND", hidden = true) // the synopsis would show it before the options
     private List<String> command = new ArrayList<>();
 
@@ -229,7 +240,7 @@ public final class RegisterCommand implements Callable<Integer> {
                 RegistryWait.await(client, config, hasConceptNames() ? waitWhileRunning() : Duration.ZERO, environment);
                 List<Tag> all = withConcepts(given, client);
                 Listener listener = new Listener(environment);
-                return new RegisteredProcess(environment, this::deregister)
+                return new RegisteredProcess(environment, startDelayMax(instance), drain, this::deregister)
                         .run(command, () -> client.keepRegistered(instance, all, listener), listener.ended);
             }
             if (!once && !persistent) {
@@ -253,6 +264,9 @@ public final class RegisterCommand implements Callable<Integer> {
             throw new UsageError("only one of --description and --tags-file can read standard input");
         }
         if (command.isEmpty()) {
+            if (parsed.hasMatchedOption("--drain")) {
+                throw new UsageError("--drain needs a command; add -- COMMAND");
+            }
             return;
         }
         List<String> words = parsed.originalArgs();
@@ -264,6 +278,13 @@ public final class RegisterCommand implements Callable<Integer> {
                 throw new UsageError(option + " cannot be combined with a command");
             }
         }
+    }
+
+    /** A restarted command must be hidden before it listens. Until it registers, its predecessor is listed at its address. */
+    private Duration startDelayMax(Instance instance) {
+        return instance.check().filter(HealthCheck::hiddenUntilPass).isPresent()
+                ? registry.timeout().orElse(environment.timeout(START_DELAY_MAX))
+                : Duration.ZERO;
     }
 
     private int registerPersistent(RegistryClient client, Instance instance, List<Tag> all) {

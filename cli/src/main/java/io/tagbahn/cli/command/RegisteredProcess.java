@@ -11,13 +11,17 @@ import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.text.Causes;
+import io.tagbahn.text.Durations;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -26,32 +30,50 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a child process and keeps an instance registered while it runs.
  *
- * <p>The child starts at once and does not depend on the registry: it is stopped only if the first registration is
- * rejected, which is a mistake in the command line.
+ * <p>The child does not depend on the registry: it is stopped only if the first registration is rejected, which is a
+ * mistake in the command line.
  */
 final class RegisteredProcess {
 
-    /** These signals deregister the instance before they are forwarded, so that callers leave while it still serves. */
+    /** These signals deregister the instance, and are forwarded only after the drain, so that callers leave while it serves. */
     private static final List<String> STOP_SIGNALS = List.of("TERM", "INT");
 
-    private static final List<String> OTHER_SIGNALS = List.of("HUP", "USR1");
+    /** These are forwarded at once. {@code QUIT} is missing because the JVM lets no program handle it. */
+    private static final List<String> OTHER_SIGNALS = List.of("HUP", "USR1", "USR2", "WINCH");
 
     /** Set by the launcher if it had to change the locale; holds the caller's {@code LC_ALL}. */
     private static final String CALLER_LOCALE = "TAGBAHN_CALLER_LC_ALL";
 
+    private enum Phase {
+        SERVING,
+        /** The instance is deregistered, and the child has not been told to stop yet. */
+        DRAINING,
+        STOPPING
+    }
+
     private final Environment environment;
+    private final Duration startDelayMax;
+    private final Duration drain;
     private final Consumer<Registration> deregister;
 
     /** Work for the command's thread, from signal handlers and the client. Each event adds one task. */
     private final BlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
 
     // Confined to the command's thread.
+    private Phase phase = Phase.SERVING;
     private @Nullable Process child;
     private @Nullable Registration registration;
     private @Nullable RegistryException rejection;
 
-    RegisteredProcess(Environment environment, Consumer<Registration> deregister) {
+    /**
+     * @param startDelayMax how long the child's start waits for the registration; with zero, the child starts first
+     * @param drain how long the child keeps serving after a stop signal has deregistered it
+     */
+    RegisteredProcess(
+            Environment environment, Duration startDelayMax, Duration drain, Consumer<Registration> deregister) {
         this.environment = environment;
+        this.startDelayMax = startDelayMax;
+        this.drain = drain;
         this.deregister = deregister;
     }
 
@@ -62,12 +84,62 @@ final class RegisteredProcess {
      * @throws RegistryException if the first registration was rejected, once the child has exited
      */
     int run(List<String> command, Supplier<Registration> register, CompletionStage<RegistryException> ended) {
+        int exitCode;
+        try {
+            boolean mayStart = startDelayMax.isZero() || awaitRegistration(keep(register, ended), ended);
+            exitCode = mayStart ? runChild(command, register, ended) : ExitCode.DONE;
+        } finally {
+            endRegistration();
+        }
+        if (rejection != null) {
+            throw rejection;
+        }
+        return exitCode;
+    }
+
+    private Registration keep(Supplier<Registration> register, CompletionStage<RegistryException> ended) {
+        Registration kept = register.get();
+        registration = kept;
+        kept.registered().thenAccept(this::printRegistered);
+        ClientState.firstResponse(kept).whenComplete((grant, error) -> {
+            if (error != null && Futures.cause(error) instanceof Overloaded refusal) {
+                environment.printWarning("not registered yet; retrying: " + refusal.getMessage());
+            }
+        });
+        ended.thenAccept(reason -> events.add(() -> onEnded(kept, reason)));
+        return kept;
+    }
+
+    /** Returns false if this command was stopped meanwhile, and throws if the registration was rejected. */
+    private boolean awaitRegistration(Registration kept, CompletionStage<RegistryException> ended) {
+        CompletableFuture<Boolean> answered = new CompletableFuture<>();
+        kept.registered().thenRun(() -> answered.complete(true));
+        ended.thenRun(() -> answered.complete(true));
+        environment.stop().enableGracefulStop();
+        environment.stop().awaitOr(answered.completeOnTimeout(false, startDelayMax.toMillis(), TimeUnit.MILLISECONDS));
+        if (environment.stop().isRaised()) {
+            return false;
+        }
+        if (!answered.join()) {
+            environment.printWarning(
+                    "not registered after " + Durations.format(startDelayMax) + "; starting the command anyway");
+        }
+        RegistryException reason = ended.toCompletableFuture().getNow(null);
+        if (kept.grant().isEmpty() && reason != null) {
+            registration = null;
+            throw reason;
+        }
+        return true;
+    }
+
+    private int runChild(
+            List<String> command, Supplier<Registration> register, CompletionStage<RegistryException> ended) {
         environment
                 .stop()
                 .intercept(
                         Stream.concat(STOP_SIGNALS.stream(), OTHER_SIGNALS.stream())
                                 .toList(),
-                        signal -> events.add(() -> forward(signal)));
+                        signal -> events.add(() -> onSignal(signal)));
         Process process;
         try {
             process = start(command);
@@ -79,15 +151,9 @@ final class RegisteredProcess {
         child = process;
         process.onExit().minimalCompletionStage().thenRun(() -> events.add(() -> {}));
         try {
-            Registration kept = register.get();
-            registration = kept;
-            kept.registered().thenAccept(this::printRegistered);
-            ClientState.firstResponse(kept).whenComplete((grant, error) -> {
-                if (error != null && Futures.cause(error) instanceof Overloaded refusal) {
-                    environment.printWarning("not registered yet; retrying: " + refusal.getMessage());
-                }
-            });
-            ended.thenAccept(reason -> events.add(() -> onEnded(kept, reason)));
+            if (registration == null) {
+                keep(register, ended);
+            }
             while (process.isAlive()) {
                 events.take().run();
             }
@@ -95,10 +161,6 @@ final class RegisteredProcess {
             Thread.currentThread().interrupt();
         } finally {
             process.destroy();
-        }
-        endRegistration();
-        if (rejection != null) {
-            throw rejection;
         }
         return process.onExit().join().exitValue();
     }
@@ -119,10 +181,34 @@ final class RegisteredProcess {
         environment.printStatus("registered " + grant.instanceId());
     }
 
-    private void forward(String signal) {
-        if (STOP_SIGNALS.contains(signal)) {
-            endRegistration();
+    private void onSignal(String signal) {
+        if (!STOP_SIGNALS.contains(signal) || phase == Phase.STOPPING) {
+            forward(signal);
+        } else if (phase == Phase.DRAINING) {
+            endDrain(signal);
+        } else {
+            beginDrain(signal);
         }
+    }
+
+    private void beginDrain(String signal) {
+        phase = Phase.DRAINING;
+        endRegistration();
+        if (!drain.isZero() && Objects.requireNonNull(child).isAlive()) {
+            environment.printStatus("stopping the command in " + Durations.format(drain) + ", or on a second signal");
+        }
+        CompletableFuture.delayedExecutor(drain.toMillis(), TimeUnit.MILLISECONDS, events::add)
+                .execute(() -> endDrain(signal));
+    }
+
+    private void endDrain(String signal) {
+        if (phase == Phase.DRAINING) {
+            phase = Phase.STOPPING;
+            forward(signal);
+        }
+    }
+
+    private void forward(String signal) {
         ProcessSignals.send(signal, Objects.requireNonNull(child));
     }
 
@@ -130,6 +216,7 @@ final class RegisteredProcess {
         registration = null;
         if (kept.grant().isEmpty()) {
             rejection = reason;
+            phase = Phase.STOPPING;
             forward("TERM");
         } else {
             environment.printWarning("the command keeps running, but is no longer registered: " + reason.getMessage());
