@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """A web service that registers itself, renews its lease, and responds with its name and version.
 
-Usage: python3 service.py REGISTRY_URL NAME VERSION HOST:PORT
+Usage: python3 service.py REGISTRY_URL NAME VERSION HOST:PORT [TAGS-FILE]
+
+TAGS-FILE holds a description, as `tagbahn to-tags` prints it.
 
 It uses the registry's HTTP API so that the guides need nothing installed. In a real service, use a client library,
 which also survives an outage of the registry.
@@ -18,7 +20,8 @@ from urllib.error import HTTPError
 from urllib.parse import quote
 from urllib.request import Request, urlopen
 
-registry, name, version, address = sys.argv[1:]
+registry, name, version, address, *tags_files = sys.argv[1:]
+tags = [tag for file in tags_files for tag in Path(file).read_text("utf-8").splitlines()]
 host, port = address.rsplit(":", 1)
 
 
@@ -27,6 +30,10 @@ class Handler(BaseHTTPRequestHandler):
         self.send_response(200)
         self.end_headers()
         self.wfile.write(f"{name}-v{version}\n".encode())
+
+    def do_POST(self) -> None:
+        self.rfile.read(int(self.headers.get("Content-Length", "0")))
+        self.do_GET()
 
 
 def put(path: str, body: str = "") -> bytes:
@@ -41,7 +48,7 @@ threading.Thread(target=server.serve_forever, daemon=True).start()
 
 address = f"{host}:{server.server_port}"
 instance = "/v1/instances/" + quote(f"{name}/{address}", safe="")
-registration = {"service": name, "host": host, "port": server.server_port, "metadata": {"version": version}}
+registration = {"service": name, "host": host, "port": server.server_port, "tags": tags, "metadata": {"version": version}}
 generation: int | None = None  # None until it has registered, and 0 while another process holds the id
 interval = 1.0
 while True:

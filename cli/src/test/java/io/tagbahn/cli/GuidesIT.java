@@ -39,6 +39,38 @@ final class GuidesIT {
         PageExamples.read(Path.of("..", page)).verify(folder);
     }
 
+    /** These guides change a taxonomy, a provider or a node. {@link WrappedProvidersIT} follows the guide to Jena. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "docs/guides/taxonomy.md",
+                "docs/guides/ontologies.md",
+                "docs/guides/registration.md",
+                "docs/guides/patch-hosts.md",
+                "docs/guides/release-gradually.md",
+                "docs/guides/retire-a-service.md",
+                "docs/guides/teams.md",
+                "docs/guides/replace-a-node.md",
+                "docs/guides/backup.md",
+            })
+    void checkoutLosesNoCall(String page) throws IOException {
+        GuideTraffic.verify(Path.of("..", page), folder);
+    }
+
+    @Test
+    void lostCallsAreReported() throws IOException {
+        Path page = Files.writeString(folder.resolve("page.md"), """
+                ```sh
+                source examples/shop/start-node.sh
+                ```
+                ```sh
+                tagbahn set-status --service cards draining
+                ```
+                """);
+
+        assertThatThrownBy(() -> GuideTraffic.verify(page, folder)).hasMessageContainingAll("lost", "NoHosts");
+    }
+
     @Test
     void differentOutputAndFailedCommandAreReported() throws IOException {
         PageExamples page = PageExamples.read(Files.writeString(folder.resolve("page.md"), """

@@ -3,6 +3,7 @@ package io.tagbahn.cli;
 
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.tagbahn.cli.command.RegistryOptions;
 import io.tagbahn.testsupport.FreePorts;
@@ -64,6 +65,24 @@ final class PageExamples {
     /** Commands that start on a line of the page, and the output that the page shows for them, if it does. */
     private record Example(long line, String commands, Optional<String> shown) {}
 
+    /** Watches the examples as they run. The default adds nothing, and accepts only the output that the page shows. */
+    interface Observer {
+
+        /**
+         * Returns the problems that an example has caused. The next example waits for this method.
+         *
+         * @param registries the nodes that the shell's commands now use
+         * @param token their token, or empty
+         */
+        default List<String> afterExample(String commands, String registries, String token) {
+            return List.of();
+        }
+
+        default boolean accepts(String shown, String printed) {
+            return matches(shown, printed);
+        }
+    }
+
     private final Path page;
     private final List<String> ports;
     private final int firstFreePort;
@@ -93,11 +112,20 @@ final class PageExamples {
     }
 
     static PageExamples read(Path page) throws IOException {
-        return new PageExamples(page, Files.readString(page));
+        return of(page, Files.readString(page));
+    }
+
+    /** Returns the examples of a text that stands for the page. */
+    static PageExamples of(Path page, String markdown) {
+        return new PageExamples(page, markdown);
     }
 
     /** Runs the examples below an empty folder, and reports every one that does not do what the page says. */
     void verify(Path folder) throws IOException {
+        verify(folder, new Observer() {});
+    }
+
+    void verify(Path folder, Observer observer) throws IOException {
         Path work = Files.createDirectory(folder.resolve("work"));
         Files.createSymbolicLink(
                 work.resolve("examples"), Path.of("..", "examples").toAbsolutePath());
@@ -114,44 +142,62 @@ final class PageExamples {
                 Map.entry("TAGBAHN_JVM_OPTS", "-XX:TieredStopAtLevel=1"),
                 Map.entry(RegistryOptions.VARIABLE, onFreePorts(DEFAULT_THRIFT)));
         try (TestingProcess bash = TestingProcess.start(folder, Path.of("bash"), variables, "page.sh")) {
-            boolean ended = bash.endsWithin(RUN_MAX);
-            bash.handle().descendants().forEach(ProcessHandle::destroyForcibly);
-            List<String> problems = problems(folder, ended ? "failed" : "did not end");
+            List<String> problems;
+            try {
+                problems = follow(bash, folder, observer);
+            } finally {
+                bash.handle().descendants().forEach(ProcessHandle::destroyForcibly);
+            }
             assertThat(problems)
                     .withFailMessage(() -> String.join("\n", problems) + bash.err())
                     .isEmpty();
         }
     }
 
-    /** Each example writes its output to LINE.out, and then creates LINE.done. */
+    /** Each example writes its output to LINE.out and the shell's access to LINE.done, and then waits for LINE.seen. */
     private String script(Path folder) {
         StringBuilder script = new StringBuilder("""
                 set -e
                 trap 'kill -KILL $(jobs -p) 2> /dev/null || true' EXIT
+                finish() {
+                  { echo "$TAGBAHN_REGISTRY"; cat "${TAGBAHN_TOKEN_FILE:-/dev/null}"; } > "$1.part"
+                  mv "$1.part" "$1.done"
+                  until [ -e "$1.seen" ]; do sleep 0.05; done
+                }
                 cd work
                 """);
         for (Example example : examples) {
             Path stem = folder.resolve(Long.toString(example.line()));
             String onFailure = example.shown().isPresent() ? " || true" : "";
-            script.append("{\n%s} < /dev/null > '%s.out' 2>&1%s\n: > '%s.done'\n"
+            script.append("{\n%s} < /dev/null > '%s.out' 2>&1%s\nfinish '%s'\n"
                     .formatted(example.commands(), stem, onFailure, stem));
         }
         return script.toString();
     }
 
-    private List<String> problems(Path folder, String unfinished) throws IOException {
+    private List<String> follow(TestingProcess bash, Path folder, Observer observer) throws IOException {
         List<String> problems = new ArrayList<>();
+        long deadlineNanos = System.nanoTime() + RUN_MAX.toNanos();
         for (Example example : examples) {
+            Path done = folder.resolve(example.line() + ".done");
+            await().forever()
+                    .until(() -> Files.exists(done) || !bash.handle().isAlive() || System.nanoTime() - deadlineNanos > 0);
             Path file = folder.resolve(example.line() + ".out");
             String printed = Files.exists(file) ? Files.readString(file) : "";
             String place = page + ":" + example.line();
-            if (!Files.exists(folder.resolve(example.line() + ".done"))) {
+            if (!Files.exists(done)) {
+                String unfinished = bash.handle().isAlive() ? "did not end" : "failed";
                 problems.add("%s %s:\n%s\n%s".formatted(place, unfinished, example.commands(), printed));
                 break;
             }
-            if (example.shown().filter(shown -> !matches(shown, printed)).isPresent()) {
+            if (example.shown().filter(shown -> !observer.accepts(shown, printed)).isPresent()) {
                 problems.add("%s printed other output:\n$ %s%s".formatted(place, example.commands(), printed));
             }
+            String[] access = Files.readString(done).split("\n", 2);
+            for (String problem : observer.afterExample(example.commands(), access[0], access[1].strip())) {
+                problems.add("%s %s:\n%s".formatted(place, problem, example.commands()));
+            }
+            Files.createFile(folder.resolve(example.line() + ".seen"));
         }
         return problems;
     }
