@@ -181,7 +181,8 @@ final class PageExamples {
         for (Example example : examples) {
             Path done = folder.resolve(example.line() + ".done");
             await().forever()
-                    .until(() -> Files.exists(done) || !bash.handle().isAlive() || System.nanoTime() - deadlineNanos > 0);
+                    .until(() ->
+                            Files.exists(done) || !bash.handle().isAlive() || System.nanoTime() - deadlineNanos > 0);
             Path file = folder.resolve(example.line() + ".out");
             String printed = Files.exists(file) ? Files.readString(file) : "";
             String place = page + ":" + example.line();
@@ -190,7 +191,9 @@ final class PageExamples {
                 problems.add("%s %s:\n%s\n%s".formatted(place, unfinished, example.commands(), printed));
                 break;
             }
-            if (example.shown().filter(shown -> !observer.accepts(shown, printed)).isPresent()) {
+            if (example.shown()
+                    .filter(shown -> !observer.accepts(shown, printed))
+                    .isPresent()) {
                 problems.add("%s printed other output:\n$ %s%s".formatted(place, example.commands(), printed));
             }
             String[] access = Files.readString(done).split("\n", 2);

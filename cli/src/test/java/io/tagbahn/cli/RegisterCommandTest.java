@@ -471,8 +471,14 @@ final class RegisterCommandTest {
 
     private CompletableFuture<Outcome> runChild(TestingRun run, String script) {
         run.with(RegistryOptions.VARIABLE, node.address());
-        CompletableFuture<Outcome> ended = CompletableFuture.supplyAsync(() ->
-                run.run(films("--drain", "0s", "--", "sh", "-c", script, folder.resolve("flag").toString())));
+        CompletableFuture<Outcome> ended = CompletableFuture.supplyAsync(() -> run.run(films(
+                "--drain",
+                "0s",
+                "--",
+                "sh",
+                "-c",
+                script,
+                folder.resolve("flag").toString())));
         await().atMost(SOON).until(() -> names().equals(List.of("films")));
         return ended.orTimeout(SOON.toSeconds(), TimeUnit.SECONDS);
     }

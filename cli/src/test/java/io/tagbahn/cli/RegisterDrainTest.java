@@ -139,11 +139,13 @@ final class RegisterDrainTest {
     }
 
     private CompletableFuture<Outcome> start(String options, String... command) {
-        List<String> line = new ArrayList<>(List.of("register", "--name=web", "--address=127.0.0.1:" + FreePorts.next()));
+        List<String> line =
+                new ArrayList<>(List.of("register", "--name=web", "--address=127.0.0.1:" + FreePorts.next()));
         line.addAll(List.of(options.split(" ", -1)));
         line.add("--");
         line.addAll(List.of(command));
-        return CompletableFuture.supplyAsync(() -> run.run(line.toArray(String[]::new)), task -> new Thread(task).start())
+        return CompletableFuture.supplyAsync(
+                        () -> run.run(line.toArray(String[]::new)), task -> new Thread(task).start())
                 .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 }
