@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -47,7 +48,7 @@ final class RegisterDrainTest {
 
     @BeforeEach
     void startNode() {
-        node = TestingNode.start(folder.resolve("data"));
+        node = TestingNode.start(folder.resolve("data"), Map.of("limits.tags-per-registration", "2"));
         run.with(RegistryOptions.VARIABLE, node.address());
     }
 
@@ -112,10 +113,10 @@ final class RegisterDrainTest {
 
     @Test
     void hiddenCommandDoesNotStartIfItsRegistrationIsRejected() {
-        Outcome outcome = startScript(HIDDEN + " --namespace=missing").join();
+        Outcome outcome = startScript(HIDDEN + " --tag=a --tag=b --tag=c").join();
 
-        assertThat(outcome.exitCode()).isNotIn(0, 7, TERMINATED);
-        assertThat(outcome.err()).contains("missing");
+        assertThat(outcome.exitCode()).isEqualTo(2);
+        assertThat(outcome.err()).containsIgnoringCase("tags");
         assertThat(folder.resolve("started")).doesNotExist();
     }
 
