@@ -48,7 +48,8 @@ threading.Thread(target=server.serve_forever, daemon=True).start()
 
 address = f"{host}:{server.server_port}"
 instance = "/v1/instances/" + quote(f"{name}/{address}", safe="")
-registration = {"service": name, "host": host, "port": server.server_port, "tags": tags, "metadata": {"version": version}}
+metadata = {"version": version}
+registration = {"service": name, "host": host, "port": server.server_port, "tags": tags, "metadata": metadata}
 generation: int | None = None  # None until it has registered, and 0 while another process holds the id
 interval = 1.0
 while True:

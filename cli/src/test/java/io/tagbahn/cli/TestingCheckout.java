@@ -30,6 +30,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** The README's checkout. It sends 50 POSTs a second to the cheapest provider, and records each one that is lost. */
 final class TestingCheckout implements AutoCloseable {
 
+    static final String NAME = "readme-checkout";
     static final Path EXAMPLE = Path.of("..", "examples", "payments").toAbsolutePath();
 
     /**
@@ -86,7 +87,7 @@ final class TestingCheckout implements AutoCloseable {
 
     /** Returns once a provider has taken a payment. Calls count from then on. */
     TestingCheckout(RegistryClientConfig config) {
-        registry = RegistryClient.connect(config.withCaller("readme-checkout"));
+        registry = RegistryClient.connect(config.withCaller(NAME));
         SparqlSelector cheapest = SparqlSelector.read(EXAMPLE.resolve("cheapest.rq"));
         inEuros = cheapest.with("currency", new Iri("https://shop.example/ns#EUR"));
         payments = HttpCaller.of(Caller.of(registry, cheapest));
