@@ -222,6 +222,19 @@ final class SelectionReportsTest {
     }
 
     @Test
+    void strandedCallerIsListedOnceHoweverManyValuesItHas() {
+        Registration fast = deploy("acme", 1, 1);
+        Registration slow = deploy("debit", 2, 50);
+        runJob(0, index -> IntStream.rangeClosed(1, 150).forEach(days -> index.select(FASTEST.with("days", days))));
+
+        assertThat(drain(fast, slow).strandedCallers()).singleElement().satisfies(row -> {
+            assertThat(row.query()).isEqualTo("--sparql fastest.rq");
+            assertThat(row.services()).containsExactly("acme", "debit");
+        });
+        assertThat(drain(fast, slow).omitted()).isZero();
+    }
+
+    @Test
     void editedQueryReplacesAVersionOnlyWhileThatIsOutOfUse() {
         Registration former = deploy("acme", 1, 9);
         Registration current = deploy("debit", 2, 1);

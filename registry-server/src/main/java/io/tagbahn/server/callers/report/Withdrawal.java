@@ -42,7 +42,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -204,10 +203,7 @@ public final class Withdrawal {
                 leaving.stream().flatMap(Offer::allOf).collect(Collectors.toCollection(HashSet::new));
         private final Set<Service> reliedOn =
                 leaving.stream().map(Service::of).collect(Collectors.toCollection(HashSet::new));
-        private final Set<CallerRow> stranded = new TreeSet<>(Comparator.comparing(CallerRow::caller)
-                .thenComparing(CallerRow::query)
-                .thenComparing(CallerRow::api)
-                .thenComparing(CallerRow::namespace));
+        private final StrandedCallers stranded = new StrandedCallers();
         private final Map<String, Doubt> readers = new TreeMap<>();
 
         /** For each caller, the least age of its blocking reports that are out of use. */
@@ -251,7 +247,10 @@ public final class Withdrawal {
             }
             List<Group> kept = loss.kept();
             if (kept.isEmpty()) {
-                stranded.add(shown(loss.row(), name, used));
+                stranded.add(
+                        shown(loss.row(), name, used),
+                        shown(StrandedCallers.withoutValues(loss.row()), name, used)
+                                .query());
                 if (row.query() instanceof RecordedQuery.Inferred inferred
                         && explained.add(Map.entry(name, inferred.report().judged()))) {
                     noteUnjudged(row, inferred.report(), name);
@@ -355,7 +354,7 @@ public final class Withdrawal {
                     .toList();
             int omitted = Math.max(0, stranded.size() - LISTED_MAX) + Math.max(0, readers.size() - LISTED_MAX);
             return new Judgement(
-                    new ChangeVerdict(stranded.stream().limit(LISTED_MAX).toList(), doubts, omitted, List.of()),
+                    new ChangeVerdict(stranded.first(LISTED_MAX), doubts, omitted, List.of()),
                     remaining.entrySet().stream()
                             .filter(each -> reliedOn.contains(Service.of(each.getValue())))
                             .map(Map.Entry::getKey)
