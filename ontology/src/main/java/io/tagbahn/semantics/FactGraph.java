@@ -63,6 +63,7 @@ public final class FactGraph {
     private final List<Ontology> ontologies;
     private final ReasoningLimits limits;
     private final Set<String> ruleTerms;
+    private final IgnoredEquivalences equivalences;
 
     // These checks scan all instances of a class, so their results are kept for the terms that the graph has.
     private final Map<String, Boolean> originalNames = new ConcurrentHashMap<>();
@@ -79,6 +80,7 @@ public final class FactGraph {
         this.ontologies = ontologies;
         this.limits = reasoning.limits();
         this.ruleTerms = reasoning.ruleTerms();
+        this.equivalences = new IgnoredEquivalences(graph, closure, reasoning.isRdfs());
     }
 
     /** Takes over the checks that would scan all descriptions, from a version that differs only in some of them. */
@@ -170,6 +172,9 @@ public final class FactGraph {
         Map<String, String> unknownTerms = new TreeMap<>();
         Set<String> terms = selector.terms();
         for (String term : terms) {
+            equivalences
+                    .warnings(IgnoredEquivalences.Kind.PROPERTY, term, terms)
+                    .forEach(diagnostics::add);
             underOtherScheme(term)
                     .filter(other -> !terms.contains(other) && (factTerms.contains(other) || isUsed(other)))
                     .ifPresent(
@@ -193,7 +198,13 @@ public final class FactGraph {
                         .ifPresent(text -> diagnostics.add(Diagnostic.doubtful(term, text)));
             }
         }
-        selector.query().classes(values).stream()
+        List<Node> classes = selector.query().classes(values);
+        for (Node type : classes) {
+            equivalences
+                    .warnings(IgnoredEquivalences.Kind.CLASS, type.getURI(), terms)
+                    .forEach(diagnostics::add);
+        }
+        classes.stream()
                 .filter(type -> isObject(type)
                         && classesLackingInstances.computeIfAbsent(type, this::lacksInstancesOfSubclasses))
                 .forEach(type -> diagnostics.add(Diagnostic.about(

@@ -72,7 +72,7 @@ final class FactInput {
                 budget.charge(sizeOf(spelling));
                 accept(spelling, shared)
                         .filter(triple -> predicates.contains(Node.ANY) || predicates.contains(triple.getPredicate()))
-                        .ifPresent(data::add);
+                        .ifPresent(triple -> ReasonerInput.add(data, triple, budget));
             }
         }
     }

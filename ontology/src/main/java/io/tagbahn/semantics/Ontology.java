@@ -48,6 +48,7 @@ public final class Ontology {
     private final Iri iri;
     private final String contentHash;
     private final int documentBytes;
+    private final boolean isTaxonomy;
     private final @Nullable Graph graph;
     private final boolean ownsAllTerms;
     private final int triples;
@@ -65,6 +66,7 @@ public final class Ontology {
             Iri iri,
             String contentHash,
             int documentBytes,
+            boolean isTaxonomy,
             Graph graph,
             Map<String, String> prefixes,
             List<String> parserWarnings,
@@ -72,10 +74,11 @@ public final class Ontology {
         this.iri = iri;
         this.contentHash = contentHash;
         this.documentBytes = documentBytes;
+        this.isTaxonomy = isTaxonomy;
         this.graph = graph;
         this.ownsAllTerms = false;
         this.triples = graph.size();
-        this.stated = StatedAxioms.of(graph, meter);
+        this.stated = StatedAxioms.of(isTaxonomy ? MutualSubclasses.hiddenIn(graph) : graph, meter);
 
         this.notes = ConceptNotes.of(graph, prefixes, usedConcepts(graph, meter), meter);
         meter.require(ENTRY_BYTES * (stated.subjects().size() + notes.concepts().size()));
@@ -141,6 +144,7 @@ public final class Ontology {
         this.iri = of.iri;
         this.contentHash = of.contentHash;
         this.documentBytes = of.documentBytes;
+        this.isTaxonomy = of.isTaxonomy;
         this.graph = graph;
         this.ownsAllTerms = ownsAllTerms;
         this.triples = of.triples;
@@ -239,6 +243,11 @@ public final class Ontology {
             return false;
         }
         return term.length() == base.length() || base.endsWith("/") || "#/".indexOf(term.charAt(base.length())) >= 0;
+    }
+
+    /** Returns whether the document was compiled from YAML, so that its equivalences stand for {@link MutualSubclasses}. */
+    boolean isTaxonomy() {
+        return isTaxonomy;
     }
 
     ConceptNotes notes() {

@@ -191,7 +191,15 @@ final class RdfDocument {
         List<String> all = new ArrayList<>(otherWarnings);
         all.addAll(warnings.list());
         all.addAll(VocabularyLint.of(graph));
-        return new Ontology(iri, Sha256.of(document), document.length, graph, prefixes, all, meter);
+        return new Ontology(
+                iri,
+                Sha256.of(document),
+                document.length,
+                TaxonomySource.isCompiled(document),
+                graph,
+                prefixes,
+                all,
+                meter);
     }
 
     private RdfDocument parse(Iri base, String source) {

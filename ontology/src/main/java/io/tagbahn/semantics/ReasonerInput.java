@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.jena.graph.Graph;
@@ -13,6 +14,7 @@ import org.apache.jena.graph.Node;
 import org.apache.jena.graph.NodeFactory;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.rdf.model.ModelFactory;
+import org.apache.jena.vocabulary.RDFS;
 
 /** Merges ontologies into the graph that a reasoner reads. {@link FactInput} adds the tags. */
 final class ReasonerInput {
@@ -26,6 +28,9 @@ final class ReasonerInput {
             .distinct()
             .map(Vocabulary::node)
             .toList();
+
+    /** The container membership properties: {@code rdf:_1}, {@code rdf:_2} and so on. */
+    private static final Pattern MEMBERSHIP = Pattern.compile(Pattern.quote(Vocabulary.RDF) + "_[1-9][0-9]*");
 
     private ReasonerInput() {}
 
@@ -53,19 +58,35 @@ final class ReasonerInput {
         for (Ontology ontology : ontologies) {
             String blankPrefix = "d" + document++;
             Predicate<Triple> isKept = filter(ontology, scope);
+            Graph source = ontology.isTaxonomy() ? MutualSubclasses.hiddenIn(ontology.graph()) : ontology.graph();
             for (Node predicate : predicates) {
-                ontology.graph().find(Node.ANY, predicate, Node.ANY).forEach(triple -> {
+                source.find(Node.ANY, predicate, Node.ANY).forEach(triple -> {
                     budget.check();
                     if (isKept.test(triple)) {
-                        merged.add(Triple.create(
+                        Triple kept = Triple.create(
                                 prefixBlankNode(triple.getSubject(), blankPrefix),
                                 triple.getPredicate(),
-                                prefixBlankNode(triple.getObject(), blankPrefix)));
+                                prefixBlankNode(triple.getObject(), blankPrefix));
+                        add(merged, kept, budget);
+                        if (ontology.isTaxonomy()) {
+                            MutualSubclasses.of(kept).forEach(merged::add);
+                        }
                     }
                 });
             }
         }
         return merged;
+    }
+
+    /** Adds a triple. A container's member also gets {@code rdfs:member}, by which ARQ finds it without any reasoner. */
+    static void add(Graph data, Triple triple, ReasoningBudget budget) {
+        data.add(triple);
+        String predicate = triple.getPredicate().getURI();
+        if (predicate.startsWith(Vocabulary.RDF)
+                && MEMBERSHIP.matcher(predicate).matches()) {
+            budget.charge(1);
+            data.add(Triple.create(triple.getSubject(), RDFS.member.asNode(), triple.getObject()));
+        }
     }
 
     private static Predicate<Triple> filter(Ontology ontology, OntologyScope scope) {

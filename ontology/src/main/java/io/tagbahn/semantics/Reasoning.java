@@ -160,7 +160,12 @@ public final class Reasoning {
         this.limits = limits;
     }
 
-    /** The conclusions of Jena's RDFS reasoner. A query follows the hierarchy when it asks for it, so large taxonomies are cheap. */
+    /**
+     * The conclusions of Jena's RDFS reasoner. A query follows the hierarchy when it asks for it, so large taxonomies are cheap.
+     *
+     * <p>A selector follows a taxonomy's {@code was} and {@code same-as}, but no other {@code owl:equivalentClass}. Its answer has a
+     * diagnostic if it misses a provider for that reason.
+     */
     public static Reasoning rdfs() {
         Jena.start();
         return new Reasoning(Optional.of(RuleSet.of(Reasoners.rdfs())), Optional.empty(), /* isRdfs= */ true);
@@ -387,6 +392,10 @@ public final class Reasoning {
         return limits;
     }
 
+    boolean isRdfs() {
+        return isRdfs;
+    }
+
     Optional<RuleSet> ruleSet() {
         return rules;
     }
@@ -501,6 +510,7 @@ public final class Reasoning {
                 new Iri(iri),
                 Sha256.of(content),
                 0,
+                /* isTaxonomy= */ false,
                 copy,
                 source.getPrefixMapping().getNsPrefixMap(),
                 List.of(),

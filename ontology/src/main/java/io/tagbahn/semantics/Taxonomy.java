@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A concept becomes an {@code owl:Class}. Its parents, services and tags become {@code rdfs:subClassOf} axioms, the
  * last two about the terms of {@link PlainNames}. {@code concept-tags} adds each concept's name to its tags, so a node
  * or client that has never heard of that key infers the same matches from the Turtle. For the same reason, a former name
- * ({@code was}) becomes an equivalent class with {@code owl:deprecated true}.
+ * ({@code was}) becomes an equivalent class with {@code owl:deprecated true}. Each equivalence is repeated as {@link MutualSubclasses}.
  */
 final class Taxonomy {
 
@@ -163,7 +163,7 @@ final class Taxonomy {
      */
     Compiled compile(Closure loaded, String source) throws BadTextFile {
         turtle.expect(placementBytes());
-        turtle.append("# Compiled from a YAML taxonomy by Tagbahn.\n");
+        turtle.append(TaxonomySource.FIRST_LINE);
         prefixes.forEach((prefix, each) -> turtle.append("@prefix " + prefix + ": <" + each + "> .\n"));
         turtle.append("\n").append(iri.ntriples()).append(" a owl:Ontology .\n");
         for (Map.Entry<String, YamlValue> concept : concepts.entrySet()) {
@@ -224,6 +224,9 @@ final class Taxonomy {
                     .append(">");
         }
         endClass(term);
+        for (YamlValue same : fields.get("same-as").names()) {
+            placeUnderEachOther(term, reference(same, loaded));
+        }
         if (fields.get("was").items().size() > ConceptNotes.SYNONYMS_MAX) {
             throw fields.get("was").error("at most " + ConceptNotes.SYNONYMS_MAX + " are allowed");
         }
@@ -232,6 +235,7 @@ final class Taxonomy {
             turtle.append("<" + former + "> a owl:Class ;\n  owl:equivalentClass <" + term + ">");
             turtle.append(" ;\n  owl:deprecated true");
             endClass(former);
+            placeUnderEachOther(term, former);
         }
         for (YamlValue service : fields.get("services").names()) {
             place(PlainNames.serviceTerm(plainName(service)), term);
@@ -282,6 +286,11 @@ final class Taxonomy {
 
     private void place(String term, String concept) {
         turtle.append("<" + term + "> rdfs:subClassOf <" + concept + "> .\n");
+    }
+
+    private void placeUnderEachOther(String one, String other) {
+        place(one, other);
+        place(other, one);
     }
 
     private static String plainName(YamlValue value) throws BadTextFile {

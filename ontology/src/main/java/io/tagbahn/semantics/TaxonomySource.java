@@ -19,6 +19,9 @@ import java.util.zip.CRC32;
  */
 public final class TaxonomySource {
 
+    /** Every release has begun the Turtle with this line, so it must not change. */
+    static final String FIRST_LINE = "# Compiled from a YAML taxonomy by Tagbahn.\n";
+
     private static final String HEADING = "\n# The taxonomy as it was uploaded:";
     private static final String MARGIN = "\n#| ";
     private static final int CHECKSUM_BYTES = checksumLine(0).length();
@@ -26,6 +29,11 @@ public final class TaxonomySource {
     private static final Pattern ESCAPE = Pattern.compile("%([0-9a-f]{4})");
 
     private TaxonomySource() {}
+
+    /** Returns whether a stored document was compiled from a taxonomy, whether or not it still has the YAML. */
+    static boolean isCompiled(byte[] document) {
+        return document.length >= FIRST_LINE.length() && hasAt(document, 0, FIRST_LINE);
+    }
 
     /** Ends a document with its source. */
     static void append(String yaml, TurtleOutput turtle) {

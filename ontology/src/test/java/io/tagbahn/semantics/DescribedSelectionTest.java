@@ -118,6 +118,29 @@ class DescribedSelectionTest {
         assertSelectsAsJena(Reasoning.owl(), ReasonerRegistry.getOWLMicroReasoner(), "cheap");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"rdfs", "owl", "shop.rules"})
+    void containerHasItsMembersUnderAnyReasonerAsInBareArq(String name) {
+        Reasoning reasoning =
+                Reasoning.named(name, any -> file("[(?p :days 1)" + CHOOSE).getBytes(StandardCharsets.UTF_8));
+        String member = "<" + Vocabulary.RDF + "_%d> :%s";
+        List<String> facts = Stream.of(
+                        ":acme a :card ; :accepts [ " + member.formatted(1, "USD") + " ; " + member.formatted(12, "EUR")
+                                + " ] .",
+                        ":giro a :card ; :accepts [ " + member.formatted(1, "USD") + " ] .")
+                .flatMap(text -> tags(text).stream())
+                .toList();
+        String where = "{ ?provider :accepts [ <" + Vocabulary.RDFS + "member> :EUR ] }";
+        FactGraph graph = reasoner(reasoning)
+                .querying(SparqlSelector.parse("PREFIX : <" + NS + "> SELECT ?provider " + where)
+                        .predicates())
+                .concludeWithGraph(facts, MemoryBudget.UNLIMITED)
+                .graph()
+                .orElseThrow();
+
+        assertThat(TestFacts.names(TestFacts.select(graph, where))).containsExactly("acme");
+    }
+
     @Test
     void applicationsOwnBuiltinCanReadAnyFact() {
         BuiltinRegistry.theRegistry.register(new BaseBuiltin() {

@@ -9,8 +9,13 @@ import io.tagbahn.model.Iri;
 import io.tagbahn.model.Match;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagWarning;
+import io.tagbahn.semantics.rules.PredicateSet;
+import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.apache.jena.rdf.model.Model;
+import org.apache.jena.rdf.model.ModelFactory;
+import org.apache.jena.vocabulary.RDF;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,6 +69,41 @@ final class FormerNamesTest {
         }
         assertThat(List.of(shop.warnings(), closure.warnings(), closure.oddities(shop), closure.warnings(NEW)))
                 .allMatch(List::isEmpty);
+    }
+
+    @Test
+    void anyRdfsReasonerFindsEquivalentNamesInTheTurtle() {
+        Model turtle = ModelFactory.createDefaultModel()
+                .read(new ByteArrayInputStream(read(RENAMED).document()), NS, "TURTLE");
+        List<String> names = List.of("card-payment", "credit-payment", "a-twin");
+        names.forEach(name -> turtle.createResource("urn:" + name, turtle.createResource(NS + name)));
+        Model inferred = ModelFactory.createRDFSModel(turtle);
+
+        assertThat(names)
+                .allSatisfy(name -> assertThat(
+                                inferred.listSubjectsWithProperty(RDF.type, inferred.getResource(NS + name))
+                                        .toList())
+                        .hasSize(3));
+    }
+
+    @ParameterizedTest
+    @EnumSource(OntologyScope.class)
+    void equivalenceWithAnotherOntologyReachesTheReasonerAndDefinesNothingThere(OntologyScope scope) {
+        Ontology shop = read(HEAD + "  payment: {same-as: ['https://bank.example/ns#transfer', 'owl:Thing']}")
+                .ontology();
+        List<String> facts = List.of(
+                "<urn:giro> <" + RDF.type + "> <https://bank.example/ns#transfer>",
+                "<urn:other> <" + RDF.type + "> <" + Vocabulary.OWL + "Thing>");
+        FactGraph graph = new TagReasoner(Reasoning.rdfs(), List.of(shop), scope)
+                .querying(PredicateSet.ALL)
+                .concludeWithGraph(facts, MemoryBudget.UNLIMITED)
+                .graph()
+                .orElseThrow();
+        Closure closure = Closure.of(List.of(shop), scope);
+
+        assertThat(TestFacts.select(graph, "{ ?provider a :payment }").iris()).containsExactly("urn:giro");
+        assertThat(closure.defines("https://bank.example/ns#transfer")).isFalse();
+        assertThat(closure.warnings()).singleElement().asString().contains("reserved vocabulary");
     }
 
     @Test

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tagbahn.model.Diagnostics;
 import java.util.List;
 import org.apache.jena.query.ARQ;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -80,6 +81,39 @@ class SelectorDiagnosticsTest {
         assertThat(Diagnostics.from(providers.diagnostics()).termWarnings())
                 .hasSize(isWarned ? 1 : 0)
                 .allMatch(warning -> warning.contains("prov:specializationOf"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ?provider a :payment                                       | acme      | #billing>, because the reasoner ignores owl:equivalentClass
+            ?provider a :finance                                       | acme      | #billing>, because the reasoner ignores owl:equivalentClass
+            ?provider a :billing                                       | giro      | #payment>, because the reasoner ignores owl:equivalentClass
+            ?provider :fee ?fee                                        | acme      | #price>, because the reasoner ignores owl:equivalentProperty
+            { ?provider a :payment } UNION { ?provider a :billing }    | acme giro |
+            ?provider a :invoice                                       | giro      |
+            ?provider a :post                                          | dove      |
+            """)
+    void equivalenceThatHidesAProviderCausesAWarning(String pattern, String expected, @Nullable String warning) {
+        List<Ontology> shop = List.of(TestOntologies.turtle("""
+                @prefix : <https://shop.example/ns#> .
+                :payment rdfs:subClassOf :finance ; owl:equivalentClass :charging .
+                :billing owl:equivalentClass :charging .
+                :invoice rdfs:subClassOf :billing .
+                :post owl:equivalentClass :mail, :letters .
+                :fee owl:equivalentProperty :price .
+                """));
+        List<String> descriptions =
+                List.of(":acme a :payment ; :fee 1 .", ":giro a :invoice ; :price 2 .", ":dove a :post, :mail .");
+
+        Providers providers = select(TestFacts.graphOf(Reasoning.rdfs(), shop, descriptions), "{" + pattern + "}");
+
+        assertThat(String.join(" ", names(providers))).isEqualTo(expected);
+        assertThat(providers.diagnostics())
+                .hasSize(warning == null ? 0 : 1)
+                .allSatisfy(text -> assertThat(text).contains(warning));
+        assertThat(select(TestFacts.graphOf(Reasoning.owl(), shop, descriptions), "{" + pattern + "}")
+                        .diagnostics())
+                .isEmpty();
     }
 
     @Test

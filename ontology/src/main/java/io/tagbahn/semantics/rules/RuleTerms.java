@@ -108,7 +108,11 @@ public final class RuleTerms {
     /** Returns the predicates of the facts that can affect the closure, or the statements with a queried predicate. */
     public PredicateSet readUnder(List<Graph> ontologies, PredicateSet queried) {
         PredicateSet named = queried.union(PredicateSet.of(read));
-        if (!hasVariablePredicates || named.isAll()) {
+        // The properties rdf:_1, rdf:_2 and so on also state rdfs:member, and cannot be listed.
+        if (named.test(Facts.RDFS + "member")) {
+            return PredicateSet.ALL;
+        }
+        if (!hasVariablePredicates) {
             return named;
         }
         return readsAll || definesProperties
