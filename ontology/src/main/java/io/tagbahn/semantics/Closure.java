@@ -296,11 +296,21 @@ public final class Closure {
 
     /** Returns whether any ontology mentions the term. An unknown term matches only itself. */
     public boolean knows(Iri term) {
-        return nodes.containsKey(term.value())
-                || mentioned.contains(term.value())
-                || leaves.isParent(term.value())
-                || !leaves.linksOf(term.value()).isEmpty()
-                || Vocabulary.isReserved(term.value());
+        return mentions(term.value());
+    }
+
+    /**
+     * Like {@link #knows}, for a text that need not be a valid IRI.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean mentions(String term) {
+        return nodes.containsKey(term)
+                || mentioned.contains(term)
+                || leaves.isParent(term)
+                || !leaves.linksOf(term).isEmpty()
+                || Vocabulary.isReserved(term);
     }
 
     /** Returns whether a term is the concept, equivalent to it, narrower than it, or an instance of one of these. */

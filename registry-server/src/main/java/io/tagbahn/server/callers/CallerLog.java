@@ -22,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -188,20 +189,33 @@ public final class CallerLog {
         }
     }
 
-    /** Records the report of a caller that infers, unless this node has a newer one. */
-    public void reported(CallerIdentity sender, int network, SelectionReport.Delivery delivery) {
+    /**
+     * Records the report of a caller that infers, unless this node has a newer one.
+     *
+     * @param isDefined tests whether an ontology has a term
+     */
+    public void reported(
+            CallerIdentity sender, int network, SelectionReport.Delivery delivery, Predicate<String> isDefined) {
         long nowMillis = nowMillis();
         CallerIdentity caller = named(sender, nowMillis);
         Function<SelectionReport, Row> keyOf =
                 report -> key(caller, new RecordedQuery.Inferred(report, 0).key(), network, nowMillis);
-        SelectionReport report = values.fit(caller, delivery.report(), each -> rows.containsKey(keyOf.apply(each)));
+        Predicate<SelectionReport> hasRow = report -> rows.containsKey(keyOf.apply(report));
         long atMillis = Math.min(delivery.atMillis().orElse(nowMillis), nowMillis + REPORT_LEAD_MILLIS);
-        Row key = keyOf.apply(report);
-        key.report(new RecordedQuery.Inferred(report, atMillis));
-        key.topic.found(delivery.services().stream().map(ServiceName::value).toList());
-        key.topic.foundMillis = nowMillis;
-        key.answered(!delivery.services().isEmpty());
-        add(key, nowMillis - delivery.idle().toMillis(), key.isMiss(nowMillis));
+        BiConsumer<SelectionReport, List<ServiceName>> record = (report, services) -> {
+            Row key = keyOf.apply(report);
+            key.report(new RecordedQuery.Inferred(report, atMillis));
+            key.topic.found(services.stream().map(ServiceName::value).toList());
+            key.topic.foundMillis = nowMillis;
+            key.answered(!delivery.services().isEmpty());
+            add(key, nowMillis - delivery.idle().toMillis(), key.isMiss(nowMillis));
+        };
+        SelectionReport selection = values.fit(caller, delivery.report(), hasRow);
+        record.accept(selection, delivery.services());
+        if (!selection.question().equals(delivery.report().question())) {
+            values.fitTerms(caller, delivery.report(), isDefined, hasRow)
+                    .ifPresent(terms -> record.accept(terms, List.of()));
+        }
     }
 
     /** Notes that an operator has knowingly left these callers without an instance. The rows may be those of other nodes. */

@@ -128,7 +128,10 @@ final class Row implements Comparable<Row> {
 
     /** Returns true if nothing shows that the caller has ever got an instance. */
     boolean isMiss(long nowMillis) {
-        return topic.found().isEmpty() && !(topic.query instanceof RecordedQuery.Everything) && !isWatching(nowMillis);
+        return topic.found().isEmpty()
+                && !(topic.query instanceof RecordedQuery.Everything)
+                && !ValueRows.hasOnlyTerms(query())
+                && !isWatching(nowMillis);
     }
 
     RecordedLookup snapshot(long nowMillis) {

@@ -3,6 +3,7 @@ package io.tagbahn.server.callers;
 
 import io.tagbahn.model.Namespace;
 import io.tagbahn.semantics.SelectionReport;
+import io.tagbahn.semantics.description.JudgedDescriptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,25 +18,31 @@ import java.util.stream.Collectors;
 
 /**
  * Limits the rows that one caller's query takes with its different values. The first values get a row each. Later ones share a row if they
- * select the same providers, and in the end if they have the same best provider. A shared row can only make a change look less safe. Thread-safe.
+ * select the same providers, and in the end if they have the same best provider. A shared row can only make a change look less safe.
+ *
+ * <p>A shared selection has the terms of only its last values, so each set of the ontologies' terms also gets a row, which selects nothing. Thread-safe.
  */
 public final class ValueRows {
 
     /** The rows for single values, and again the rows for whole selections. */
     static final int ROWS_MAX = 100;
 
+    /** The rows for sets of terms. One further row stands for all terms. */
+    static final int TERM_ROWS_MAX = 1_000;
+
     /** Once a query has too many values, a row makes room after this time without use. */
     private static final Duration RETENTION = Duration.ofDays(1);
 
     private static final String OTHER_VALUES = "(other values)";
 
-    private record Query(CallerIdentity caller, long id) {}
+    /** The rows that count against one limit. */
+    private record Query(CallerIdentity caller, long id, boolean hasOnlyTerms) {}
 
     private final Map<Query, Integer> counts = new ConcurrentHashMap<>();
 
     private static Optional<Query> queryOf(Row row) {
-        return row.topic.query instanceof RecordedQuery.Inferred inferred
-                ? Optional.of(new Query(row.caller, inferred.report().question().id()))
+        return row.query() instanceof RecordedQuery.Inferred inferred
+                ? Optional.of(new Query(row.caller, inferred.report().question().id(), hasOnlyTerms(inferred)))
                 : Optional.empty();
     }
 
@@ -55,9 +62,9 @@ public final class ValueRows {
                 && queryOf(row).map(counts::get).orElse(0) > ROWS_MAX;
     }
 
-    /** Returns a report in the form in which it is recorded. */
+    /** Returns the form in which the selection of a report is recorded. */
     SelectionReport fit(CallerIdentity caller, SelectionReport report, Predicate<SelectionReport> hasRow) {
-        int rows = counts.getOrDefault(new Query(caller, report.question().id()), 0);
+        int rows = counts.getOrDefault(new Query(caller, report.question().id(), /* hasOnlyTerms= */ false), 0);
         if (rows < ROWS_MAX || report.question().isCutoff() || hasRow.test(report)) {
             return report;
         }
@@ -68,23 +75,43 @@ public final class ValueRows {
     }
 
     /**
-     * Drops the reports that a {@linkplain SelectionReport.Question#CUTOFF cutoff} has outdated. No other report can replace a shared row, or the row of a value that
+     * Returns the form in which the terms of a report are recorded if its selection is shared.
+     *
+     * @param isDefined tests whether an ontology has a term. Other IRIs, such as those of customers, cannot be removed, and would use up the rows.
+     */
+    Optional<SelectionReport> fitTerms(
+            CallerIdentity caller,
+            SelectionReport report,
+            Predicate<String> isDefined,
+            Predicate<SelectionReport> hasRow) {
+        int rows = counts.getOrDefault(new Query(caller, report.question().id(), /* hasOnlyTerms= */ true), 0);
+        return onlyTerms(report, report.terms().stream().filter(isDefined).toList())
+                .flatMap(listed -> rows < TERM_ROWS_MAX || hasRow.test(listed)
+                        ? Optional.of(listed)
+                        : onlyTerms(report, SelectionReport.ALL_TERMS));
+    }
+
+    /**
+     * Drops the selections that a {@linkplain SelectionReport.Question#CUTOFF cutoff} has outdated, but keeps their terms. No other report can replace a shared row, or the row of a value that
      * its copy has forgotten. A query with few values has neither, so its cutoff is dropped instead.
      */
     public static List<RecordedLookup> withoutOutdated(List<RecordedLookup> reports) {
         record Asker(
                 String label, String token, Namespace namespace, boolean fallback, boolean interactive, long query) {}
-        Map<Asker, List<RecordedLookup>> byAsker = reports.stream().collect(Collectors.groupingBy(row -> {
-            CallerIdentity caller = row.caller();
-            return new Asker(
-                    caller.label(),
-                    caller.tokenId(),
-                    caller.namespace(),
-                    caller.fallback(),
-                    caller.interactive(),
-                    questionOf(row).id());
-        }));
-        List<RecordedLookup> current = new ArrayList<>();
+        Map<Boolean, List<RecordedLookup>> byKind =
+                reports.stream().collect(Collectors.partitioningBy(row -> hasOnlyTerms(row.query())));
+        Map<Asker, List<RecordedLookup>> byAsker = byKind.getOrDefault(false, List.of()).stream()
+                .collect(Collectors.groupingBy(row -> {
+                    CallerIdentity caller = row.caller();
+                    return new Asker(
+                            caller.label(),
+                            caller.tokenId(),
+                            caller.namespace(),
+                            caller.fallback(),
+                            caller.interactive(),
+                            questionOf(row).id());
+                }));
+        List<RecordedLookup> current = new ArrayList<>(byKind.getOrDefault(true, List.of()));
         for (List<RecordedLookup> rows : byAsker.values()) {
             boolean hasManyValues = rows.size() > ROWS_MAX
                     || rows.stream().anyMatch(row -> questionOf(row).values().equals(OTHER_VALUES));
@@ -93,24 +120,68 @@ public final class ValueRows {
                     .mapToLong(RecordedLookup::answeredMillis)
                     .max()
                     .orElse(Long.MIN_VALUE);
-            rows.stream()
-                    .filter(row -> hasManyValues
-                            ? row.answeredMillis() >= cutoffMillis
-                            : !questionOf(row).isCutoff())
-                    .forEach(current::add);
+            for (RecordedLookup row : rows) {
+                if (hasManyValues
+                        ? row.answeredMillis() >= cutoffMillis
+                        : !questionOf(row).isCutoff()) {
+                    current.add(row);
+                } else {
+                    withoutSelection(row).ifPresent(current::add);
+                }
+            }
         }
         return current;
     }
 
+    private static Optional<RecordedLookup> withoutSelection(RecordedLookup row) {
+        return onlyTerms(reportOf(row), reportOf(row).terms())
+                .map(terms -> new RecordedLookup(
+                        row.caller(),
+                        new RecordedQuery.Inferred(terms, row.answeredMillis()),
+                        row.network(),
+                        row.firstSeenMillis(),
+                        row.lastSeenMillis(),
+                        /* watching= */ false,
+                        List.of(),
+                        LookupOutcome.NOTHING,
+                        row.family(),
+                        /* foundMillis= */ 0,
+                        row.waivedMillis()));
+    }
+
     /** Returns the question of a row that is a report. */
     public static SelectionReport.Question questionOf(RecordedLookup row) {
-        return ((RecordedQuery.Inferred) row.query()).report().question();
+        return reportOf(row).question();
+    }
+
+    private static SelectionReport reportOf(RecordedLookup row) {
+        return ((RecordedQuery.Inferred) row.query()).report();
+    }
+
+    /** Returns whether a row stands for a set of terms, and so finds nothing even if its caller does. */
+    static boolean hasOnlyTerms(RecordedQuery query) {
+        return query instanceof RecordedQuery.Inferred inferred
+                && inferred.report().question().values().equals(OTHER_VALUES)
+                && inferred.report().tags().isEmpty()
+                && inferred.report().judged().equals(JudgedDescriptions.NOT_READ);
+    }
+
+    private static Optional<SelectionReport> onlyTerms(SelectionReport report, List<String> terms) {
+        return terms.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new SelectionReport(
+                        shared(report, "terms " + terms), List.of(), terms, JudgedDescriptions.NOT_READ));
     }
 
     private static SelectionReport share(SelectionReport report, List<String> tags) {
+        return new SelectionReport(
+                shared(report, new TreeSet<>(tags).toString()), tags, report.terms(), report.judged());
+    }
+
+    /** Returns the question of all values that have this in common. */
+    private static SelectionReport.Question shared(SelectionReport report, String common) {
         SelectionReport.Question asked = report.question();
-        long selection = SelectionReport.digest(new TreeSet<>(tags).toString());
-        var shared = new SelectionReport.Question(asked.id(), selection, asked.text(), OTHER_VALUES, asked.concept());
-        return new SelectionReport(shared, tags, report.terms(), report.judged());
+        return new SelectionReport.Question(
+                asked.id(), SelectionReport.digest(common), asked.text(), OTHER_VALUES, asked.concept());
     }
 }

@@ -117,7 +117,12 @@ final class InferenceImpact {
         return definitions
                 .changedTerm(Stream.concat(ofConcept, terms.ofRules().stream()).toList(), inUse, Side.BEFORE)
                 .or(() -> definitions.changedTerm(terms.ofRules(), inUse, Side.AFTER))
-                .map(term -> "the definition of <" + term + ">, which changes");
+                .map(term -> "the definition of <" + term + ">, which changes")
+                .or(() -> terms.ofRules().stream()
+                        .filter(term -> comparison.before().mentions(term)
+                                && !comparison.after().mentions(term))
+                        .findFirst()
+                        .map(term -> "the term <" + term + ">, which is removed"));
     }
 
     /** Shows the values only if all rows have the same ones. */

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -61,14 +62,19 @@ final class CallerLogTest {
     }
 
     private void report(int value, long atMillis, String... tags) {
+        report(value, atMillis, List.of(), tags);
+    }
+
+    private void report(int value, long atMillis, List<String> terms, String... tags) {
         var question = new SelectionReport.Question(
                 1, value, "--sparql cheapest.rq", "--bind days=" + value, Optional.empty());
-        SelectionReport report = new SelectionReport(question, List.of(tags), List.of(), JudgedDescriptions.NOT_READ);
+        SelectionReport report = new SelectionReport(question, List.of(tags), terms, JudgedDescriptions.NOT_READ);
         log.reported(
                 caller("checkout", PROD),
                 1,
                 new SelectionReport.Delivery(
-                        report, List.of(new ServiceName("cards")), Duration.ZERO, OptionalLong.of(atMillis)));
+                        report, List.of(new ServiceName("cards")), Duration.ZERO, OptionalLong.of(atMillis)),
+                term -> term.startsWith("urn:format"));
     }
 
     private List<RecordedQuery.Inferred> reports() {
@@ -141,6 +147,33 @@ final class CallerLogTest {
         log.sweep(namespace -> true);
         report(10_000, nowMillis, "urn:best");
         assertThat(reports()).map(each -> each.report().question().values()).containsExactly("--bind days=10000");
+    }
+
+    @Test
+    void sharedRowsKeepEveryDefinedTermUpToTheirLimitAndThenStandForAllTerms() {
+        log = new CallerLog(() -> nowMillis, 256 * MIB);
+        int formats = ValueRows.ROWS_MAX + ValueRows.TERM_ROWS_MAX;
+        IntConsumer bind = value ->
+                report(value, nowMillis, List.of("urn:customer" + value, "urn:format" + value % formats), "urn:best");
+        IntStream.range(0, formats).forEach(bind);
+        IntStream.range(formats + ValueRows.ROWS_MAX, 2 * formats).forEach(bind);
+
+        assertThat(reportedTerms())
+                .containsAll(IntStream.range(0, formats)
+                        .mapToObj(i -> "urn:format" + i)
+                        .toList())
+                .doesNotContainAnyElementsOf(SelectionReport.ALL_TERMS);
+
+        IntStream.range(0, 50).forEach(i -> report(-1 - i, nowMillis, List.of("urn:format-new" + i), "urn:best"));
+
+        assertThat(reportedTerms()).containsAll(SelectionReport.ALL_TERMS);
+        assertThat(rows()).hasSize(formats + 2);
+    }
+
+    private Set<String> reportedTerms() {
+        return reports().stream()
+                .flatMap(each -> each.report().terms().stream())
+                .collect(Collectors.toSet());
     }
 
     @Test

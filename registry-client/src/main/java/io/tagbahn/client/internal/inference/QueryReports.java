@@ -92,7 +92,7 @@ public final class QueryReports {
     private final ClientContext reader;
     private final OntologySource ontologies;
     private final ReportWriter writer;
-    private final RepeatedSelections repeated = new RepeatedSelections();
+    private final RepeatedSelections repeated;
     private final CoalescingTask sendTask;
     private final Map<HostQuery, Usage> usages = new ConcurrentHashMap<>();
 
@@ -118,6 +118,12 @@ public final class QueryReports {
         this.ontologies = ontologies;
         this.reader = reportsQueries() ? runtime.unrecorded() : runtime;
         this.writer = new ReportWriter(ontologies);
+        this.repeated = new RepeatedSelections(term -> ontologies instanceof OntologyMirror
+                && ontologies
+                        .latest()
+                        .closure()
+                        .filter(closure -> closure.mentions(term))
+                        .isPresent());
         this.sendTask = new CoalescingTask(runtime.inference(), runtime.timer(), this::runRound);
     }
 

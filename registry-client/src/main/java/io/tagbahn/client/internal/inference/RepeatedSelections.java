@@ -7,29 +7,47 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /**
  * Finds the reports that add nothing to the record of callers. Beyond the first values of a query, the registry keeps only one row
- * for each selection, and sending a report costs more than running the query. Thread-safe.
+ * for each selection and one for each set of the ontologies' terms, and sending a report costs more than running the query. Thread-safe.
  */
 final class RepeatedSelections {
 
     /** As many as get rows of their own on a node. */
     private static final int SEPARATE_VALUES = 100;
 
-    /** Beyond this number of queries or selections, all are forgotten, which only causes more reports. */
+    /** Beyond this number of queries or keys, all are forgotten, which only causes more reports. */
     private static final int ENTRIES_MAX = 1_000;
 
-    /** A selection is sent again after this time, which keeps its row in use. */
+    /** A key is sent again after this time, which keeps its row in use. */
     private static final Duration REPEAT_AFTER = Duration.ofSeconds(30);
 
-    /** Holds hashes, because a selection may have thousands of providers. */
-    private record Key(String text, boolean hasTies, int matchesHash, List<Integer> candidateHashes) {}
+    /** Stands for a row that values share. */
+    private sealed interface Key {}
 
+    /** Holds hashes, because a selection may have thousands of providers. */
+    private record Selection(String text, boolean hasTies, int matchesHash, List<Integer> candidateHashes)
+            implements Key {}
+
+    private record Terms(String text, boolean hasTies, List<String> iris) implements Key {}
+
+    private final Predicate<String> isProtected;
     private final Map<String, Integer> valuesByText = new HashMap<>();
     private final Map<Key, Long> sent = new HashMap<>();
 
-    /** Returns whether another value has just reported the same selection. If not, the caller must send this one. */
+    /** Compares only the selections. */
+    RepeatedSelections() {
+        this(term -> false);
+    }
+
+    /** @param isProtected tests whether a change of the ontologies could remove a term, so that the registry must hear of its use */
+    RepeatedSelections(Predicate<String> isProtected) {
+        this.isProtected = isProtected;
+    }
+
+    /** Returns whether other values have just reported the same selection and the same terms. If not, the caller must send this one. */
     synchronized boolean isRedundant(SparqlSelector selector, QueryReports.Selected selected, long nowNanos) {
         if (valuesByText.size() >= ENTRIES_MAX) {
             valuesByText.clear();
@@ -39,21 +57,30 @@ final class RepeatedSelections {
             return false;
         }
         // Each run of the reasoner makes a new list of descriptions.
-        Key key = new Key(
+        Key selection = new Selection(
                 selector.text(),
                 selector.hasTies(),
                 selected.matches().hashCode(),
                 selected.lag().consulted().stream()
                         .map(found -> Objects.hash(found.providers(), found.judged()))
                         .toList());
-        Long sentNanos = sent.get(key);
-        if (sentNanos != null && nowNanos - sentNanos < REPEAT_AFTER.toNanos()) {
+        Key terms = new Terms(
+                selector.text(),
+                selector.hasTies(),
+                selector.terms().stream().filter(isProtected).toList());
+        if (isRecent(selection, nowNanos) && isRecent(terms, nowNanos)) {
             return true;
         }
         if (sent.size() >= ENTRIES_MAX) {
             sent.clear();
         }
-        sent.put(key, nowNanos);
+        sent.put(selection, nowNanos);
+        sent.put(terms, nowNanos);
         return false;
+    }
+
+    private boolean isRecent(Key key, long nowNanos) {
+        Long sentNanos = sent.get(key);
+        return sentNanos != null && nowNanos - sentNanos < REPEAT_AFTER.toNanos();
     }
 }

@@ -215,7 +215,10 @@ public final class CallerRecord {
     public void reported(Principal principal, CallContext context, SelectionReport.Delivery delivery) {
         context.origin()
                 .ifPresent(origin -> lookups.reported(
-                        caller(principal, context, origin, MeaningSince.EVER), network(origin), delivery));
+                        caller(principal, context, origin, MeaningSince.EVER),
+                        network(origin),
+                        delivery,
+                        sources.closure().get()::mentions));
     }
 
     public void found(Principal principal, CallContext context, RecordedQuery query, Supplier<Stream<Instance>> found) {
