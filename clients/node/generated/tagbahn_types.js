@@ -1454,6 +1454,7 @@ const RegisterQuery = module.exports.RegisterQuery = class {
     this.mode = null;
     this.generation = null;
     this.persistent = null;
+    this.newProcess = null;
     this.context = null;
     if (args) {
       if (args.instance !== undefined && args.instance !== null) {
@@ -1477,6 +1478,9 @@ const RegisterQuery = module.exports.RegisterQuery = class {
       }
       if (args.persistent !== undefined && args.persistent !== null) {
         this.persistent = args.persistent;
+      }
+      if (args.newProcess !== undefined && args.newProcess !== null) {
+        this.newProcess = args.newProcess;
       }
       if (args.context !== undefined && args.context !== null) {
         this.context = new ttypes.CallContext(args.context);
@@ -1545,6 +1549,13 @@ const RegisterQuery = module.exports.RegisterQuery = class {
           input.skip(ftype);
         }
         break;
+        case 7:
+        if (ftype == Thrift.Type.BOOL) {
+          this.newProcess = input.readBool();
+        } else {
+          input.skip(ftype);
+        }
+        break;
         case 10:
         if (ftype == Thrift.Type.STRUCT) {
           this.context = new ttypes.CallContext();
@@ -1599,6 +1610,11 @@ const RegisterQuery = module.exports.RegisterQuery = class {
     if (this.persistent !== null && this.persistent !== undefined) {
       output.writeFieldBegin('persistent', Thrift.Type.BOOL, 6);
       output.writeBool(this.persistent);
+      output.writeFieldEnd();
+    }
+    if (this.newProcess !== null && this.newProcess !== undefined) {
+      output.writeFieldBegin('newProcess', Thrift.Type.BOOL, 7);
+      output.writeBool(this.newProcess);
       output.writeFieldEnd();
     }
     if (this.context !== null && this.context !== undefined) {

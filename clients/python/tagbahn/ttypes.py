@@ -1729,19 +1729,23 @@ class RegisterQuery(object):
      - persistent: Registers without a lease: the instance needs no heartbeats and lasts until it is deregistered. The call returns once
     a majority of the nodes has it on disk. Requires REPLACE and no `leaseMillis`. A node of an earlier release ignores
     this field and grants a lease, so check `LeaseGrant.persistent`.
+     - newProcess: For an instance with a health check. True if no registration of this process has been accepted yet: it then starts
+    without the verdict of its predecessor. False otherwise: it keeps its verdict, and is not hidden again if the
+    registry has lost it. If absent, the instance keeps the verdict that the registry has for the same check.
      - context
 
     """
     thrift_spec = None
 
 
-    def __init__(self, instance = None, serviceTags = None, leaseMillis = None, mode = None, generation = None, persistent = None, context = None,):
+    def __init__(self, instance = None, serviceTags = None, leaseMillis = None, mode = None, generation = None, persistent = None, newProcess = None, context = None,):
         self.instance = instance
         self.serviceTags = serviceTags
         self.leaseMillis = leaseMillis
         self.mode = mode
         self.generation = generation
         self.persistent = persistent
+        self.newProcess = newProcess
         self.context = context
 
     def read(self, iprot):
@@ -1789,6 +1793,11 @@ class RegisterQuery(object):
                     self.persistent = iprot.readBool()
                 else:
                     iprot.skip(ftype)
+            elif fid == 7:
+                if ftype == TType.BOOL:
+                    self.newProcess = iprot.readBool()
+                else:
+                    iprot.skip(ftype)
             elif fid == 10:
                 if ftype == TType.STRUCT:
                     self.context = CallContext()
@@ -1832,6 +1841,10 @@ class RegisterQuery(object):
         if self.persistent is not None:
             oprot.writeFieldBegin('persistent', TType.BOOL, 6)
             oprot.writeBool(self.persistent)
+            oprot.writeFieldEnd()
+        if self.newProcess is not None:
+            oprot.writeFieldBegin('newProcess', TType.BOOL, 7)
+            oprot.writeBool(self.newProcess)
             oprot.writeFieldEnd()
         if self.context is not None:
             oprot.writeFieldBegin('context', TType.STRUCT, 10)
@@ -12005,7 +12018,7 @@ RegisterQuery.thrift_spec = (
     (4, TType.I32, 'mode', None, None, ),  # 4
     (5, TType.I64, 'generation', None, None, ),  # 5
     (6, TType.BOOL, 'persistent', None, None, ),  # 6
-    None,  # 7
+    (7, TType.BOOL, 'newProcess', None, None, ),  # 7
     None,  # 8
     None,  # 9
     (10, TType.STRUCT, 'context', [CallContext, None], None, ),  # 10

@@ -11,6 +11,7 @@ import io.tagbahn.client.LeaseConfig;
 import io.tagbahn.client.Registration;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.client.TestClients;
+import io.tagbahn.client.TestProviders;
 import io.tagbahn.model.HealthCheck;
 import io.tagbahn.model.HealthProbe;
 import io.tagbahn.model.HostPort;
@@ -22,6 +23,7 @@ import io.tagbahn.model.RegisterRequest;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.SparqlSelector;
 import io.tagbahn.server.node.Node;
 import io.tagbahn.server.node.TestNodes;
@@ -32,6 +34,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -51,9 +54,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 @org.junit.jupiter.api.Tag("extended")
 class WarmingProviderTest {
 
-    private static final List<Tag> TAGS = List.of(Tag.parse("<urn:acme> <urn:fee> \"1\""));
-    private static final SparqlSelector SELECTOR =
-            SparqlSelector.parse("SELECT ?provider { ?provider <urn:fee> ?fee }");
+    private static final List<Tag> TAGS = Description.read(
+                    "acme.ttl", "PREFIX : <urn:shop:> :acme a :payment ; :fee 1 .".getBytes(StandardCharsets.UTF_8))
+            .tags();
+    private static final SparqlSelector SELECTOR = SparqlSelector.parse(TestProviders.CHEAPEST);
 
     @TempDir
     private Path folder;

@@ -309,7 +309,8 @@ class HealthChecksTest {
         assertThat(probed((HealthEffect.Probe) checks.tick(now).get(0), ProbeResult.notAllowed("denied")))
                 .isEmpty();
         assertThat(round(FAILED)).isEmpty();
-        assertThat(explained).isEqualTo(new HealthVerdict(true, "no", 3));
+        assertThat(explained).isEqualTo(new HealthVerdict(true, "not passed yet: no", 3));
+        assertThat(explained.awaitsFirstPass()).isTrue();
         assertThat(round(ProbeResult.PASSED))
                 .containsExactly(new HealthEffect.Declare(instance, CheckKey.OWN, false, ""));
     }
