@@ -1,11 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Tests the installed wheel. test_installation.py provides the nodes, the variables and the working directory."""
 
-import copy
 import dataclasses
 import json
 import logging
-import operator
 import os
 import pickle
 import re
@@ -262,18 +260,14 @@ class ClientTest(unittest.TestCase):
         client.register("shared", ADDRESS, metadata={"a": "1"}, named_ports={"a": 1})
         watch = client.watch("shared")
         until(lambda: watch.result.instances)
-        for shared in watch.pick().metadata, watch.pick().named_ports:
-            self.assertRaises(TypeError, operator.setitem, shared, "a", "2")
-            self.assertRaises(TypeError, operator.delitem, shared, "a")
-            self.assertRaises(TypeError, operator.ior, shared, {"a": "2"})
-            self.assertRaises(TypeError, shared.update, a="2")
-            self.assertRaises(TypeError, shared.setdefault, "b", "2")
-            self.assertRaises(TypeError, shared.pop, "a")
-            self.assertRaises(TypeError, shared.popitem)
-            self.assertRaises(TypeError, shared.clear)
-            shared.copy().clear()
-            copy.deepcopy(shared).clear()
+        watch.pick().metadata["a"] = "2"
+        watch.pick().named_ports.clear()
         self.assertEqual(({"a": "1"}, {"a": 1}), (watch.pick().metadata, watch.pick().named_ports))
+
+        watch.result.instances[0].metadata.clear()
+        client.register("shared", "127.0.0.1:9002", metadata={"a": "1"})
+        until(lambda: len(watch.result.instances) == 2)
+        self.assertEqual([{"a": "1"}] * 2, [instance.metadata for instance in watch.result.instances])
 
     def test_an_unknown_token_is_logged_once_and_retried_until_the_file_changes(self):
         file = Path("late-python.token")

@@ -4,25 +4,12 @@
 import itertools
 import random
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
-from typing import Any, NoReturn
+from typing import Any
 
 from ._checks import Address
 from ._errors import NoInstances
-
-
-class _ReadOnlyDict(dict[str, Any]):
-    """A dict that results can share. Unlike a MappingProxyType, it can be pickled and turned into JSON."""
-
-    def _refuse(self, *arguments: Any, **options: Any) -> NoReturn:
-        raise TypeError("results are shared and read-only; change a copy, such as dict(instance.metadata)")
-
-    __setitem__ = __delitem__ = __ior__ = clear = pop = popitem = setdefault = update = _refuse
-
-    def __reduce__(self) -> tuple[Any, ...]:
-        """Copies are not shared, so they are ordinary dicts."""
-        return dict, (dict(self),)
 
 
 @dataclass(frozen=True)
@@ -72,6 +59,10 @@ def can_take_calls(instance: Instance) -> bool:
     return instance.weight > 0
 
 
+def _with_own_mappings(instance: Instance) -> Instance:
+    return replace(instance, named_ports=dict(instance.named_ports), metadata=dict(instance.metadata))
+
+
 def instance_from_wire(peer: Any, preferred: int = 0) -> Instance:
     wire = peer.instance
     place = wire.locality
@@ -83,8 +74,8 @@ def instance_from_wire(peer: Any, preferred: int = 0) -> Instance:
         port=wire.port,
         weight=100 if wire.weight is None else wire.weight,
         locality=Locality(place.node, place.zone, place.region) if place else Locality(),
-        named_ports=_ReadOnlyDict(wire.namedPorts or {}),
-        metadata=_ReadOnlyDict(wire.metadata or {}),
+        named_ports=wire.namedPorts or {},
+        metadata=wire.metadata or {},
         preferred=preferred,
     )
 
@@ -110,7 +101,7 @@ class Result:
         candidates, weight_sums = self._candidates
         if not candidates:
             raise NoInstances("; ".join(("no instance is available", *self.diagnostics)))
-        return random.choices(candidates, cum_weights=weight_sums)[0]
+        return _with_own_mappings(random.choices(candidates, cum_weights=weight_sums)[0])
 
     @cached_property
     def _candidates(self) -> tuple[list[Instance], list[int]]:
@@ -121,3 +112,8 @@ class Result:
         best = min(map(rank, usable), default=None)
         candidates = [instance for instance in usable if rank(instance) == best]
         return candidates, list(itertools.accumulate(instance.weight for instance in candidates))
+
+
+def unshared(result: Result) -> Result:
+    """Returns a copy that a program may change without affecting later results."""
+    return replace(result, instances=tuple(map(_with_own_mappings, result.instances)))
