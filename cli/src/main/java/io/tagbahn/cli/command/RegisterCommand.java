@@ -203,7 +203,7 @@ public final class RegisterCommand implements Callable<Integer> {
             names = "--wait",
             paramLabel = "DURATION",
             description =
-                    "Wait this long for a registry that is not up yet or, while the command keeps the lease, is full. Default: --timeout or 1m; 0s with --once or --persistent.")
+                    "Wait this long for a registry that is not up yet, or is full. Default: --timeout or 1m. With --once or --persistent, the default is 0s, and a full registry is an error.")
     private @Nullable Duration wait;
 
     @Option(
