@@ -270,13 +270,13 @@ struct RegisterQuery {
    * this field and grants a lease, so check `LeaseGrant.persistent`.
    */
   6: optional bool persistent
+  10: optional CallContext context
   /**
    * For an instance with a health check. True if no registration of this process has been accepted yet: it then starts
    * without the verdict of its predecessor. False otherwise: it keeps its verdict, and is not hidden again if the
    * registry has lost it. If absent, the instance keeps the verdict that the registry has for the same check.
    */
-  7: optional bool newProcess
-  10: optional CallContext context
+  11: optional bool newProcess
 }
 
 struct ToTagsQuery {

@@ -95,11 +95,11 @@ final class RegisterDrainTest {
     }
 
     @Test
-    void hiddenInstanceRegistersBeforeItsCommandAndLeavesIfThatCannotStart() {
+    void hiddenInstanceDoesNotRegisterForAMissingCommand() {
         Outcome outcome = start(HIDDEN, folder.resolve("missing").toString()).join();
 
         assertThat(outcome.exitCode()).isEqualTo(127);
-        assertThat(outcome.err()).contains("tagbahn: registered web", "deregistered web");
+        assertThat(outcome.err()).doesNotContain("registered web");
     }
 
     @Test

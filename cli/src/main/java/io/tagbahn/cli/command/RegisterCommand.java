@@ -240,7 +240,8 @@ public final class RegisterCommand implements Callable<Integer> {
                 RegistryWait.await(client, config, hasConceptNames() ? waitWhileRunning() : Duration.ZERO, environment);
                 List<Tag> all = withConcepts(given, client);
                 Listener listener = new Listener(environment);
-                return new RegisteredProcess(environment, startDelayMax(instance), drain, this::deregister)
+                return new RegisteredProcess(
+                                environment, startDelayMax(instance), drain, kept -> deregister(kept) == ExitCode.DONE)
                         .run(command, () -> client.keepRegistered(instance, all, listener), listener.ended);
             }
             if (!once && !persistent) {

@@ -12,6 +12,7 @@ import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.text.Causes;
 import io.tagbahn.text.Durations;
+import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -22,8 +23,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +56,7 @@ final class RegisteredProcess {
     private final Environment environment;
     private final Duration startDelayMax;
     private final Duration drain;
-    private final Consumer<Registration> deregister;
+    private final Predicate<Registration> deregister;
 
     /** Work for the command's thread, from signal handlers and the client. Each event adds one task. */
     private final BlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
@@ -67,10 +69,11 @@ final class RegisteredProcess {
 
     /**
      * @param startDelayMax how long the child's start waits for the registration; with zero, the child starts first
+     * @param deregister returns false if the registry did not confirm the deregistration
      * @param drain how long the child keeps serving after a stop signal has deregistered it
      */
     RegisteredProcess(
-            Environment environment, Duration startDelayMax, Duration drain, Consumer<Registration> deregister) {
+            Environment environment, Duration startDelayMax, Duration drain, Predicate<Registration> deregister) {
         this.environment = environment;
         this.startDelayMax = startDelayMax;
         this.drain = drain;
@@ -86,7 +89,9 @@ final class RegisteredProcess {
     int run(List<String> command, Supplier<Registration> register, CompletionStage<RegistryException> ended) {
         int exitCode;
         try {
-            boolean mayStart = startDelayMax.isZero() || awaitRegistration(keep(register, ended), ended);
+            // A command that cannot start must not supersede the provider that holds the id.
+            boolean registersFirst = !startDelayMax.isZero() && isExecutable(command.get(0));
+            boolean mayStart = !registersFirst || awaitRegistration(keep(register, ended), ended);
             exitCode = mayStart ? runChild(command, register, ended) : ExitCode.DONE;
         } finally {
             endRegistration();
@@ -95,6 +100,15 @@ final class RegisteredProcess {
             throw rejection;
         }
         return exitCode;
+    }
+
+    private boolean isExecutable(String program) {
+        Stream<File> candidates = program.contains(File.separator)
+                ? Stream.of(new File(program))
+                : Pattern.compile(File.pathSeparator)
+                        .splitAsStream(environment.variables().getOrDefault("PATH", "/usr/bin:/bin"))
+                        .map(folder -> new File(folder.isEmpty() ? "." : folder, program));
+        return candidates.anyMatch(file -> file.isFile() && file.canExecute());
     }
 
     private Registration keep(Supplier<Registration> register, CompletionStage<RegistryException> ended) {
@@ -193,7 +207,10 @@ final class RegisteredProcess {
 
     private void beginDrain(String signal) {
         phase = Phase.DRAINING;
-        endRegistration();
+        if (!endRegistration()) {
+            endDrain(signal); // Callers will not hear of it, and the attempt has used up the supervisor's patience.
+            return;
+        }
         if (!drain.isZero() && Objects.requireNonNull(child).isAlive()) {
             environment.printStatus("stopping the command in " + Durations.format(drain) + ", or on a second signal");
         }
@@ -223,10 +240,9 @@ final class RegisteredProcess {
         }
     }
 
-    private void endRegistration() {
-        if (registration != null) {
-            deregister.accept(registration);
-            registration = null;
-        }
+    private boolean endRegistration() {
+        Registration kept = registration;
+        registration = null;
+        return kept == null || deregister.test(kept);
     }
 }

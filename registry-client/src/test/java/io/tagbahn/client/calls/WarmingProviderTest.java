@@ -41,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -66,6 +67,7 @@ class WarmingProviderTest {
     private final AtomicBoolean isWarm = new AtomicBoolean(true);
     private final AtomicInteger probes = new AtomicInteger();
     private final AtomicInteger callsWhileWarming = new AtomicInteger();
+    private final Semaphore probeGate = new Semaphore(1);
     private Node node;
     private HttpServer server;
     private RegistryClient registry;
@@ -78,6 +80,8 @@ class WarmingProviderTest {
                 TestClients.patient(node).withLease(LeaseConfig.defaults().withDuration(Duration.ofSeconds(6))));
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
+            probeGate.acquireUninterruptibly();
+            probeGate.release();
             boolean warm = isWarm.get();
             if (exchange.getRequestURI().getPath().equals("/ready")) {
                 probes.incrementAndGet();
@@ -152,23 +156,49 @@ class WarmingProviderTest {
         }
     }
 
+    private Instance checkedHourly() {
+        HealthCheck check = instance.check().orElseThrow();
+        return instance.withCheck(check.every(HealthCheck.INTERVAL_MAX).withTimeout(HealthCheck.TIMEOUT_MAX));
+    }
+
     @Test
-    void runningProviderIsNotHiddenWhenItRegistersAgain() {
-        Registration registration = registry.register(instance, TAGS);
-        await().until(() -> listedStatus() == InstanceStatus.UP);
-        // From here on no probe can pass, but too few fail to hide the provider.
-        Instance patient = instance.withCheck(instance.check().orElseThrow().withTimes(1, HealthCheck.TIMES_MAX));
-        registration.update(patient);
-        await().until(() -> listedStatus() == InstanceStatus.UP);
+    void runningProviderThatRegistersAgainIsHiddenOnlyIfItsProbeFails() {
         isWarm.set(false);
+        Registration registration = registry.register(checkedHourly(), TAGS);
+        await().until(() -> probes.get() > 0);
+        isWarm.set(true);
+        await().until(() -> listedStatus() == InstanceStatus.UP);
 
-        registration.updateTags("urn:other");
-        assertThat(listedStatus()).isEqualTo(InstanceStatus.UP);
+        probeGate.acquireUninterruptibly();
+        try {
+            registration.updateTags("urn:other");
+            assertThat(listedStatus()).isEqualTo(InstanceStatus.UP);
 
-        node.close();
-        node = TestNodes.start(folder.resolve("empty"), nodePort, Map.of());
-        await().ignoreExceptionsInstanceOf(RegistryException.class)
-                .until(() -> listedStatus() != InstanceStatus.DRAINING);
-        assertThat(listedStatus()).isEqualTo(InstanceStatus.UP);
+            node.close();
+            node = TestNodes.start(folder.resolve("empty"), nodePort, Map.of());
+            await().ignoreExceptionsInstanceOf(RegistryException.class)
+                    .until(() -> listedStatus() != InstanceStatus.DRAINING);
+            assertThat(listedStatus()).isEqualTo(InstanceStatus.UP);
+            isWarm.set(false);
+        } finally {
+            probeGate.release();
+        }
+        await().until(() -> listedStatus() == InstanceStatus.OUT_OF_SERVICE);
+    }
+
+    @Test
+    void successorOfAFailingProviderIsListedOnlyOnceItPasses() {
+        Instance plain = instance.withCheck(
+                HealthCheck.of(new HealthProbe.Http("/ready", "")).every(HealthCheck.INTERVAL_MIN));
+        isWarm.set(false);
+        registry.advertise(
+                new RegisterRequest(plain, TAGS, Optional.empty(), RegisterMode.REPLACE, OptionalLong.empty()));
+        await().until(() -> listedStatus() == InstanceStatus.OUT_OF_SERVICE);
+
+        registry.register(plain, TAGS);
+
+        assertThat(listedStatus()).isEqualTo(InstanceStatus.OUT_OF_SERVICE);
+        isWarm.set(true);
+        await().until(() -> listedStatus() == InstanceStatus.UP);
     }
 }

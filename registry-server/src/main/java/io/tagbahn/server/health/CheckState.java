@@ -49,6 +49,9 @@ final class CheckState {
      */
     boolean heldByGuard;
 
+    /** Whether a probe has passed, as far as this node knows. */
+    private boolean hasPassed;
+
     String reason = "";
     /** When this node declared the instance failing. Valid only if {@code declared} is set. */
     private long declaredNanos;
@@ -62,6 +65,7 @@ final class CheckState {
         this.options = ProbeOptions.of(instance);
         this.verdict = verdict;
         this.awaitsFirstPass = verdict.awaitsFirstPass();
+        this.hasPassed = verdict.result() != HealthVerdict.Result.NOT_CHECKED;
     }
 
     HealthCheck check() {
@@ -70,6 +74,16 @@ final class CheckState {
 
     long intervalNanos() {
         return options.interval().orElse(check().interval()).toNanos();
+    }
+
+    /** Returns true if the instance asked to be hidden until it passes, but is listed because the registry had lost it. */
+    boolean isListedOnTrust() {
+        return isOwn() && check().hiddenUntilPass() && !isFailing() && !hasPassed;
+    }
+
+    /** Returns true for the instance's own check, as opposed to a named one. */
+    boolean isOwn() {
+        return key.checkId().equals(CheckKey.OWN);
     }
 
     boolean isFailing() {
@@ -82,6 +96,7 @@ final class CheckState {
     }
 
     void passed() {
+        hasPassed = true;
         heldByGuard = false;
         skippedInRow = 0;
         failedInRow = 0;

@@ -43,6 +43,9 @@ public final class HealthChecks {
     /** A probe that takes at least this long is slow, regardless of its result. */
     private static final Duration SLOW = Duration.ofSeconds(1);
 
+    /** The interval of the first probes of a hidden instance, so that it is listed soon after it is ready. */
+    private static final Duration STARTING = Duration.ofSeconds(1);
+
     private static final String OVER_LIMIT = HealthVerdict.notChecked("the node has reached health.instances");
 
     private final HealthLimits limits;
@@ -137,7 +140,11 @@ public final class HealthChecks {
                     CheckState state = new CheckState(instance, subject.checkId(), verdict);
                     all.put(state.key, state);
                     long interval = state.intervalNanos();
-                    schedule(state, state.awaitsFirstPass ? nowNanos : nowNanos + random.nextLong(interval));
+                    schedule(
+                            state,
+                            state.awaitsFirstPass || state.isListedOnTrust()
+                                    ? nowNanos
+                                    : nowNanos + random.nextLong(interval));
                 }
             } else {
                 unchecked++;
@@ -222,7 +229,8 @@ public final class HealthChecks {
             state.overdue = true;
             return;
         }
-        long interval = state.intervalNanos();
+        boolean isStarting = state.awaitsFirstPass && state.isOwn() && state.failedInRow < HealthCheck.TIMES_MAX;
+        long interval = isStarting ? Math.min(state.intervalNanos(), STARTING.toNanos()) : state.intervalNanos();
         long jittered = (long) (interval * (1 + JITTER * (2 * random.nextDouble() - 1)));
         // Do not catch up after a delayed probe.
         schedule(state, Math.max(turn.atNanos() + jittered, nowNanos + interval / 2));
@@ -282,7 +290,7 @@ public final class HealthChecks {
             state.reached = false;
         }
         String reason = warns(state, nowNanos) ? NamedProbes.warning(result.reason()) : result.reason();
-        if (state.awaitsFirstPass && state.key.checkId().equals(CheckKey.OWN)) {
+        if (state.awaitsFirstPass && state.isOwn()) {
             reason = HealthVerdict.notPassed(reason);
         }
         List<HealthEffect> effects = new ArrayList<>(explained(subject(state), reason));
@@ -334,7 +342,8 @@ public final class HealthChecks {
 
     private List<HealthEffect> requestConfirmation(CheckState state, long nowNanos) {
         HealthCheck check = state.check();
-        if (state.isFailing() || state.failedInRow < check.down() || state.confirming != 0) {
+        int down = state.isListedOnTrust() ? 1 : check.down();
+        if (state.isFailing() || state.failedInRow < down || state.confirming != 0) {
             return List.of();
         }
         confirmations++;

@@ -45,8 +45,14 @@ public final class InitialVerdicts {
         }
         // The registry has lost a running process, whose callers must not wait for another probe.
         boolean wasLost = before == null && registrant == Registrant.SAME_PROCESS;
+        // A broken provider that keeps restarting must not be listed each time until its check has failed again.
+        boolean succeedsFailure = registrant == Registrant.NEW_PROCESS
+                && before != null
+                && before.isCheckedAs(instance)
+                && previous.failing();
         return instance.check()
-                .map(check -> HealthVerdict.initial(check.hiddenUntilPass() && !wasLost, version.getAsLong()))
+                .map(check -> HealthVerdict.initial(
+                        (check.hiddenUntilPass() && !wasLost) || succeedsFailure, version.getAsLong()))
                 .orElseGet(() -> new HealthVerdict(false, "", version.getAsLong()));
     }
 
