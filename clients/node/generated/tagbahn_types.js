@@ -1454,8 +1454,8 @@ const RegisterQuery = module.exports.RegisterQuery = class {
     this.mode = null;
     this.generation = null;
     this.persistent = null;
-    this.newProcess = null;
     this.context = null;
+    this.newProcess = null;
     if (args) {
       if (args.instance !== undefined && args.instance !== null) {
         this.instance = new ttypes.Instance(args.instance);
@@ -1479,11 +1479,11 @@ const RegisterQuery = module.exports.RegisterQuery = class {
       if (args.persistent !== undefined && args.persistent !== null) {
         this.persistent = args.persistent;
       }
-      if (args.newProcess !== undefined && args.newProcess !== null) {
-        this.newProcess = args.newProcess;
-      }
       if (args.context !== undefined && args.context !== null) {
         this.context = new ttypes.CallContext(args.context);
+      }
+      if (args.newProcess !== undefined && args.newProcess !== null) {
+        this.newProcess = args.newProcess;
       }
     }
   }
@@ -1549,17 +1549,17 @@ const RegisterQuery = module.exports.RegisterQuery = class {
           input.skip(ftype);
         }
         break;
-        case 7:
-        if (ftype == Thrift.Type.BOOL) {
-          this.newProcess = input.readBool();
-        } else {
-          input.skip(ftype);
-        }
-        break;
         case 10:
         if (ftype == Thrift.Type.STRUCT) {
           this.context = new ttypes.CallContext();
           this.context[Symbol.for("read")](input);
+        } else {
+          input.skip(ftype);
+        }
+        break;
+        case 11:
+        if (ftype == Thrift.Type.BOOL) {
+          this.newProcess = input.readBool();
         } else {
           input.skip(ftype);
         }
@@ -1612,14 +1612,14 @@ const RegisterQuery = module.exports.RegisterQuery = class {
       output.writeBool(this.persistent);
       output.writeFieldEnd();
     }
-    if (this.newProcess !== null && this.newProcess !== undefined) {
-      output.writeFieldBegin('newProcess', Thrift.Type.BOOL, 7);
-      output.writeBool(this.newProcess);
-      output.writeFieldEnd();
-    }
     if (this.context !== null && this.context !== undefined) {
       output.writeFieldBegin('context', Thrift.Type.STRUCT, 10);
       this.context[Symbol.for("write")](output);
+      output.writeFieldEnd();
+    }
+    if (this.newProcess !== null && this.newProcess !== undefined) {
+      output.writeFieldBegin('newProcess', Thrift.Type.BOOL, 11);
+      output.writeBool(this.newProcess);
       output.writeFieldEnd();
     }
     output.writeFieldStop();

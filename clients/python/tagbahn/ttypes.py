@@ -1729,24 +1729,24 @@ class RegisterQuery(object):
      - persistent: Registers without a lease: the instance needs no heartbeats and lasts until it is deregistered. The call returns once
     a majority of the nodes has it on disk. Requires REPLACE and no `leaseMillis`. A node of an earlier release ignores
     this field and grants a lease, so check `LeaseGrant.persistent`.
+     - context
      - newProcess: For an instance with a health check. True if no registration of this process has been accepted yet: it then starts
     without the verdict of its predecessor. False otherwise: it keeps its verdict, and is not hidden again if the
     registry has lost it. If absent, the instance keeps the verdict that the registry has for the same check.
-     - context
 
     """
     thrift_spec = None
 
 
-    def __init__(self, instance = None, serviceTags = None, leaseMillis = None, mode = None, generation = None, persistent = None, newProcess = None, context = None,):
+    def __init__(self, instance = None, serviceTags = None, leaseMillis = None, mode = None, generation = None, persistent = None, context = None, newProcess = None,):
         self.instance = instance
         self.serviceTags = serviceTags
         self.leaseMillis = leaseMillis
         self.mode = mode
         self.generation = generation
         self.persistent = persistent
-        self.newProcess = newProcess
         self.context = context
+        self.newProcess = newProcess
 
     def read(self, iprot):
         if iprot._fast_decode is not None and isinstance(iprot.trans, TTransport.CReadableTransport) and self.thrift_spec is not None:
@@ -1793,15 +1793,15 @@ class RegisterQuery(object):
                     self.persistent = iprot.readBool()
                 else:
                     iprot.skip(ftype)
-            elif fid == 7:
-                if ftype == TType.BOOL:
-                    self.newProcess = iprot.readBool()
-                else:
-                    iprot.skip(ftype)
             elif fid == 10:
                 if ftype == TType.STRUCT:
                     self.context = CallContext()
                     self.context.read(iprot)
+                else:
+                    iprot.skip(ftype)
+            elif fid == 11:
+                if ftype == TType.BOOL:
+                    self.newProcess = iprot.readBool()
                 else:
                     iprot.skip(ftype)
             else:
@@ -1842,13 +1842,13 @@ class RegisterQuery(object):
             oprot.writeFieldBegin('persistent', TType.BOOL, 6)
             oprot.writeBool(self.persistent)
             oprot.writeFieldEnd()
-        if self.newProcess is not None:
-            oprot.writeFieldBegin('newProcess', TType.BOOL, 7)
-            oprot.writeBool(self.newProcess)
-            oprot.writeFieldEnd()
         if self.context is not None:
             oprot.writeFieldBegin('context', TType.STRUCT, 10)
             self.context.write(oprot)
+            oprot.writeFieldEnd()
+        if self.newProcess is not None:
+            oprot.writeFieldBegin('newProcess', TType.BOOL, 11)
+            oprot.writeBool(self.newProcess)
             oprot.writeFieldEnd()
         oprot.writeFieldStop()
         oprot.writeStructEnd()
@@ -12018,10 +12018,11 @@ RegisterQuery.thrift_spec = (
     (4, TType.I32, 'mode', None, None, ),  # 4
     (5, TType.I64, 'generation', None, None, ),  # 5
     (6, TType.BOOL, 'persistent', None, None, ),  # 6
-    (7, TType.BOOL, 'newProcess', None, None, ),  # 7
+    None,  # 7
     None,  # 8
     None,  # 9
     (10, TType.STRUCT, 'context', [CallContext, None], None, ),  # 10
+    (11, TType.BOOL, 'newProcess', None, None, ),  # 11
 )
 all_structs.append(ToTagsQuery)
 ToTagsQuery.thrift_spec = (
