@@ -255,7 +255,7 @@ class ClientTest(unittest.TestCase):
         (instance,) = json.loads(json.dumps(dataclasses.asdict(result)))["instances"]
         self.assertEqual(({"a": "1"}, {"admin": 1}), (instance["metadata"], instance["named_ports"]))
 
-    def test_a_caller_cannot_change_the_results_of_a_watch(self):
+    def test_changing_a_picked_instance_leaves_the_watch_as_it_is(self):
         client = self.client()
         client.register("shared", ADDRESS, metadata={"a": "1"}, named_ports={"a": 1})
         watch = client.watch("shared")
@@ -263,11 +263,6 @@ class ClientTest(unittest.TestCase):
         watch.pick().metadata["a"] = "2"
         watch.pick().named_ports.clear()
         self.assertEqual(({"a": "1"}, {"a": 1}), (watch.pick().metadata, watch.pick().named_ports))
-
-        watch.result.instances[0].metadata.clear()
-        client.register("shared", "127.0.0.1:9002", metadata={"a": "1"})
-        until(lambda: len(watch.result.instances) == 2)
-        self.assertEqual([{"a": "1"}] * 2, [instance.metadata for instance in watch.result.instances])
 
     def test_an_unknown_token_is_logged_once_and_retried_until_the_file_changes(self):
         file = Path("late-python.token")

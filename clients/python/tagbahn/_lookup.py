@@ -11,7 +11,7 @@ from typing import Any
 from . import ttypes
 from ._errors import NoInstances, RegistryError, Unavailable
 from ._nodes import Nodes
-from ._result import Instance, Locality, Result, can_take_calls, unshared
+from ._result import Instance, Locality, Result, can_take_calls
 from ._target import Target, rows_of
 
 GRACE_SECONDS = 30.0
@@ -77,7 +77,7 @@ class Lookup:
             return None
         if memory.is_recent():
             self._memory = replace(memory, failed_at=time.monotonic())
-        return unshared(replace(memory.result, stale=True))
+        return replace(memory.result, stale=True)
 
     def accept(self, rows: Sequence[Instance], response: Any) -> Result:
         service = self._target.service
@@ -97,7 +97,7 @@ class Lookup:
         )
         self._memory = Memory(result, {row.id: until for row, until in retained.items()}, time.monotonic())
         self.needs_recheck = shadowed or bool(retained)
-        return unshared(result)
+        return result
 
     def _retained(self, listed: Mapping[str, Instance], response: Any) -> dict[Instance, float]:
         """Returns the missing instances to keep, each with the end of its grace period."""

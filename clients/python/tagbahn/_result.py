@@ -112,8 +112,3 @@ class Result:
         best = min(map(rank, usable), default=None)
         candidates = [instance for instance in usable if rank(instance) == best]
         return candidates, list(itertools.accumulate(instance.weight for instance in candidates))
-
-
-def unshared(result: Result) -> Result:
-    """Returns a copy that a program may change without affecting later results."""
-    return replace(result, instances=tuple(map(_with_own_mappings, result.instances)))
