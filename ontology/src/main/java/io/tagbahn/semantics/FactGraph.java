@@ -10,6 +10,7 @@ import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.semantics.local.TransitiveGraph;
 import io.tagbahn.semantics.local.TripleCounts;
 import io.tagbahn.semantics.sparql.Budget;
+import io.tagbahn.semantics.sparql.QueriedGraph;
 import io.tagbahn.semantics.sparql.StoredRows;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -46,6 +47,7 @@ public final class FactGraph {
 
     private final Graph graph;
     private final TripleCounts counts;
+    private final QueriedGraph queried;
     private final List<Ontology> ontologies;
     private final ReasoningLimits limits;
     private final TermChecks checks;
@@ -55,6 +57,7 @@ public final class FactGraph {
     FactGraph(Graph graph, Closure closure, List<Ontology> ontologies, Reasoning reasoning, long facts) {
         this.graph = graph;
         this.counts = TripleCounts.of(graph);
+        this.queried = new QueriedGraph(graph, counts);
         this.ontologies = ontologies;
         this.limits = reasoning.limits();
         this.checks = new TermChecks(graph, closure, reasoning);
@@ -131,7 +134,7 @@ public final class FactGraph {
             budget.checkDeadline();
             return rows.isPresent()
                     ? rows.get().select(values, budget, warnings::add)
-                    : selector.query().run(graph, counts, values, budget, warnings::add);
+                    : selector.query().run(queried, values, budget, warnings::add);
         });
         TermChecks.Findings findings = checks.of(selector, values, factTerms);
         if (entry.isPresent() && comparesOnlyLiterals(selector)) {
@@ -171,8 +174,8 @@ public final class FactGraph {
         store.use(selector).ifPresent(entry -> {
             RowStore.Allowance allowed = store.allow(entry, reasonerBytesMax);
             budget.limitSteps(allowed.steps());
-            StoredRows rows = budget.enforceIsolatingRows(() ->
-                    selector.query().store(graph, counts, valuesOf(selector), budget, allowed.rows(), allowed.bytes()));
+            StoredRows rows = budget.enforceIsolatingRows(
+                    () -> selector.query().store(queried, valuesOf(selector), budget, allowed.rows(), allowed.bytes()));
             store.put(entry, rows, reasonerBytesMax);
         });
     }

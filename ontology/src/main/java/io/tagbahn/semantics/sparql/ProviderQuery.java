@@ -5,8 +5,6 @@ import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.Diagnostic;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Term;
-import io.tagbahn.semantics.local.TransitiveGraph;
-import io.tagbahn.semantics.local.TripleCounts;
 import io.tagbahn.semantics.rules.PredicateSet;
 import io.tagbahn.semantics.sparql.RowOrder.Group;
 import io.tagbahn.semantics.sparql.RowOrder.Row;
@@ -24,39 +22,20 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.apache.jena.graph.Graph;
 import org.apache.jena.graph.Node;
 import org.apache.jena.graph.Triple;
-import org.apache.jena.graph.impl.GraphBase;
-import org.apache.jena.query.ARQ;
 import org.apache.jena.query.Query;
 import org.apache.jena.query.SortCondition;
 import org.apache.jena.shared.PrefixMapping;
 import org.apache.jena.sparql.algebra.Algebra;
 import org.apache.jena.sparql.algebra.Op;
-import org.apache.jena.sparql.algebra.Transform;
-import org.apache.jena.sparql.algebra.TransformCopy;
-import org.apache.jena.sparql.algebra.Transformer;
 import org.apache.jena.sparql.algebra.op.Op1;
-import org.apache.jena.sparql.algebra.op.OpBGP;
 import org.apache.jena.sparql.algebra.op.OpOrder;
-import org.apache.jena.sparql.algebra.op.OpPath;
-import org.apache.jena.sparql.core.DatasetGraphFactory;
-import org.apache.jena.sparql.core.Substitute;
 import org.apache.jena.sparql.core.Var;
-import org.apache.jena.sparql.engine.QueryIterator;
 import org.apache.jena.sparql.engine.binding.Binding;
-import org.apache.jena.sparql.engine.binding.BindingFactory;
-import org.apache.jena.sparql.engine.main.QueryEngineMain;
-import org.apache.jena.sparql.expr.Expr;
-import org.apache.jena.sparql.expr.ExprTransform;
-import org.apache.jena.sparql.expr.ExprTransformCopy;
-import org.apache.jena.sparql.expr.ExprVar;
 import org.apache.jena.sparql.expr.NodeValue;
-import org.apache.jena.sparql.util.Context;
 import org.apache.jena.sparql.util.ExprUtils;
 import org.apache.jena.sparql.util.FmtUtils;
-import org.apache.jena.util.iterator.ExtendedIterator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class ProviderQuery {
 
-    private static final Var PROVIDER = Var.alloc("provider");
+    static final Var PROVIDER = Var.alloc("provider");
 
     private final PrefixMapping prefixes;
     private final QueryTerms terms;
@@ -146,6 +125,11 @@ public final class ProviderQuery {
         return terms.predicates.with(values);
     }
 
+    /** Returns the triple patterns, and the steps of the paths. */
+    public List<Triple> patterns() {
+        return Collections.unmodifiableList(terms.steps);
+    }
+
     public RequiredPatterns required() {
         return required;
     }
@@ -203,21 +187,14 @@ public final class ProviderQuery {
      *
      * @param warnings receives the reasons why the order may not be what the query's author meant
      */
-    public Map<Node, Integer> run(
-            Graph graph, TripleCounts counts, Binding values, Budget budget, Consumer<Diagnostic> warnings) {
+    public Map<Node, Integer> run(QueriedGraph graph, Binding values, Budget budget, Consumer<Diagnostic> warnings) {
         terms.randomFunctions.forEach(
                 function -> warnings.accept(
                         Diagnostic.about(
                                 function,
                                 "is not evaluated for each call, but only when the facts change; to spread calls, remove LIMIT or ask for ties")));
         List<Group> groups = evaluate(
-                algebra,
-                graph,
-                counts,
-                values,
-                budget,
-                NodeValue::makeNode,
-                (provider, row) -> new Row(provider, List.of()));
+                algebra, graph, values, budget, NodeValue::makeNode, (provider, row) -> new Row(provider, List.of()));
         return RowOrder.ranks(order.sort(groups, warnings), row -> true);
     }
 
@@ -227,94 +204,36 @@ public final class ProviderQuery {
     }
 
     /** Runs the query without the conditions on its {@link #comparedParameters}. Exceeding either maximum exceeds the budget. */
-    public StoredRows store(
-            Graph graph, TripleCounts counts, Binding values, Budget budget, long rowsMax, long bytesMax) {
+    public StoredRows store(QueriedGraph graph, Binding values, Budget budget, long rowsMax, long bytesMax) {
         RowMemory memory = new RowMemory(budget, rowsMax, bytesMax);
         boolean isProviderComputed = terms.assigned.contains(PROVIDER.getName());
-        List<Group> groups =
-                evaluate(comparisons.rest, graph, counts, values, budget, memory::keep, (provider, row) -> {
-                    memory.addRow(comparisons.operands.size() + order.keyCount());
-                    return new Row(
-                            isProviderComputed ? memory.keep(provider).asNode() : provider,
-                            RowOrder.valuesOf(
-                                    RowOrder.termsOf(row, comparisons.operands),
-                                    term -> Comparisons.checkOperand(memory.keep(term), budget)));
-                });
+        List<Group> groups = evaluate(comparisons.rest, graph, values, budget, memory::keep, (provider, row) -> {
+            memory.addRow(comparisons.operands.size() + order.keyCount());
+            return new Row(
+                    isProviderComputed ? memory.keep(provider).asNode() : provider,
+                    RowOrder.valuesOf(
+                            RowOrder.termsOf(row, comparisons.operands),
+                            term -> Comparisons.checkOperand(memory.keep(term), budget)));
+        });
         return new StoredRows(comparisons, order, groups, memory.bytes());
     }
 
     /** @param rowOf creates the row for a provider from its binding */
     private List<Group> evaluate(
             Op operation,
-            Graph graph,
-            TripleCounts counts,
+            QueriedGraph graph,
             Binding values,
             Budget budget,
             Function<Node, NodeValue> parser,
             BiFunction<Node, Binding, Row> rowOf) {
         Map<List<@Nullable Node>, Group> byKey = new HashMap<>();
-        PatternOrder patternOrder = new PatternOrder(counts);
-        Context context = budget.newContext(patternOrder::optimizer);
-        context.set(ARQ.stageGenerator, patternOrder.stages());
-        QueryIterator rows = QueryEngineMain.getFactory()
-                .create(
-                        substitute(operation, values),
-                        DatasetGraphFactory.wrap(metered(graph, budget)),
-                        BindingFactory.root(),
-                        context)
-                .iterator();
-        try {
-            rows.forEachRemaining(row -> {
-                Node provider = values.contains(PROVIDER) ? values.get(PROVIDER) : row.get(PROVIDER);
-                if (provider != null) {
-                    budget.retainRow();
-                    byKey.computeIfAbsent(
-                                    order.keyOf(row),
-                                    key -> new Group(RowOrder.valuesOf(key, parser), new ArrayList<>(1)))
-                            .rows()
-                            .add(rowOf.apply(provider, row));
-                }
-            });
-        } finally {
-            rows.close();
-        }
+        graph.forEachRow(operation, terms.steps, values, budget, (provider, row) -> {
+            budget.retainRow();
+            byKey.computeIfAbsent(
+                            order.keyOf(row), key -> new Group(RowOrder.valuesOf(key, parser), new ArrayList<>(1)))
+                    .rows()
+                    .add(rowOf.apply(provider, row));
+        });
         return List.copyOf(byKey.values());
-    }
-
-    /** Replaces variables throughout the algebra, so that a new value needs no parsing or compiling. */
-    private static Op substitute(Op operation, Binding values) {
-        Transform patterns = new TransformCopy() {
-            @Override
-            public Op transform(OpBGP triples) {
-                return Substitute.substitute(triples, values);
-            }
-
-            @Override
-            public Op transform(OpPath path) {
-                return Substitute.substitute(path, values);
-            }
-        };
-        ExprTransform expressions = new ExprTransformCopy() {
-            @Override
-            public Expr transform(ExprVar variable) {
-                return variable.copySubstitute(values);
-            }
-        };
-        return Transformer.transform(patterns, expressions, operation);
-    }
-
-    /** Charges each search, triple and followed edge, because a query can read the graph for a long time without producing a row. */
-    private static Graph metered(Graph graph, Budget budget) {
-        Graph meteredEdges = TransitiveGraph.metered(graph, budget::step);
-        return new GraphBase() {
-            @Override
-            protected ExtendedIterator<Triple> graphBaseFind(Triple pattern) {
-                budget.step();
-                return meteredEdges.find(pattern).mapWith(triple -> {
-                    budget.step();
-                    return triple;
-                });
-            }
-        };
     }
 }
