@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers that {@code register -- COMMAND} runs as real processes start and stop while the README's checkout calls them. */
-@Tag("slow")
+@Tag("extended")
 final class WrappedProvidersIT {
 
     private static final int ROLLING_STOPS = 20;

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Fills the namespace of a caller that runs in a process of its own, and prints how many tags fitted. {@code -Dcaller.heap=MiB} sets the
  * caller's heap, {@code -Dcaller.gc} its collector, and {@code -Dcaller.nodes} the number of nodes. Give those enough {@code -Dtest.heap}.
  */
-@org.junit.jupiter.api.Tag("slow")
+@org.junit.jupiter.api.Tag("extended")
 @Timeout(600)
 @SuppressWarnings("NullAway.Init") // start() sets the fields
 final class CallerHeapTest {

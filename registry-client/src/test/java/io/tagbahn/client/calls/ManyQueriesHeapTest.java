@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A caller in a process of its own has more queries than its heap has room for their stored rows. */
-@org.junit.jupiter.api.Tag("slow")
+@org.junit.jupiter.api.Tag("extended")
 @Timeout(600)
 final class ManyQueriesHeapTest {
 
