@@ -67,7 +67,8 @@ final class ReleasedDataTest {
             Map.entry("01d94ea4", "4536eef7dce13bc2322693392a4e690e"),
             Map.entry("eee2616d", "4536eef7dce13bc2322693392a4e690e"),
             Map.entry("5b9a6aef", "4536eef7dce13bc2322693392a4e690e"),
-            Map.entry("522d5a58", "4536eef7dce13bc2322693392a4e690e"));
+            Map.entry("522d5a58", "4536eef7dce13bc2322693392a4e690e"),
+            Map.entry("57ce9823", "c5ce6fb3aa371a736aaaaee02c10c45f"));
 
     private final Path fixture;
 
@@ -158,7 +159,9 @@ final class ReleasedDataTest {
         if (!isFirstRelease()) {
             boolean hasFormerName =
                     Files.readString(fixture.resolve("taxonomy.yaml")).contains("was:");
-            stored.add(tuple(new Iri("https://shop.example/ns"), hasFormerName ? 16L : 13L));
+            // Since 0.8.0, each of the two equivalences is also stored as a pair of subclasses.
+            long subclasses = Released.since("57ce9823").anyMatch(fixture::endsWith) ? 4 : 0;
+            stored.add(tuple(new Iri("https://shop.example/ns"), (hasFormerName ? 16L : 13L) + subclasses));
         }
         assertThat(operator.ontologies().list())
                 .extracting(info -> info.iri(), info -> info.triples())

@@ -28,7 +28,8 @@ final class ReleasedRestartTest {
     private static final Path FIXTURES = Path.of("../cli/src/test/resources/io/tagbahn/cli/released");
 
     @ParameterizedTest
-    @ValueSource(strings = {"d340ca40", "f9fd6a50", "74aad88b", "01d94ea4", "eee2616d", "5b9a6aef", "522d5a58"})
+    @ValueSource(
+            strings = {"d340ca40", "f9fd6a50", "74aad88b", "01d94ea4", "eee2616d", "5b9a6aef", "522d5a58", "57ce9823"})
     void singleNodeKeepsItsLeasesAndCallers(String release, @TempDir Path folder) throws IOException {
         Path fixture = FIXTURES.resolve(release);
         JsonNode recorded =
@@ -50,7 +51,7 @@ final class ReleasedRestartTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"01d94ea4", "eee2616d", "5b9a6aef", "522d5a58"})
+    @ValueSource(strings = {"01d94ea4", "eee2616d", "5b9a6aef", "522d5a58", "57ce9823"})
     void reportedSelectionsStillProtectTheirProvider(String release, @TempDir Path folder) throws IOException {
         Path fixture = FIXTURES.resolve(release);
         try (Node node = restart(fixture, folder.resolve("data"))) {
