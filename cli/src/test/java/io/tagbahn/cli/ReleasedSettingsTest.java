@@ -35,8 +35,8 @@ final class ReleasedSettingsTest {
 
         assertThat(NodeConfig.parse(explicit))
                 .usingRecursiveComparison()
-                // Records whether http.listen was given, which is the one intended difference.
-                .ignoringFields("http.asked")
+                // The first records whether http.listen was given. The second follows the heap unless it is set.
+                .ignoringFields("http.asked", "limits.store.memory.bytesMax")
                 .isEqualTo(NodeConfig.parse(implicit));
     }
 }
