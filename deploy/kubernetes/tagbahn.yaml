@@ -57,7 +57,7 @@ metadata:
     app.kubernetes.io/name: tagbahn
     app.kubernetes.io/part-of: tagbahn
   annotations:
-    tagbahn.io/template-checksum: "735756de0cb7f9c3"
+    tagbahn.io/template-checksum: "346a450fd25ee235"
 spec:
   serviceName: tagbahn-nodes
   replicas: 3
@@ -98,7 +98,7 @@ spec:
                   matchLabels: {app.kubernetes.io/name: tagbahn}
       containers:
         - name: node
-          image: "tagbahn:0.8.0"
+          image: "tagbahn:0.9.0"
           imagePullPolicy: IfNotPresent
           resources:
             limits:
