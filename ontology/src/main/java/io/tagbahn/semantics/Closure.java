@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * and distance counts the steps between classes. Terms and predicates have the same order, except that a predicate does
  * not match its types.
  *
+ * <p>A term of schema.org that occurs in an ontology's axiom is equivalent to the same term with the other scheme, {@code http} or
+ * {@code https}.
+ *
  * <p>Axioms that place an rdf, rdfs, owl or xsd term under another term are ignored with a warning, because
  * {@code owl:Thing rdfs:subClassOf X} would make everything match.
  */
@@ -43,6 +46,7 @@ public final class Closure {
     private final Map<String, Integer> nodes;
     private final List<String> names;
     private final Set<String> mentioned;
+    private final Set<String> aliases;
     private final List<Axiom> axioms;
     private final Reasoning.Derivation derivation;
     private final Set<Axiom> derived;
@@ -82,6 +86,7 @@ public final class Closure {
         List<Ontology> ordered = byIri(ontologies);
         MergedOntologies merged = MergedOntologies.of(ordered, scope);
         this.mentioned = merged.mentioned();
+        this.aliases = merged.aliases();
         this.domains = merged.domains();
         this.ranges = merged.ranges();
         List<Axiom> allAxioms = new ArrayList<>(derived.axioms());
@@ -116,6 +121,7 @@ public final class Closure {
         this.nodes = other.nodes;
         this.names = other.names;
         this.mentioned = other.mentioned;
+        this.aliases = other.aliases;
         this.axioms = other.axioms;
         this.derivation = other.derivation;
         this.derived = other.derived;
@@ -390,6 +396,11 @@ public final class Closure {
     /** Returns whether the term is reserved or is the subject of a triple in some document. */
     boolean defines(String name) {
         return mentioned.contains(name) || Vocabulary.isReserved(name);
+    }
+
+    /** Returns whether this is a term of schema.org that the ontologies have only with the other scheme. */
+    boolean isAlias(Iri term) {
+        return aliases.contains(term.value());
     }
 
     /** Returns the number of axioms, plus that of the terms in them. */

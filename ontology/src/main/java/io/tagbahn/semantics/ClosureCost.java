@@ -25,6 +25,9 @@ final class ClosureCost {
     /** A concept, name or synonym with its entries in the indexes, without the characters. */
     private static final long NAME_BYTES = 300;
 
+    /** A term of schema.org with the other scheme, and its equivalence, without the characters. */
+    private static final long ALIAS_BYTES = TERM_BYTES + 2 * AXIOM_BYTES + 3 * ENTRY_BYTES;
+
     private ClosureCost() {}
 
     static long bytes(StatedAxioms stated, ConceptNotes notes, ParseMeter meter) {
@@ -63,6 +66,7 @@ final class ClosureCost {
                 if (terms.add(term)) {
                     meter.require(ENTRY_BYTES * terms.size());
                     bytes += TERM_BYTES + (PlainNames.isTerm(term) ? NAME_BYTES + term.length() : 0);
+                    bytes += MergedOntologies.isOfSchemaOrg(term) ? ALIAS_BYTES + term.length() : 0;
                 }
             }
         }

@@ -110,9 +110,11 @@ public final class Concepts {
         return table.byFoldedName.getOrDefault(folded(name), List.of()).stream().map(Entry::iri);
     }
 
+    /** Keeps one of several equivalent terms, preferring a spelling that an ontology has. */
     private List<Iri> distinct(Stream<Iri> terms) {
         Set<Integer> seen = new HashSet<>();
-        return terms.filter(term -> table.classOf(term).isEmpty()
+        return terms.sorted(Comparator.comparing(closure::isAlias))
+                .filter(term -> table.classOf(term).isEmpty()
                         || seen.add(table.classOf(term).getAsInt()))
                 .toList();
     }

@@ -13,14 +13,20 @@ import java.util.Set;
 /**
  * What a set of ontologies states, from which a {@link Closure} is compiled.
  *
+ * @param axioms include an equivalence between each term of schema.org and the same term with the other scheme
  * @param mentioned the IRIs that occur as subjects
+ * @param aliases the terms that occur only in those equivalences
  */
 record MergedOntologies(
         List<Axiom> axioms,
         Map<Iri, List<String>> warnings,
         Set<String> mentioned,
+        Set<String> aliases,
         Map<String, Set<String>> domains,
         Map<String, Set<String>> ranges) {
+
+    private static final String SCHEMA_ORG_HTTP = "http://schema.org/";
+    private static final String SCHEMA_ORG_HTTPS = "https://schema.org/";
 
     /** @throws IllegalArgumentException if two ontologies have the same IRI */
     static MergedOntologies of(List<Ontology> ordered, OntologyScope scope) {
@@ -59,6 +65,35 @@ record MergedOntologies(
                     .forEach((property, classes) -> ranges.computeIfAbsent(property, fresh -> new HashSet<>())
                             .addAll(classes));
         }
-        return new MergedOntologies(axioms, warnings, mentioned, domains, ranges);
+        Set<String> aliases = equateSchemes(axioms, mentioned);
+        return new MergedOntologies(axioms, warnings, mentioned, aliases, domains, ranges);
+    }
+
+    /** Schema.org publishes its terms with both {@code http} and {@code https}, which RDF treats as different IRIs. */
+    static boolean isOfSchemaOrg(String term) {
+        return term.startsWith(SCHEMA_ORG_HTTP) || term.startsWith(SCHEMA_ORG_HTTPS);
+    }
+
+    /** Adds an equivalence for each term of schema.org in the axioms, and returns the terms that no ontology has. */
+    private static Set<String> equateSchemes(List<Axiom> axioms, Set<String> mentioned) {
+        Set<String> stated = new HashSet<>();
+        for (Axiom axiom : axioms) {
+            if (isOfSchemaOrg(axiom.subject())) {
+                stated.add(axiom.subject());
+            }
+            if (isOfSchemaOrg(axiom.object())) {
+                stated.add(axiom.object());
+            }
+        }
+        Set<String> aliases = new HashSet<>();
+        for (String term : stated) {
+            boolean isHttp = term.startsWith(SCHEMA_ORG_HTTP);
+            String other = (isHttp ? "https" : "http") + term.substring(term.indexOf(':'));
+            axioms.add(new Axiom(AxiomKind.SAME_AS, isHttp ? term : other, isHttp ? other : term));
+            if (!stated.contains(other) && !mentioned.contains(other)) {
+                aliases.add(other);
+            }
+        }
+        return aliases;
     }
 }
