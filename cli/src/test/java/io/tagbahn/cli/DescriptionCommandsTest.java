@@ -247,4 +247,39 @@ final class DescriptionCommandsTest {
                         .exitCode())
                 .isEqualTo(1);
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--once", "--persistent", "--wait 1m", "-- sleep 600"})
+    void axiomThatNoOntologyStatesIsRefusedEvenIfTheTokenCannotRead(String mode) throws IOException {
+        String file = file(":mine a :my-card . :my-card <http://www.w3.org/2000/01/rdf-schema#subClassOf> :payment .");
+
+        Outcome refused = TestingShop.run(
+                shop.node(),
+                shop.token("register name=mine"),
+                "register --name mine --address 10.0.0.9:80 --tag eu --description " + file + " " + mode);
+
+        assertThat(refused.exitCode()).isNotZero();
+        assertThat(refused.err()).contains("subClassOf> <" + SHOP + "payment>", "upload it in an ontology");
+        assertThat(shop.succeed("names").out()).doesNotContain("mine");
+    }
+
+    @Test
+    void schemaOrgTermOfATaxonomyMatchesThatOfTheJsonLdContext() throws IOException {
+        Path taxonomy = Files.writeString(folder.resolve("web.yaml"), """
+                ontology: https://shop.example/web
+                concepts:
+                  web-api:
+                    same-as: [schema:WebAPI]
+                """);
+        Path description = Files.writeString(folder.resolve("web.jsonld"), """
+                {"@context": "https://schema.org", "@id": "https://web.example/", "@type": "WebAPI"}
+                """);
+        shop.succeed("ontology put " + taxonomy);
+        shop.succeed(REGISTER + "--name web --id web-1 --description " + description);
+
+        for (String concept : List.of("web-api", "https://schema.org/WebAPI", "web-api --reasoner rdfs")) {
+            assertThat(shop.succeed("discover --explain --concept " + concept).out())
+                    .contains("web-1", "the same as", "<https://schema.org/WebAPI>");
+        }
+    }
 }

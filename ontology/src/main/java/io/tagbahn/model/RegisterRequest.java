@@ -34,7 +34,7 @@ public record RegisterRequest(
         if (persistent && mode != RegisterMode.REPLACE) {
             throw new InvalidArgument("mode", "must be replace for a persistent registration; send all its tags");
         }
-        tags = List.copyOf(tags);
+        tags = TagsWithAxioms.copyOf(tags);
     }
 
     /** Creates a request for a registration with a lease. */

@@ -5,6 +5,7 @@ import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Tag;
+import io.tagbahn.model.TagsWithAxioms;
 import io.tagbahn.semantics.description.DescriptionEncoder;
 import io.tagbahn.semantics.description.DescriptionText;
 import io.tagbahn.text.BadTextFile;
@@ -44,7 +45,10 @@ import org.slf4j.LoggerFactory;
  * <p>A description owns its provider, its blank nodes and its relative IRIs. Their IRIs become the provider's IRI followed
  * by a digest of the content, so replicas share their tags, and the facts of one version never select another. A reasoner
  * {@linkplain Reasoning#withTags that reads tags} reads the owned statements all together or not at all. Statements about other
- * IRIs are shared with the namespace, and axioms are left out.
+ * IRIs are shared with the namespace.
+ *
+ * <p>Axioms are left out. The registry refuses the {@link #tags} if they would match more with such an axiom than they do with its
+ * ontologies.
  */
 public final class Description {
 
@@ -62,7 +66,9 @@ public final class Description {
 
     private Description(DescriptionEncoder.Encoded encoded, List<String> parserWarnings) {
         this.provider = encoded.provider();
-        this.tags = encoded.tags();
+        this.tags = encoded.source().axioms().isEmpty()
+                ? encoded.tags()
+                : new TagsWithAxioms(encoded.tags(), encoded.source().turtle());
         this.warnings = Stream.concat(
                         parserWarnings.stream().map(DescriptionEncoder::withoutBase), encoded.warnings().stream())
                 .toList();
@@ -150,7 +156,13 @@ public final class Description {
 
     private static Description parse(String name, byte[] document, Optional<String> provider) {
         try {
-            return convert(document, SourceFormat.ofFileName(name), provider, BYTES_MAX, MemoryBudget.UNLIMITED)
+            return convert(
+                            document,
+                            SourceFormat.ofFileName(name),
+                            provider,
+                            BYTES_MAX,
+                            MemoryBudget.UNLIMITED,
+                            Optional.empty())
                     .logWarnings(name);
         } catch (InvalidArgument e) {
             throw e.at(name);
@@ -161,7 +173,8 @@ public final class Description {
      * Reads a document on behalf of another process, within a budget and without logging its warnings.
      *
      * @param expected the syntax to try if the content shows none
-     * @throws InvalidArgument with field {@code document}
+     * @param ontologies the registry's, against which the document's axioms are checked
+     * @throws InvalidArgument with field {@code document}, or with {@link TagsWithAxioms#FIELD} if it needs one of its axioms
      * @hidden
      */
     @Internal
@@ -170,27 +183,30 @@ public final class Description {
             Optional<SourceFormat> expected,
             Optional<String> provider,
             int bytesMax,
-            MemoryBudget memory) {
+            MemoryBudget memory,
+            Optional<Closure> ontologies) {
         OntologyReader reader = new OntologyReader(
                         new OntologyLimits(bytesMax, STATEMENTS_MAX, OntologyLimits.DEFAULT.nestingMax()))
                 .withIri(DescriptionEncoder.BASE)
                 .expecting(expected.orElse(SourceFormat.TURTLE));
+        Ontology parsed;
+        DescriptionEncoder.Encoded encoded;
         try {
             StorableOntology read = reader.read(document, memory);
             // An ontology can do without a malformed triple, but a rule may depend on any fact.
             read.source().mistake().ifPresent(mistake -> {
                 throw mistake.asInvalidArgument();
             });
-            Ontology parsed = read.ontology();
-            Optional<Node> named = provider.map(
-                    text -> Vocabulary.node(expand(text.strip(), parsed.notes().prefixes())));
-            return new Description(
-                    DescriptionEncoder.encode(
-                            parsed.graph(), named, read.source().bases(), memory::charge),
-                    parsed.warnings());
+            parsed = read.ontology();
+            Map<String, String> prefixes = parsed.notes().prefixes();
+            Optional<Node> named = provider.map(text -> Vocabulary.node(expand(text.strip(), prefixes)));
+            encoded = DescriptionEncoder.encode(
+                    parsed.graph(), named, read.source().bases(), memory::charge);
         } catch (InvalidArgument e) {
             throw new InvalidArgument("document", DescriptionEncoder.withoutBase(e.reason()));
         }
+        ontologies.ifPresent(closure -> LeftOutAxioms.check(encoded.source(), closure, memory));
+        return new Description(encoded, parsed.warnings());
     }
 
     private static String expand(String name, Map<String, String> prefixes) {
@@ -202,7 +218,11 @@ public final class Description {
         return namespace == null ? name : namespace + name.substring(colon + 1);
     }
 
-    /** Returns the tags, sorted. The same graph gives the same tags, whatever its syntax, its order or its file's path. */
+    /**
+     * Returns the tags, sorted. The same graph gives the same tags, whatever its syntax, its order or its file's path.
+     *
+     * <p>The registry checks the description's axioms only if you register this list itself. A copy has just the tags.
+     */
     public List<Tag> tags() {
         return tags;
     }

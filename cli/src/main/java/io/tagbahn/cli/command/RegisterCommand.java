@@ -34,6 +34,7 @@ import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagWarning;
+import io.tagbahn.model.TagsWithAxioms;
 import io.tagbahn.semantics.description.DescriptionText;
 import io.tagbahn.text.Durations;
 import io.tagbahn.text.Plural;
@@ -53,7 +54,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -334,10 +334,9 @@ public final class RegisterCommand implements Callable<Integer> {
             }
             all.addAll(read);
         }
-        if (description != null) {
-            all.addAll(descriptionOptions.tags(description, environment));
-        }
-        return List.copyOf(all);
+        List<Tag> described = description == null ? List.of() : descriptionOptions.tags(description, environment);
+        all.addAll(described);
+        return TagsWithAxioms.derive(all, described);
     }
 
     private Duration waitWhileRunning() {
@@ -352,9 +351,9 @@ public final class RegisterCommand implements Callable<Integer> {
     private List<Tag> withConcepts(List<Tag> given, RegistryClient client) {
         RegistryOntologies ontologies =
                 registry.timeout().map(client.ontologies()::withTimeout).orElseGet(client::ontologies);
-        return Stream.concat(given.stream(), eachConcept(ontologies::resolve).stream())
-                .distinct()
-                .toList();
+        Set<Tag> all = new LinkedHashSet<>(given);
+        all.addAll(eachConcept(ontologies::resolve));
+        return TagsWithAxioms.derive(all, given);
     }
 
     private <T> List<T> eachConcept(Function<String, T> action) {
@@ -372,7 +371,8 @@ public final class RegisterCommand implements Callable<Integer> {
         Optional<ListedInstance> earlier = SupersededLease.find(client, instance.id());
         long start = environment.nanos().getAsLong();
         List<List<Tag>> parts = parts(all);
-        LeaseGrant grant = client.advertise(part(instance, parts.get(0), RegisterMode.REPLACE, OptionalLong.empty()));
+        List<Tag> first = TagsWithAxioms.derive(parts.get(0), all);
+        LeaseGrant grant = client.advertise(part(instance, first, RegisterMode.REPLACE, OptionalLong.empty()));
         earlier.flatMap(listed -> SupersededLease.warning(listed, instance, grant))
                 .ifPresent(environment::printWarning);
         List<TagWarning> warnings = new ArrayList<>(grant.warnings());

@@ -9,6 +9,7 @@ import io.tagbahn.model.InstanceStatus;
 import io.tagbahn.model.Locality;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.Tag;
+import io.tagbahn.model.TagsWithAxioms;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -78,7 +79,8 @@ final class RegistrationSource {
         List<Tag> tags = new ArrayList<>(Tag.parseAll("tagbahn.registration.tags", config.tags()));
         tags.addAll(descriptionTags);
         return new TagbahnRegistration(
-                instance.withNamedPorts(ports).withMetadata(metadata).withWeight(config.weight()), tags);
+                instance.withNamedPorts(ports).withMetadata(metadata).withWeight(config.weight()),
+                TagsWithAxioms.derive(tags, descriptionTags));
     }
 
     private ServiceName serviceName() {

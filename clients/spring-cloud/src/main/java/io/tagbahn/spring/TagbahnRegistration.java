@@ -3,6 +3,7 @@ package io.tagbahn.spring;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Tag;
+import io.tagbahn.model.TagsWithAxioms;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,7 @@ import org.springframework.cloud.client.serviceregistry.Registration;
 public record TagbahnRegistration(Instance instance, List<Tag> tags) implements Registration {
 
     public TagbahnRegistration {
-        tags = List.copyOf(tags);
+        tags = TagsWithAxioms.copyOf(tags);
     }
 
     private TagbahnServiceInstance asSpring() {

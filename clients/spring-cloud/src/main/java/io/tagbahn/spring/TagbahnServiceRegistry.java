@@ -11,6 +11,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.LeaseGrant;
 import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.Tag;
+import io.tagbahn.model.TagsWithAxioms;
 import io.tagbahn.model.Unauthorized;
 import io.tagbahn.text.Causes;
 import java.time.Duration;
@@ -135,8 +136,10 @@ public final class TagbahnServiceRegistry implements ServiceRegistry {
         Set<Tag> tags = new LinkedHashSet<>(previousTags);
         before.tags().forEach(tags::remove);
         tags.addAll(after.tags());
-        Throwable error = failureOf(
-                        running.updateAsync(after.instance().withStatus(previous.status()), List.copyOf(tags)))
+        // A new weight alone must not have the description's axioms checked again.
+        List<Tag> changed =
+                TagsWithAxioms.derive(tags, after.tags().equals(before.tags()) ? previousTags : after.tags());
+        Throwable error = failureOf(running.updateAsync(after.instance().withStatus(previous.status()), changed))
                 .orElse(null);
         if (error == null) {
             log.info("updated the registration of {}", running.id());

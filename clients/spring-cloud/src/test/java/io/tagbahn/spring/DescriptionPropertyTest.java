@@ -5,13 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.tagbahn.client.ClientState;
+import io.tagbahn.client.OntologyFile;
 import io.tagbahn.client.RegistryClient;
 import io.tagbahn.model.InstanceId;
 import io.tagbahn.model.InvalidArgument;
+import io.tagbahn.model.Iri;
 import io.tagbahn.model.Tag;
 import io.tagbahn.semantics.Description;
+import io.tagbahn.semantics.RdfFormat;
 import io.tagbahn.server.node.RegistryCluster;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,6 +59,36 @@ class DescriptionPropertyTest {
             Files.writeString(file, ACME + "5 .");
             refresher.refresh();
             awaitRegistered(registry, Description.read(file));
+        }
+    }
+
+    @Test
+    void axiomThatNoOntologyStatesIsRefusedAtTheStartAndOnARefresh(@TempDir Path folder) throws IOException {
+        String axiom = " :payment <http://www.w3.org/2000/01/rdf-schema#subClassOf> :service .";
+        Path file = Files.writeString(folder.resolve("acme.ttl"), ACME + "1 .");
+        String[] arguments = {
+            "--tagbahn.registration.port=8080",
+            "--tagbahn.registration.instance-id=acme-1",
+            "--tagbahn.registration.tags=eu",
+            "--tagbahn.registration.description=" + file
+        };
+        try (RegistryCluster cluster = RegistryCluster.start(folder, 1);
+                ConfigurableApplicationContext application = Shop.consumer(cluster.addresses(), arguments)) {
+            RegistryClient registry = application.getBean(RegistryClient.class);
+            byte[] ontology = "<urn:card> a <urn:method> .".getBytes(StandardCharsets.UTF_8);
+            registry.ontologies().put(new OntologyFile(new Iri("urn:shop"), RdfFormat.TURTLE, ontology));
+            Description first = Description.read(file);
+            awaitRegistered(registry, first);
+
+            Files.writeString(file, ACME + "5 ." + axiom);
+            assertThatThrownBy(application.getBean(ContextRefresher.class)::refresh)
+                    .isInstanceOf(InvalidArgument.class)
+                    .hasMessageContaining("upload it in an ontology");
+            try (ConfigurableApplicationContext successor = Shop.consumer(cluster.addresses(), arguments)) {
+                RegistryClient refused = successor.getBean(RegistryClient.class);
+                await().until(() -> ClientState.registrations(refused).isEmpty());
+            }
+            awaitRegistered(registry, first);
         }
     }
 

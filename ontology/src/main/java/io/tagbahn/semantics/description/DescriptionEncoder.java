@@ -46,7 +46,7 @@ public final class DescriptionEncoder {
     private static final long BYTES_PER_CHAR = 6;
 
     /** @param provider its generated IRI */
-    public record Encoded(Iri provider, List<Tag> tags, List<String> warnings) {}
+    public record Encoded(Iri provider, List<Tag> tags, List<String> warnings, SourceStatements source) {}
 
     private final Set<Statement> facts = new HashSet<>();
     private final Set<Statement> axioms = new HashSet<>();
@@ -205,7 +205,11 @@ public final class DescriptionEncoder {
         Set<Statement> statements = hideOtherTypes(provider);
         Map<Iri, String> nodes = nameNodes(statements, provider);
         Iri generated = generateIri(provider, statements, nodes);
-        return new Encoded(generated, tags(provider, generated, statements, nodes), warnings(provider));
+        return new Encoded(
+                generated,
+                tags(provider, generated, statements, nodes),
+                warnings(provider),
+                SourceStatements.of(provider, facts, axioms));
     }
 
     /** Only the provider's types keep {@code rdf:type}. That also tells a blank provider from the other blank nodes. */

@@ -3,13 +3,23 @@ package io.tagbahn.client.internal.leases;
 
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.Tag;
+import io.tagbahn.model.TagsWithAxioms;
 import java.util.List;
 
 /** The content of a registration: an instance, its tags, and the generation that orders it after earlier versions. */
 record LeaseData(Instance instance, List<Tag> tags, long generation) {
 
     LeaseData {
-        tags = List.copyOf(tags);
+        tags = TagsWithAxioms.copyOf(tags);
+    }
+
+    /** Returns whether the tags of both leave out the same axioms, or none. */
+    boolean hasAxiomsOf(LeaseData other) {
+        return TagsWithAxioms.documentOf(tags).equals(TagsWithAxioms.documentOf(other.tags));
+    }
+
+    LeaseData withoutAxioms() {
+        return new LeaseData(instance, List.copyOf(tags), generation);
     }
 
     LeaseData withGeneration(long newGeneration) {

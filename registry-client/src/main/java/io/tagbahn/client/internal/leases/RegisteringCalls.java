@@ -16,6 +16,7 @@ import io.tagbahn.model.Registrant;
 import io.tagbahn.model.StaleGeneration;
 import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagWarning;
+import io.tagbahn.model.TagsWithAxioms;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +55,7 @@ record RegisteringCalls(RegistryCalls calls, RegistryClientConfig config, Timing
             long deadlineNanos) {
         RegisterRequest request = new RegisterRequest(
                 data.instance(),
-                parts.get(index),
+                index == 0 ? TagsWithAxioms.derive(parts.get(0), data.tags()) : parts.get(index),
                 Optional.of(config.lease().duration()),
                 index == 0 ? RegisterMode.REPLACE : RegisterMode.ADD,
                 OptionalLong.of(data.generation()));

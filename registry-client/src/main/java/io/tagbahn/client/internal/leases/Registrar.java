@@ -119,7 +119,9 @@ final class Registrar {
         lease.inFlight = true;
         lease.recordSent(sent.generation());
         long sentAtNanos = timing.nowNanos();
-        calls.register(sent, lease.accepted.isEmpty() ? Registrant.NEW_PROCESS : Registrant.SAME_PROCESS)
+        // Axioms are checked only once, so that a registry that has lost an ontology takes the instance back.
+        LeaseData data = lease.accepted.filter(sent::hasAxiomsOf).isPresent() ? sent.withoutAxioms() : sent;
+        calls.register(data, lease.accepted.isEmpty() ? Registrant.NEW_PROCESS : Registrant.SAME_PROCESS)
                 .whenComplete((grant, error) -> timing.post(() -> {
                     lease.inFlight = false;
                     if (lease.state.isFinal()) {
@@ -242,7 +244,8 @@ final class Registrar {
         } else if (lease.accepted.isEmpty()) {
             refuse(lease, error);
         } else if (sent.instance().equals(lease.accepted.get().instance())
-                && sent.tags().equals(lease.accepted.get().tags())) {
+                && sent.tags().equals(lease.accepted.get().tags())
+                && sent.hasAxiomsOf(lease.accepted.get())) {
             tryAgainLater(lease, sent, error); // the registry has accepted the same data before
         } else {
             // Roll back with a call: if the tags were sent in parts, the first parts may have been applied.

@@ -2,6 +2,7 @@
 package io.tagbahn.client.internal.transport;
 
 import io.tagbahn.client.ServicePeers;
+import io.tagbahn.concurrent.Futures;
 import io.tagbahn.model.CallContext;
 import io.tagbahn.model.ErrorCause;
 import io.tagbahn.model.Freshness;
@@ -24,6 +25,7 @@ import io.tagbahn.model.RegistryException;
 import io.tagbahn.model.RegistryFault;
 import io.tagbahn.model.ServiceName;
 import io.tagbahn.model.TagPeers;
+import io.tagbahn.model.TagsWithAxioms;
 import io.tagbahn.thrift.DeregisterQuery;
 import io.tagbahn.thrift.Discovery;
 import io.tagbahn.thrift.DiscoveryQuery;
@@ -32,6 +34,7 @@ import io.tagbahn.thrift.HeartbeatQuery;
 import io.tagbahn.thrift.ServiceNamesQuery;
 import io.tagbahn.thrift.StatusQuery;
 import io.tagbahn.thrift.TagDiscoveryQuery;
+import io.tagbahn.thrift.ToTagsQuery;
 import io.tagbahn.thrift.WeightQuery;
 import io.tagbahn.wire.WireCluster;
 import io.tagbahn.wire.WireContext;
@@ -39,9 +42,11 @@ import io.tagbahn.wire.WireDiscovery;
 import io.tagbahn.wire.WireErrors;
 import io.tagbahn.wire.WireInstance;
 import io.tagbahn.wire.WireLease;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.thrift.TBase;
 import org.apache.thrift.TFieldIdEnum;
@@ -58,6 +63,27 @@ public record ThriftNode(HostPort address, ThriftChannel channel, ThriftPolls lo
 
     @Override
     public CompletionStage<LeaseGrant> advertise(RegisterRequest request, Registrant registrant, CallContext context) {
+        Optional<String> description = TagsWithAxioms.documentOf(request.tags());
+        if (description.isEmpty()) {
+            return register(request, registrant, context);
+        }
+        CallContext half = context.withDeadline(context.deadline().orElseThrow().dividedBy(2));
+        return checkAxioms(description.get(), half).thenCompose(checked -> register(request, registrant, half));
+    }
+
+    /** Fails only if the node refuses an axiom. A node that cannot check them, for whatever reason, may still take the registration. */
+    private CompletionStage<Void> checkAxioms(String description, CallContext context) {
+        ToTagsQuery query =
+                new ToTagsQuery(StandardCharsets.UTF_8.encode(description)).setContext(WireContext.toWire(context));
+        return channel.call("toTags", new Discovery.toTags_args(query), Discovery.toTags_result::new, context)
+                .thenAccept(ThriftNode::throwError)
+                .exceptionallyCompose(error -> Futures.cause(error) instanceof InvalidArgument invalid
+                                && invalid.field().equals(TagsWithAxioms.FIELD)
+                        ? CompletableFuture.failedFuture(invalid)
+                        : CompletableFuture.completedFuture(null));
+    }
+
+    private CompletionStage<LeaseGrant> register(RegisterRequest request, Registrant registrant, CallContext context) {
         var arguments =
                 new Discovery.advertise_args(WireLease.withRegistrant(WireLease.toWire(request, context), registrant));
         return channel.call("advertise", arguments, Discovery.advertise_result::new, context)

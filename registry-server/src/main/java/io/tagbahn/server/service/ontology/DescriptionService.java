@@ -7,6 +7,7 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Overloaded;
 import io.tagbahn.model.Signal;
 import io.tagbahn.model.Tag;
+import io.tagbahn.semantics.Closure;
 import io.tagbahn.semantics.Description;
 import io.tagbahn.semantics.Jena;
 import io.tagbahn.semantics.MemoryBudget;
@@ -28,7 +29,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Converts descriptions to tags for providers that have no JVM. It reads and changes nothing in the registry. Thread-safe. */
+/** Converts descriptions to tags for providers that have no JVM. It changes nothing in the registry. Thread-safe. */
 public final class DescriptionService implements AutoCloseable {
 
     static final int DOCUMENT_BYTES_MAX = 2 << 20;
@@ -59,6 +60,7 @@ public final class DescriptionService implements AutoCloseable {
 
     /**
      * Returns the tags that {@link Description} gives a document. A token's limits apply only when they are registered.
+     * The document's axioms are checked against the ontologies, unless those of this node may be outdated.
      *
      * @return fails with {@link InvalidArgument}, including the line and column if they are known
      */
@@ -75,9 +77,11 @@ public final class DescriptionService implements AutoCloseable {
             byte[] bytes = Compression.bytes(document, MemoryBudget.UNLIMITED);
             long nowNanos = guard.nanoTime();
             long endNanos = nowNanos + Math.min(deadlineNanos - nowNanos, TIMEOUT_MAX.toNanos());
+            Optional<Closure> ontologies = guard.closureIfCurrent();
             return submit(() -> {
                 Jena.startOffline();
-                return response(Description.convert(bytes, format, provider, DOCUMENT_BYTES_MAX, new Budget(endNanos)));
+                return response(Description.convert(
+                        bytes, format, provider, DOCUMENT_BYTES_MAX, new Budget(endNanos), ontologies));
             });
         });
     }
