@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import org.apache.jena.atlas.iterator.Iter;
+import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
+import java.util.HashSet;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.semantics.local.PersistentMap;
+import io.tagbahn.semantics.view.ViewGraph;
+import io.tagbahn.semantics.view.Views;
+import io.tagbahn.semantics.view.Versions;
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.Diagnostic;
 import io.tagbahn.model.Diagnostics;
@@ -45,26 +54,86 @@ public final class FactGraph {
     /** The stack that {@link #select} needs. ARQ follows a path by recursion, and a description may be one long chain. */
     public static final long STACK_BYTES = 32 << 20;
 
+    /**
+     * What a run of the reasoner has produced.
+     *
+     * @param descriptions the generated IRIs of those that it has read
+     */
+    record Contents(Graph graph, PersistentMap<String, String> descriptions, Versions versions, OwnStatements own) {}
+
+    private final Contents contents;
     private final Graph graph;
     private final TripleCounts counts;
-    private final QueriedGraph queried;
-    private final List<Ontology> ontologies;
-    private final ReasoningLimits limits;
+    private final TagReasoner reasoner;
     private final TermChecks checks;
+    private final long facts;
     private final RowStore store;
+    private final Disputes disputes;
+
+    // These are built on first use. No lock is needed, because all threads build equal ones.
+    private volatile @Nullable HostViews views;
+    private volatile @Nullable DisputeFinder finder;
 
     /** @param facts the memory that the reasoner holds, in the facts of a {@link ReasoningBudget} */
-    FactGraph(Graph graph, Closure closure, List<Ontology> ontologies, Reasoning reasoning, long facts) {
-        this.graph = graph;
-        this.counts = TripleCounts.of(graph);
-        this.queried = new QueriedGraph(graph, counts);
-        this.ontologies = ontologies;
-        this.limits = reasoning.limits();
-        this.checks = new TermChecks(graph, closure, reasoning);
-        this.store = new RowStore(facts, limits);
+    FactGraph(Contents contents, Closure closure, TagReasoner reasoner, long facts) {
+        this(contents, TripleCounts.of(contents.graph()), new TermChecks(contents.graph(), closure, reasoner), reasoner, facts, Disputes.NONE);
     }
 
-    /** Takes over the checks that would scan all descriptions, from a version that differs only in some of them. */
+    private FactGraph(Contents contents, TripleCounts counts, TermChecks checks, TagReasoner reasoner, long facts, Disputes disputes) {
+        this.contents = contents;
+        this.graph = contents.graph();
+        this.counts = counts;
+        this.reasoner = reasoner;
+        this.checks = checks;
+        this.facts = facts;
+        this.store = new RowStore(facts, limits());
+        this.disputes = disputes;
+    }
+
+    /** Returns the same graph, in which the hosts of some providers are judged by their own plain tags. */
+    public FactGraph with(Disputes found) {
+        FactGraph next = new FactGraph(contents, counts, checks, reasoner, facts, found);
+        next.finder = finder;
+        return next;
+    }
+
+    public Disputes disputes() {
+        return disputes;
+    }
+
+    private HostViews views() {
+        HostViews known = views;
+        if (known == null) {
+            known = new HostViews(contents, reasoner, disputes);
+            views = known;
+        }
+        return known;
+    }
+
+    private DisputeFinder finder() {
+        DisputeFinder known = finder;
+        if (known == null) {
+            known = new DisputeFinder(graph, contents.own(), contents.versions());
+            finder = known;
+        }
+        return known;
+    }
+
+    /** Returns the statements whose hosts decide what a selector may count for each host. Usually there are none. */
+    public DisputableFacts disputable(SparqlSelector selector) {
+        return contents.own().shared().resources().isEmpty() ? DisputableFacts.NONE : finder().disputable(selector);
+    }
+
+    /**
+     * Finds the hosts that disagree.
+     *
+     * @param hostsByStatement for those of the {@link #disputable} statements whose hosts are known
+     */
+    public Disputes findDisputes(Map<String, Set<InstanceId>> hostsByStatement, Map<String, Set<InstanceId>> hostsByProvider) {
+        return finder().find(hostsByStatement, hostsByProvider);
+    }
+
+/** Takes over the checks that would scan all descriptions, from a version that differs only in some of them. */
     void inheritChecks(FactGraph earlier, List<Triple> added) {
         checks.inherit(earlier.checks, added);
     }
@@ -103,11 +172,16 @@ public final class FactGraph {
     }
 
     boolean isInOntology(Triple triple) {
-        return ontologies.stream().anyMatch(ontology -> ontology.graph().contains(triple));
+        return reasoner.isInOntology(triple);
+    }
+
+    /** Returns the copies of a description's named parts, by the name of each part. */
+    Map<Node, Node> copiesOf(String description) {
+        return contents.own().copiesOf(description);
     }
 
     public ReasoningLimits limits() {
-        return limits;
+        return reasoner.reasoning().limits();
     }
 
     /**
@@ -127,16 +201,15 @@ public final class FactGraph {
      */
     public Providers select(SparqlSelector selector, Budget budget, Set<String> factTerms, Runnable storeLater) {
         Binding values = valuesOf(selector);
-        Optional<RowStore.Entry> entry = store.use(selector);
-        Optional<StoredRows> rows = entry.flatMap(RowStore.Entry::rows);
-        List<Diagnostic> warnings = new ArrayList<>();
+        // Stored rows have the names of providers, and so cannot tell one version from another.
+        Optional<RowStore.Entry> entry = namesVersion(values) ? Optional.empty() : store.use(selector); Optional<StoredRows> rows = entry.flatMap(RowStore.Entry::rows); List<Diagnostic> warnings = new ArrayList<>();
         Map<Node, Integer> found = budget.enforceIsolatingRows(() -> {
             budget.checkDeadline();
             return rows.isPresent()
                     ? rows.get().select(values, budget, warnings::add)
-                    : selector.query().run(queried, values, budget, warnings::add);
+                    : selector.query().run(queriedBy(selector, values), values, budget, warnings::add);
         });
-        TermChecks.Findings findings = checks.of(selector, values, factTerms);
+        TermChecks.Findings findings = checks.of(selector, values, factTerms, disputable(selector).isComplete());
         if (entry.isPresent() && comparesOnlyLiterals(selector)) {
             entry.get().findings = findings;
         }
@@ -174,19 +247,41 @@ public final class FactGraph {
         store.use(selector).ifPresent(entry -> {
             RowStore.Allowance allowed = store.allow(entry, reasonerBytesMax);
             budget.limitSteps(allowed.steps());
-            StoredRows rows = budget.enforceIsolatingRows(
-                    () -> selector.query().store(queried, valuesOf(selector), budget, allowed.rows(), allowed.bytes()));
+            Binding values = valuesOf(selector);
+StoredRows rows = budget.enforceIsolatingRows(
+                    () -> selector.query().store(queriedBy(selector, values), values, budget, allowed.rows(), allowed.bytes()));
             store.put(entry, rows, reasonerBytesMax);
         });
     }
 
-    private static Binding valuesOf(SparqlSelector selector) {
+    private Binding valuesOf(SparqlSelector selector) {
+        Views names = views().views();
         BindingBuilder builder = Binding.builder();
-        selector.boundTerms().forEach((variable, term) -> builder.add(Var.alloc(variable), FactInput.nodeOf(term)));
+        selector.boundTerms().forEach((variable, term) -> builder.add(Var.alloc(variable), names.termFor(FactInput.nodeOf(term))));
         return builder.build();
     }
 
-    /** An IRI is a term of the selector, which has to be checked. */
+    private boolean namesVersion(Binding values) {
+        return !views().views().hostViews().isEmpty()
+                && Iter.anyMatch(values.vars(), variable -> views().views().isVersionApart(values.get(variable)));
+    }
+
+    private QueriedGraph queriedBy(SparqlSelector selector, Binding values) {
+        Views names = views().views();
+        // Only the text shows whether a literal may be one of schema.org's dates.
+        boolean renamesTerms = selector.text().contains("://schema.org/");
+        Set<Node> versions = new HashSet<>();
+        for (String iri : selector.query().iris()) {
+            Node term = Vocabulary.node(iri);
+            renamesTerms |= !names.termFor(term).equals(term);
+            versions.add(term);
+        }
+        values.forEach((variable, value) -> versions.add(value));
+        versions.removeIf(term -> !names.isVersionApart(term));
+        return new QueriedGraph(graph, counts, names, renamesTerms, versions);
+    }
+
+/** An IRI is a term of the selector, which has to be checked. */
     private static boolean comparesOnlyLiterals(SparqlSelector selector) {
         for (String parameter : selector.query().comparedParameters()) {
             if (!(selector.boundTerms().get(parameter) instanceof Literal)) {
@@ -196,16 +291,20 @@ public final class FactGraph {
         return true;
     }
 
-    private static Providers providersOf(
+    private Providers providersOf(
             Map<Node, Integer> found, List<Diagnostic> diagnostics, TermChecks.Findings findings) {
         diagnostics.addAll(findings.diagnostics());
         List<String> iris = new ArrayList<>(found.size());
         List<Integer> ranks = new ArrayList<>(found.size());
-        boolean hasLiterals = false;
+        Map<Integer, HostGroup> groups = new HashMap<>(0);
+HostViews known = views();
+boolean hasLiterals = false;
         for (Map.Entry<Node, Integer> provider : found.entrySet()) {
             hasLiterals |= provider.getKey().isLiteral();
             if (provider.getKey().isURI()) {
-                iris.add(provider.getKey().getURI());
+                Optional<HostViews.Selected> group = known.groupOf(provider.getKey());
+                group.ifPresent(some -> groups.put(iris.size(), some.hosts()));
+                iris.add(group.isPresent() ? group.get().provider() : provider.getKey().getURI());
                 ranks.add(provider.getValue());
             }
         }
@@ -216,11 +315,16 @@ public final class FactGraph {
                 Collections.unmodifiableList(iris),
                 Collections.unmodifiableList(ranks),
                 findings.unknownTerms(),
-                Diagnostics.ofEntries(diagnostics));
+                Diagnostics.ofEntries(diagnostics), Collections.unmodifiableMap(groups));
     }
 
     /** Returns the providers that some values of a selector could select, or empty if there are more than the maximum. */
     public Optional<Set<String>> candidates(SparqlSelector selector, Iterator<String> described, int max) {
-        return selector.query().required().find(graph, counts, described, max);
+        Views names = views().views();
+        Graph common = new ViewGraph(graph, names, selector.query().patterns(), () -> {});
+        return selector.query().required().find(common, counts, described, max).map(found -> found.stream()
+                .flatMap(name -> names.providersOf(Vocabulary.node(name)).stream())
+                .map(Node::getURI)
+                .collect(Collectors.toSet()));
     }
 }

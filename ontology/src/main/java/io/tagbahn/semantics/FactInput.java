@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import org.apache.jena.vocabulary.RDF;
+import java.util.function.Consumer;
+import java.util.Set;
+import io.tagbahn.semantics.view.SchemaOrg;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Literal;
 import io.tagbahn.model.Statement;
@@ -40,12 +44,21 @@ final class FactInput {
     private final List<String> illTyped = new ArrayList<>();
     private final List<Axiom> types = new ArrayList<>();
     private final Predicate<String> readsPredicate;
+private final Optional<RepeatedFacts> repeated;
     private List<String> incomplete = List.of();
     private List<String> descriptions = List.of();
 
-    FactInput(Collection<String> spellings, Predicate<String> readsPredicate) {
+    /** Creates an input without any fact. */
+    FactInput() {
+        this.spellings = List.of();
+        this.readsPredicate = predicate -> false;
+        this.repeated = Optional.empty();
+    }
+
+    FactInput(Collection<String> spellings, TagReasoner reasoner, OwnStatements own) {
+        this.repeated = Optional.of(new RepeatedFacts(reasoner, own));
         this.spellings = spellings;
-        this.readsPredicate = readsPredicate;
+        this.readsPredicate = reasoner.predicates();
     }
 
     /** Returns the memory of a tag that is read, in the facts of a {@link ReasoningBudget}. */
@@ -67,34 +80,64 @@ final class FactInput {
         descriptions = List.copyOf(whole.providers());
         Map<Iri, Node> nodes = new HashMap<>();
         Function<Iri, Node> shared = iri -> nodes.computeIfAbsent(iri, key -> Vocabulary.node(key.value()));
+        Consumer<Triple> add = triple -> {
+            noteType(triple);
+            if (predicates.contains(Node.ANY) || predicates.contains(triple.getPredicate())) {
+                ReasonerInput.add(data, triple, budget);
+            }
+        };
         for (String spelling : whole.facts()) {
             if (readsPredicate.test(predicateOf(spelling))) {
                 budget.charge(sizeOf(spelling));
-                accept(spelling, shared)
-                        .filter(triple -> predicates.contains(Node.ANY) || predicates.contains(triple.getPredicate()))
-                        .ifPresent(triple -> ReasonerInput.add(data, triple, budget));
+                accept(spelling, shared).map(repeated.orElseThrow()::redirect).ifPresent(add);
+            }
+        }
+        for (String description : descriptions) {
+            for (Triple triple : repeated.orElseThrow().of(description)) {
+                if (readsPredicate.test(triple.getPredicate().getURI())) {
+                    budget.charge(TAG_FACTS);
+                    add.accept(triple);
+                }
             }
         }
     }
 
-    private Optional<Triple> accept(String spelling, Function<Iri, Node> nodes) {
+    private void noteType(Triple fact) {
+        Node type = fact.getObject();
+        if (fact.getPredicate().equals(RDF.Nodes.type)
+                && type.isURI()
+                && !type.equals(fact.getSubject())
+                && !Vocabulary.isReserved(type.getURI())) {
+            types.add(new Axiom(AxiomKind.TYPE, fact.getSubject().getURI(), type.getURI()));
+        }
+    }
+
+private Optional<Triple> accept(String spelling, Function<Iri, Node> nodes) {
         Statement fact = (Statement) Tag.parse(spelling);
-        Node object = fact.object() instanceof Literal literal ? nodeOf(literal) : nodes.apply((Iri) fact.object());
-        // A description keeps such a fact, or else a rule about its absence would select the provider.
+        Triple triple = tripleOf(fact, nodes);
+Node object = triple.getObject();
+// A description keeps such a fact, or else a rule about its absence would select the provider.
         if (object.isLiteral() && !isComparable(object) && !OwnedIri.isOwned(fact.subject())) {
             illTyped.add(spelling);
             return Optional.empty();
         }
         accepted.add(spelling);
-        Node subject = nodes.apply(fact.subject());
-        boolean isType = Facts.isType(fact.predicate());
-        if (isType && !object.equals(subject) && !Vocabulary.isReserved(object.getURI())) {
-            types.add(new Axiom(AxiomKind.TYPE, subject.getURI(), object.getURI()));
-        }
-        return Optional.of(Triple.create(subject, nodes.apply(isType ? Statement.RDF_TYPE : fact.predicate()), object));
+        return Optional.of(triple);
     }
 
-    static Node nodeOf(Term term) {
+    /** @param spelling that of a tag that states a fact */
+    static Triple tripleOf(String spelling) {
+        return tripleOf((Statement) Tag.parse(spelling), FactInput::nodeOf);
+    }
+
+    private static Triple tripleOf(Statement fact, Function<Iri, Node> nodes) {
+        return Triple.create(
+                nodes.apply(fact.subject()),
+                nodes.apply(Facts.isType(fact.predicate()) ? Statement.RDF_TYPE : fact.predicate()),
+                fact.object() instanceof Iri object ? nodes.apply(object) : SchemaOrg.withStandardDate(nodeOf(fact.object())));
+    }
+
+static Node nodeOf(Term term) {
         if (!(term instanceof Literal literal)) {
             return Vocabulary.node(((Iri) term).value());
         }
@@ -139,7 +182,12 @@ final class FactInput {
         return descriptions;
     }
 
-    List<String> incomplete() {
+    /** Returns the descriptions to which an ontology refers by their original IRIs, for rules that may follow such a fact. */
+    Set<String> referredTo() {
+        return repeated.orElseThrow().referredTo();
+    }
+
+List<String> incomplete() {
         return incomplete;
     }
 

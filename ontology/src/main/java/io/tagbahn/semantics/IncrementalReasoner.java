@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import java.util.Collection;
+import io.tagbahn.semantics.local.Attribution;
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.semantics.TagReasoner.Conclusions;
 import io.tagbahn.semantics.local.FactGroups;
@@ -31,7 +33,14 @@ public final class IncrementalReasoner {
     /** The descriptions that have changed since the last successful run. */
     private Set<String> changed = new HashSet<>();
 
-    /** Empty if the next run must read everything. */
+    private final Attribution attribution = new Attribution(facts, description -> changed.add(description));
+
+    /** The reasoner for which {@link #readsShared} holds, unless the shared facts have changed since. */
+    private Optional<TagReasoner> checked = Optional.empty();
+
+    private boolean readsShared;
+
+/** Empty if the next run must read everything. */
     private Optional<LocalConclusions> local = Optional.empty();
 
     private Optional<String> obstacle = Optional.empty();
@@ -52,7 +61,47 @@ public final class IncrementalReasoner {
                 ReasoningBudget::newThread);
     }
 
+    private void apply(TagReasoner reasoner, Map<String, Boolean> changes) {
+        Set<String> descriptions = facts.apply(changes, shared -> {
+            attribution.sharedChanged();
+            if (reasoner.reads(shared)) {
+                local = Optional.empty();
+                checked = Optional.empty();
+            }
+        });
+        changed.addAll(descriptions);
+        descriptions.forEach(attribution::changed);
+    }
+
     /**
+     * Applies changes, and finds out which shared statements belong to each description, if that can affect an answer.
+     *
+     * @return a tag of each description for which that takes the record of a host; pass the records to {@link #learn}
+     */
+    public List<String> attribute(TagReasoner reasoner, boolean withGraph, Map<String, Boolean> changes) {
+        apply(reasoner, changes);
+        if (!checked.equals(Optional.of(reasoner))) {
+            checked = Optional.of(reasoner);
+            readsShared = facts.shared().stream().anyMatch(reasoner::reads);
+        }
+        if (readsShared && (withGraph || !reasoner.reasoning().isRdfs())) {
+            return attribution.guess();
+        }
+        attribution.release();
+        return List.of();
+    }
+
+    /** @param record the canonical spellings of all tags of one host that state facts */
+    public void learn(Collection<String> record) {
+        attribution.learn(record);
+    }
+
+    /** Returns a tag of each description that the reasoner leaves out until it has the record of a host. */
+    public List<String> awaitedTags() {
+        return attribution.awaitedTags();
+    }
+
+/**
      * Applies changes, and runs the reasoner. Blocks until it finishes or reaches a limit. The changes are kept even if it fails.
      *
      * @param changes canonical spellings of tags that {@linkplain TagReasoner#isFact state facts}, and whether each exists now
@@ -63,12 +112,8 @@ public final class IncrementalReasoner {
             TagReasoner reasoner, boolean withGraph, Map<String, Boolean> changes, LongFunction<MemoryBudget> memory) {
         obstacle = Optional.empty();
         local = local.filter(kept -> kept.isFor(reasoner, withGraph));
-        changed.addAll(facts.apply(changes, shared -> {
-            if (reasoner.reads(shared)) {
-                local = Optional.empty();
-            }
-        }));
-        if (local.isPresent()) {
+        apply(reasoner, changes);
+if (local.isPresent()) {
             LocalConclusions kept = local.get();
             changed.removeIf(description -> !facts.isWhole(description) && !kept.hasRead(description));
             obstacle = kept.update(changed, memory, threads);
@@ -88,12 +133,12 @@ public final class IncrementalReasoner {
                             .map(hook -> "the reasoner has the hook "
                                     + hook.getClass().getSimpleName()));
             if (ofRules.isEmpty()) {
-                local = Optional.of(new LocalConclusions(reasoner, withGraph, facts, locality.constants(), memory));
+                local = Optional.of(new LocalConclusions(reasoner, withGraph, facts, attribution, locality.constants(), memory));
                 return local.get().conclusions();
             }
             obstacle = ofRules;
         }
-        return withGraph ? reasoner.concludeWithGraph(facts.all(), memory) : reasoner.conclude(facts.all(), memory);
+        return reasoner.conclude(facts.without(attribution::isWithheld), attribution.parts(), withGraph, memory);
     }
 
     /** Names the rule or description that kept the last run from being local, if one did. */

@@ -75,24 +75,27 @@ final class IndexSearch {
         return result(query, bestFirst(query, patterns, Integer.MAX_VALUE), List.of(), List.of());
     }
 
-    MatchResult select(List<String> providers, int tagsMax) {
-        Map<String, Match> matches = new LinkedHashMap<>();
+    /** @param inGroups the positions that select only some hosts of their tags, which later positions may therefore repeat */
+    MatchResult select(List<String> providers, Set<Integer> inGroups, int tagsMax) {
+        List<Match> matches = new ArrayList<>();
+        Set<String> taken = new HashSet<>();
         Set<String> serviceNames = new HashSet<>();
         for (int i = 0; i < providers.size() && matches.size() < tagsMax; i++) {
-
             for (Scored each : selectedBy(providers.get(i))) {
                 String tag = each.match().tag();
-                if (matches.putIfAbsent(tag, new Match(tag, Degree.EXACT, i + 1, List.of())) == null
-                        && each.isService()) {
-                    serviceNames.add(tag);
+                if (inGroups.contains(i) ? !taken.contains(tag) : taken.add(tag)) {
+                    matches.add(new Match(tag, Degree.EXACT, i + 1, List.of()));
+                    if (each.isService()) {
+                        serviceNames.add(tag);
+                    }
                 }
             }
         }
-        return new MatchResult(
-                matches.values().stream().sorted(Match.BEST_FIRST).toList(), List.of(), List.of(), serviceNames);
+        matches.sort(Match.BEST_FIRST);
+        return new MatchResult(matches, List.of(), List.of(), serviceNames);
     }
 
-    List<String> diagnose(Providers providers, boolean hasTags, Predicate<String> isTag) {
+List<String> diagnose(Providers providers, boolean hasTags, Predicate<String> isTag) {
         List<Diagnostic> diagnostics =
                 new ArrayList<>(Diagnostics.from(providers.diagnostics()).entries());
         providers.unknownTerms().forEach((term, warning) -> {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.semantics.local.Attribution;
+import io.tagbahn.semantics.view.Versions;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.semantics.TagReasoner.Conclusions;
 import io.tagbahn.semantics.local.DescriptionGraph;
@@ -45,6 +47,8 @@ final class LocalConclusions {
 
     private final TagReasoner reasoner;
     private final FactGroups facts;
+private final Attribution attribution;
+private final SharedFacts sharedFacts;
     private final Reasoning.Plan plan;
     private final Set<String> pinned = new HashSet<>();
     private final Optional<String> backwardFailure;
@@ -52,6 +56,7 @@ final class LocalConclusions {
     private final DerivedAxioms.SharedOrder sharedOrder;
     private final Map<String, Part> parts = new HashMap<>();
     private Optional<DescriptionGraph> graph;
+private Versions versions;
     private Conclusions conclusions;
 
     /** The memory of the shared part and all others. */
@@ -59,11 +64,14 @@ final class LocalConclusions {
 
     /** Runs the reasoner over everything. */
     LocalConclusions(
-            TagReasoner reasoner, boolean withGraph, FactGroups facts, Set<Node> ruleTerms, MemoryBudget memory) {
+            TagReasoner reasoner, boolean withGraph, FactGroups facts, Attribution attribution, Set<Node> ruleTerms, MemoryBudget memory) {
         this.reasoner = reasoner;
         this.facts = facts;
-        List<String> all = facts.all();
-        FactInput input = new FactInput(all, reasoner.predicates());
+        this.attribution = attribution;
+        this.sharedFacts = reasoner.sharedAmong(facts.shared());
+        this.versions = new Versions(reasoner.synonyms());
+        List<String> all = facts.without(attribution::isWithheld);
+        FactInput input = new FactInput(all, reasoner, ownStatements());
         Batch batch = new Batch();
         Graph shared = ModelFactory.createDefaultModel().getGraph();
         Reasoning.WholeRun run = reasoner.run(
@@ -77,7 +85,7 @@ final class LocalConclusions {
         this.plan = run.plan();
         this.backwardFailure = backwardFailure(inference);
 
-        pinned.addAll(descriptionsToPin(all, inference));
+        pinned.addAll(descriptionsToPin(all, input, inference));
         Stream.concat(
                         ruleTerms.stream(),
                         reasoner.graphs().stream().flatMap(Graph::stream).flatMap(FactGraph::termsOf))
@@ -113,8 +121,13 @@ final class LocalConclusions {
         replace(List.of(), input.descriptions(), batch);
     }
 
-    private static Set<String> descriptionsToPin(List<String> facts, Reasoning.Inference inference) {
+    private OwnStatements ownStatements() {
+return new OwnStatements(sharedFacts, attribution.parts());
+}
+
+private static Set<String> descriptionsToPin(List<String> facts, FactInput input, Reasoning.Inference inference) {
         Set<String> found = new HashSet<>(inference.builtins().failedDescriptions());
+found.addAll(input.referredTo());
         facts.forEach(fact -> FactGroups.forEachReference(fact, found::add));
         inference
                 .derived()
@@ -155,12 +168,12 @@ final class LocalConclusions {
         Optional<String> obstacle = backwardFailure
                 .filter(any -> !changed.isEmpty())
                 .or(() -> changed.stream().filter(pinned::contains).findFirst().map(LocalConclusions::pinnedReason));
-        List<String> added = changed.stream().filter(facts::isWhole).toList();
+        List<String> added = changed.stream().filter(each -> facts.isWhole(each) && !attribution.isWithheld(each)).toList();
         Batch batch = new Batch();
         if (obstacle.isEmpty() && !added.isEmpty()) {
             List<String> spellings =
                     added.stream().map(facts::of).flatMap(List::stream).toList();
-            FactInput input = new FactInput(spellings, reasoner.predicates());
+            FactInput input = new FactInput(spellings, reasoner, ownStatements());
             long kept = size
                     - changed.stream()
                             .flatMap(each -> Stream.ofNullable(parts.get(each)))
@@ -169,7 +182,7 @@ final class LocalConclusions {
             Reasoning.Inference inference =
                     infer(input, batch, kept, memory.apply(kept * ReasoningBudget.FACT_BYTES), threads);
             obstacle = backwardFailure(inference)
-                    .or(() -> descriptionsToPin(spellings, inference).stream()
+                    .or(() -> descriptionsToPin(spellings, input, inference).stream()
                             .filter(each -> !pinned.contains(each))
                             .findFirst()
                             .map(LocalConclusions::pinnedReason));
@@ -223,7 +236,9 @@ final class LocalConclusions {
         Closure closure = before.withDescriptions(
                 before.leaves().with(batch.links), before.facts().orElseThrow().with(batch.accepted, incomplete));
         graph = graph.map(earlier -> earlier.with(batch.triples));
-        Optional<FactGraph> next = graph.map(triples -> reasoner.factGraph(triples, closure, size));
+        versions = graph.map(triples -> versions.with(removed, added, triples)).orElse(versions);
+        PersistentMap<String, String> read = descriptions.build();
+        Optional<FactGraph> next = graph.map(triples -> new FactGraph(new FactGraph.Contents(triples, read, versions, ownStatements()), closure, reasoner, size));
         conclusions
                 .graph()
                 .ifPresent(earlier -> next.orElseThrow()
@@ -233,7 +248,7 @@ final class LocalConclusions {
                                         .flatMap(List::stream)
                                         .toList()));
         conclusions = new Conclusions(
-                closure, descriptions.build(), conclusions.illTyped(), incomplete, conclusions.diagnostics(), next);
+                closure, read, conclusions.illTyped(), incomplete, conclusions.diagnostics(), next);
     }
 
     /** Divides the results of one run between the shared part and the descriptions. */

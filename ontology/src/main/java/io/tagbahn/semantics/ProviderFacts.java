@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import java.util.HashMap;
+import java.util.Map;
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.Iri;
 import io.tagbahn.model.Literal;
@@ -130,25 +132,43 @@ public final class ProviderFacts {
     }
 
     private void addKnown(FactGraph graph) {
+        Set<Node> described = Set.copyOf(subjects);
         providers.forEach(provider -> subjects.add(FactInput.nodeOf(provider)));
+        Map<Node, Node> copies = new HashMap<>();
+        described.forEach(subject -> copies.putAll(graph.copiesOf(subject.getURI())));
+        Map<Node, Node> originals = new HashMap<>();
+        copies.forEach((name, copy) -> originals.put(copy, name));
         for (Node subject : subjects) {
             graph.graph()
-                    .find(subject, Node.ANY, Node.ANY)
+                    .find(copies.getOrDefault(subject, subject), Node.ANY, Node.ANY)
+                    .mapWith(triple -> Triple.create(
+                            subject, triple.getPredicate(), originals.getOrDefault(triple.getObject(), triple.getObject())))
                     .filterDrop(registered::contains)
-                    .forEach(triple -> {
-                        String text = spelling(triple);
-                        if (graph.isInOntology(triple)) {
-                            stated.add("stated: " + text + ", by an ontology");
-                        } else if (closure.facts().orElseThrow().contains(text)) {
-                            stated.add("stated: " + text + ", by another host");
-                        } else if (!isTrivial(triple)) {
-                            concluded.add("concluded: " + text);
-                        }
-                    });
+                    .forEach(triple -> addKnown(triple, described.contains(subject), graph));
         }
     }
 
-    private static String spelling(Triple triple) {
+    /** @param hasOwn whether the host has statements of its own about the subject */
+    private void addKnown(Triple triple, boolean hasOwn, FactGraph graph) {
+        String text = spelling(triple);
+        Node original = OwnedIri.parse(triple.getSubject().getURI())
+                .filter(OwnedIri::isProvider)
+                .map(version -> Vocabulary.node(version.originalProvider()))
+                .orElse(triple.getSubject());
+        if (graph.isInOntology(triple) || graph.isInOntology(Triple.create(original, triple.getPredicate(), triple.getObject()))) {
+            stated.add("stated: " + text + ", by an ontology");
+        } else if (!closure.facts().orElseThrow().contains(text)) {
+            if (!isTrivial(triple)) {
+                concluded.add("concluded: " + text);
+            }
+        } else if (hasOwn) {
+            leftOut.add("left out by selectors: " + text + ", because only other hosts state it, and this one describes that resource itself");
+        } else {
+            stated.add("stated: " + text + ", by another host");
+        }
+    }
+
+private static String spelling(Triple triple) {
         return NodeFmtLib.strNodesNT(triple.getSubject(), triple.getPredicate(), triple.getObject());
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.semantics.description.Facts;
+import java.util.Optional;
 import io.tagbahn.semantics.local.TransitiveGraph;
 import java.util.Collections;
 import java.util.HashMap;
@@ -39,6 +41,7 @@ final class RdfsEntailment implements Entailment {
     private final Graph stored;
     private final TransitiveGraph closed;
     private final ReasoningBudget budget;
+private final Optional<RegistryHierarchy> registry;
 
     /** The classes and properties under {@code owl:Nothing}. */
     private final Set<Node> unsatisfiable = new HashSet<>();
@@ -49,8 +52,12 @@ final class RdfsEntailment implements Entailment {
     /** Whether a superproperty of {@code rdf:type} needs them. */
     private final boolean storesInheritedTypes;
 
-    /** @param rules supply the axioms of RDFS */
-    RdfsEntailment(Graph data, List<Rule> rules, ReasoningBudget budget) {
+    /**
+ * @param rules supply the axioms of RDFS
+ * @param registry adds to the {@link #triples}; a closure knows that hierarchy already
+ */
+    RdfsEntailment(Graph data, List<Rule> rules, Optional<RegistryHierarchy> registry, ReasoningBudget budget) {
+this.registry = registry;
         this.data = data;
         this.budget = budget;
         this.stored = new DisjointUnion(data, concluded);
@@ -214,7 +221,35 @@ final class RdfsEntailment implements Entailment {
     public ExtendedIterator<Triple> triples() {
         ExtendedIterator<Triple> found =
                 stored.find().andThen(reflexive(SUBCLASS)).andThen(reflexive(SUBPROPERTY));
-        return storesInheritedTypes ? found : found.andThen(inheritedTypes());
+        return (storesInheritedTypes ? found : found.andThen(inheritedTypes()))
+                .andThen(registry.map(this::inheritedInRegistry).orElseGet(Iter::nullIterator));
+    }
+
+    /** Returns the types and properties that only the registry's further axioms, such as equivalences, yield. */
+    private Iterator<Triple> inheritedInRegistry(RegistryHierarchy hierarchy) {
+        Map<Node, Set<Node>> types = new HashMap<>();
+        Map<Node, Set<Node>> properties = new HashMap<>();
+        return Iter.flatMap(stored.find(), fact -> {
+            Node subject = fact.getSubject();
+            if (fact.getPredicate().equals(TYPE)) {
+                Set<Node> above = types.computeIfAbsent(
+                        fact.getObject(), type -> beyondRdfs(hierarchy.aboveType(type), type, SUBCLASS));
+                return Iter.map(above.iterator(), upper -> Triple.create(subject, TYPE, upper));
+            }
+            Set<Node> above = properties.computeIfAbsent(
+                    fact.getPredicate(),
+                    property -> beyondRdfs(hierarchy.aboveProperty(property), property, SUBPROPERTY));
+            return Iter.map(above.iterator(), upper -> Triple.create(subject, upper, fact.getObject()));
+        });
+    }
+
+    /** Nobody looks for a provider under a term with which axioms are written, such as {@code owl:Class}. */
+    private Set<Node> beyondRdfs(Set<Node> above, Node term, Node hierarchy) {
+        above.removeIf(upper -> Facts.isSchemaTerm(upper.getURI()));
+        if (!above.isEmpty()) {
+            above.removeAll(closed.above(term, hierarchy));
+        }
+        return above;
     }
 
     @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.semantics.view.SchemaOrg;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -63,17 +64,14 @@ final class ReasonerInput {
         List<Triple> unread = new ArrayList<>();
         int document = 0;
         for (Ontology ontology : ontologies) {
-            String blankPrefix = "d" + document++;
+            int number = document++;
             Predicate<Triple> isKept = filter(ontology, scope);
             Graph source = ontology.isTaxonomy() ? MutualSubclasses.hiddenIn(ontology.graph()) : ontology.graph();
             for (Node predicate : predicates) {
                 source.find(Node.ANY, predicate, Node.ANY).forEach(triple -> {
                     budget.check();
                     if (isKept.test(triple)) {
-                        Triple kept = Triple.create(
-                                prefixBlankNode(triple.getSubject(), blankPrefix),
-                                triple.getPredicate(),
-                                prefixBlankNode(triple.getObject(), blankPrefix));
+                        Triple kept = asRead(number, triple);
                         if (kept.getObject().isLiteral()
                                 && !readsLiterals.test(kept.getPredicate().getURI())) {
                             unread.add(kept);
@@ -109,7 +107,8 @@ final class ReasonerInput {
         }
     }
 
-    private static Predicate<Triple> filter(Ontology ontology, OntologyScope scope) {
+    /** Returns the test for the triples of an ontology that a reasoner may read. */
+static Predicate<Triple> filter(Ontology ontology, OntologyScope scope) {
         AxiomReader reader = new AxiomReader(ontology, scope, "").read();
         Set<String> doubtful = reader.omitted().stream().map(Axiom::subject).collect(Collectors.toSet());
         Predicate<String> inScope = subject -> scope == OntologyScope.EVERYTHING || reader.isOwn(subject);
@@ -143,8 +142,16 @@ final class ReasonerInput {
         return node.isURI() || node.isBlank() ? StatedAxioms.name(node) : "";
     }
 
-    /** Makes a blank node unique across documents, each of which numbers its blank nodes from zero. */
-    private static Node prefixBlankNode(Node node, String prefix) {
-        return node.isBlank() ? NodeFactory.createBlankNode(prefix + node.getBlankNodeLabel()) : node;
+    /** Returns a triple of the document with this number as a reasoner reads it. */
+    static Triple asRead(int document, Triple triple) {
+        return Triple.create(
+                prefixBlankNode(triple.getSubject(), document),
+                triple.getPredicate(),
+                SchemaOrg.withStandardDate(prefixBlankNode(triple.getObject(), document)));
+    }
+
+/** Makes a blank node unique across documents, each of which numbers its blank nodes from zero. */
+    private static Node prefixBlankNode(Node node, int document) {
+        return node.isBlank() ? NodeFactory.createBlankNode("d" + document + node.getBlankNodeLabel()) : node;
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.semantics.description.NamedParts;
+import io.tagbahn.semantics.local.PersistentMap;
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Iri;
@@ -112,7 +114,7 @@ public final class Reasoning {
     record Inference(Graph data, DerivedAxioms derived, SafeBuiltins builtins, UnaryOperator<Graph> view) {}
 
     /** The rules that a run needs, and the predicates of the triples that they need. */
-    record Plan(Optional<RuleSet> rules, boolean isRdfs, List<Node> predicates) {
+    record Plan(Optional<RuleSet> rules, boolean isRdfs, List<Node> predicates, Optional<RegistryHierarchy> hierarchy) {
 
         /** Runs the rules, on the thread of the budget. {@link DerivedAxioms} describes the order and the subjects. */
         Inference infer(
@@ -123,7 +125,7 @@ public final class Reasoning {
                 ReasoningBudget budget) {
             SafeBuiltins builtins = new SafeBuiltins(budget);
             Entailment inferred = rules.map(set ->
-                            isRdfs ? new RdfsEntailment(data, set.rules(), budget) : set.bind(data, builtins, budget))
+                            isRdfs ? new RdfsEntailment(data, set.rules(), hierarchy, budget) : set.bind(data, builtins, budget))
                     .orElseGet(() -> new Entailment.Stated(data));
             DerivedAxioms derived = new DerivedAxioms(data, inferred, order, isSubject, budget);
             entailed.ifPresent(target -> FactGraph.materialize(inferred.triples(), target, budget));
@@ -168,8 +170,8 @@ public final class Reasoning {
     /**
      * The conclusions of Jena's RDFS reasoner. A query follows the hierarchy when it asks for it, so large taxonomies are cheap.
      *
-     * <p>A selector follows a taxonomy's {@code was} and {@code same-as}, but no other {@code owl:equivalentClass}. Its answer has a
-     * diagnostic if it misses a provider for that reason.
+     * <p>A selector also follows the rest of the registry's hierarchy, such as equivalences, unions, SKOS and inverse properties.
+     * Equivalent terms, such as a concept and its former name, are one term to it.
      */
     public static Reasoning rdfs() {
         Jena.start();
@@ -277,9 +279,9 @@ public final class Reasoning {
      * <p>If the reasoner places a term under a concept, the hosts that have that term as a tag, or as the subject of a tag
      * {@code S a C}, match the concept. Tags that state axioms are left out.
      *
-     * <p>A {@link Description} is read whole or not at all, and its provider is its own. Any other fact is about its subject,
-     * whoever registered it, and ends with its last registration; it is left out if its literal is ill-typed, NaN or infinite.
-     * The application trusts everybody who may register in the namespace.
+     * <p>A {@link Description} is read whole or not at all. Any other fact ends with its last registration; it is left out if its
+     * literal is ill-typed, NaN or infinite. If a host states anything about a resource, a selector ignores for that host what only
+     * other hosts state about the resource. The application trusts everybody who may register in the namespace.
      */
     public Reasoning withTags() {
         return new Reasoning(rules, model, limits, isRdfs, /* readsTags= */ true, excluded);
@@ -328,15 +330,15 @@ public final class Reasoning {
             return Closure.of(all, scope);
         }
         Derivation derivation = derive(
-                        all, scope, new FactInput(List.of(), predicate -> false), terms(), memory, Optional.empty())
+                        all, scope, new FactInput(), terms(), Optional.empty(), memory, Optional.empty())
                 .derivation();
         derivation.diagnostics().forEach(log::warn);
         return Closure.withDerived(all, scope, derivation);
     }
 
     /**
-     * Returns the graph that a {@link SparqlSelector} would query if these ontologies were uploaded and these descriptions were
-     * registered. It needs no registry, so use it to test rules and queries. It implies {@link #withTags}.
+     * Returns what the reasoner would conclude if these ontologies were uploaded and these descriptions were registered. It needs no
+     * registry, so use it to test rules and ontologies. It implies {@link #withTags}.
      *
      * @return a new plain model with the ontologies, the facts and all conclusions, in which each provider has its
      *     {@linkplain Description#provider generated IRI}
@@ -348,9 +350,14 @@ public final class Reasoning {
                 .filter(TagReasoner::isFact)
                 .map(Tag::spelling)
                 .toList();
+        PersistentMap.Editor<String, List<String>> parts = PersistentMap.<String, List<String>>empty().edit();
+        for (Description description : descriptions) {
+            String provider = description.provider().value();
+            parts.put(provider, new NamedParts(description.tags().stream().map(Tag::spelling).toList()).all(provider));
+        }
         TagReasoner.Conclusions conclusions = new TagReasoner(this, ontologies, OntologyScope.EVERYTHING)
                 .querying(PredicateSet.ALL)
-                .concludeWithGraph(facts, MemoryBudget.UNLIMITED);
+                .conclude(facts, parts.build(), /* withGraph= */ true, MemoryBudget.UNLIMITED);
         conclusions.diagnostics().forEach(log::warn);
         Graph entailed = conclusions.graph().orElseThrow().graph();
         return ReasoningBudget.run(limits, MemoryBudget.UNLIMITED, budget -> {
@@ -436,9 +443,7 @@ public final class Reasoning {
             List<Ontology> documents,
             OntologyScope scope,
             FactInput facts,
-            RuleTerms terms,
-            MemoryBudget memory,
-            Optional<Consumer<Triple>> entailed) {
+            RuleTerms terms, Optional<RegistryHierarchy> hierarchy, MemoryBudget memory, Optional<Consumer<Triple>> entailed) {
         List<Ontology> included = included(documents);
         Predicate<String> readsLiterals = iri -> !readsTags || facts.reads(iri) || Facts.isSchemaTerm(iri);
         List<String> diagnostics = new ArrayList<>();
@@ -450,7 +455,7 @@ public final class Reasoning {
                 .forEachOrdered(diagnostics::add);
         try {
             return ReasoningBudget.run(limits, memory, budget -> {
-                Plan plan = plan(included, entailed.isPresent());
+                Plan plan = plan(included, hierarchy, entailed.isPresent());
                 Graph data = ReasonerInput.merge(included, plan.predicates(), readsLiterals, scope, budget);
                 facts.addTo(data, plan.predicates(), budget);
                 Inference inference =
@@ -480,9 +485,9 @@ public final class Reasoning {
                         "; leave out one that you do not need with Reasoning.withoutOntology or --without-ontology"));
     }
 
-    private Plan plan(List<Ontology> included, boolean needsAllTriples) {
+    private Plan plan(List<Ontology> included, Optional<RegistryHierarchy> hierarchy, boolean needsAllTriples) {
         boolean axiomsSuffice = isRdfs && !needsAllTriples && ReasonerInput.hasNoAxiomAliases(included);
-        return new Plan(rules, isRdfs, axiomsSuffice ? ReasonerInput.AXIOM_PREDICATES : ReasonerInput.ALL_PREDICATES);
+        return new Plan(rules, isRdfs, axiomsSuffice ? ReasonerInput.AXIOM_PREDICATES : ReasonerInput.ALL_PREDICATES, hierarchy);
     }
 
     /** A class of its own, so that {@link Reasoning} loads without Jena and can say that it is missing. */

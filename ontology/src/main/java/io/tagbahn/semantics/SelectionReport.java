@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 /**
  * What a caller that infers tells the registry about one question. The registry cannot run the caller's reasoning, so it relies on the newest report.
  *
- * @param tags those of the providers before any limit, beginning with the ones that can take calls
+ * @param tags those of the providers before any limit, beginning with the ones that can take calls; a tag of which only some hosts qualify is
+ *     inside an entry with a {@link HostGroup.Condition}
  * @param terms the IRIs in the caller's rules and SPARQL, or {@link #ALL_TERMS}; none if it has its own ontologies
  * @hidden
  */

@@ -185,14 +185,14 @@ public final class TagIndex {
      * @param tagsMax no further provider is examined once there are this many tags
      */
     public MatchResult select(Providers providers, int tagsMax) {
-        MatchResult tags = search(WorkLimit.NONE).select(providers.iris(), tagsMax);
+        MatchResult tags = search(WorkLimit.NONE).select(providers.iris(), providers.groups().keySet(), tagsMax);
         return new MatchResult(
                 tags.matches(), diagnose(providers, !tags.matches().isEmpty()), List.of(), tags.serviceNames());
     }
 
     /** Returns the tags that one provider selects, without diagnostics. */
     public MatchResult tagsOf(String provider) {
-        return search(WorkLimit.NONE).select(List.of(provider), Integer.MAX_VALUE);
+        return search(WorkLimit.NONE).select(List.of(provider), Set.of(), Integer.MAX_VALUE);
     }
 
     /** Returns the diagnostics of a selector's result, given whether any of its providers selects a tag. */

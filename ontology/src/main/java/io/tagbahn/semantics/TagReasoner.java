@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.semantics.view.Versions;
+import io.tagbahn.semantics.view.Synonyms;
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.model.Statement;
@@ -48,6 +50,8 @@ public final class TagReasoner {
     private final List<Ontology> ontologies;
     private final Closure stated;
     private final RuleTerms terms;
+private final RegistryHierarchy hierarchy;
+private final OntologyFacts ontologyFacts;
     private final PredicateSet queried;
     private final PredicateSet readsPredicate;
 
@@ -57,6 +61,8 @@ public final class TagReasoner {
         this.ontologies = reasoning.documents(ontologies);
         this.stated = Closure.withDerived(this.ontologies, scope, Reasoning.Derivation.NONE);
         this.terms = reasoning.terms();
+this.hierarchy = new RegistryHierarchy(stated);
+this.ontologyFacts = new OntologyFacts(reasoning.included(this.ontologies), scope);
         this.queried = PredicateSet.NONE;
         this.readsPredicate = predicatesFor(queried);
     }
@@ -66,12 +72,14 @@ public final class TagReasoner {
         this.ontologies = original.ontologies;
         this.stated = original.stated;
         this.terms = original.terms;
+this.hierarchy = original.hierarchy;
+this.ontologyFacts = original.ontologyFacts;
         this.queried = queried;
         this.readsPredicate = predicatesFor(queried);
     }
 
     private PredicateSet predicatesFor(PredicateSet wanted) {
-        return terms.readUnder(graphs(), wanted);
+        return terms.readUnder(graphs(), reasoning.isRdfs() ? hierarchy.withSources(wanted) : wanted);
     }
 
     /** Returns a reasoner whose graph has every statement with one of these predicates, whether stated or concluded. */
@@ -120,34 +128,37 @@ public final class TagReasoner {
      * @throws InvalidArgument if a limit is exceeded or a rule fails
      */
     public Conclusions conclude(Collection<String> facts, MemoryBudget memory) {
-        return conclude(facts, memory, Optional.empty());
+        return conclude(facts, PersistentMap.empty(), /* withGraph= */ false, memory);
     }
 
     /** Like {@link #conclude}, but keeps the graph, for the selectors whose predicates are {@link #queried}. */
     public Conclusions concludeWithGraph(Collection<String> facts, MemoryBudget memory) {
-        // A model's graph compares literals by value, so a query's 0.40 matches a tag's canonical 0.4.
-        return conclude(
-                facts, memory, Optional.of(ModelFactory.createDefaultModel().getGraph()));
+        return conclude(facts, PersistentMap.empty(), /* withGraph= */ true, memory);
     }
 
-    private Conclusions conclude(Collection<String> facts, MemoryBudget memory, Optional<Graph> entailed) {
-        FactInput input = new FactInput(facts, readsPredicate);
-        Reasoning.WholeRun run = run(input, facts.size(), memory, entailed.map(graph -> graph::add));
+    /** @param parts the statements of each description about its named parts */
+    Conclusions conclude(Collection<String> facts, PersistentMap<String, List<String>> parts, boolean withGraph, MemoryBudget memory) {
+        // A model's graph compares literals by value, so a query's 0.40 matches a tag's canonical 0.4.
+        Optional<Graph> entailed = withGraph ? Optional.of(ModelFactory.createDefaultModel().getGraph()) : Optional.empty();
+        OwnStatements own = new OwnStatements(sharedAmong(facts), parts);
+        FactInput input = new FactInput(facts, this, own);
+Reasoning.WholeRun run = run(input, facts.size(), memory, entailed.map(graph -> graph::add));
         Reasoning.Derivation derived = run.derivation();
         Closure closure = compile(
                 derived, input.types(), new TagFacts(input.accepted(), PersistentMap.empty(), input.incomplete()));
-        return new Conclusions(
-                closure,
-                PersistentMap.setOf(input.descriptions()),
+        PersistentMap<String, String> descriptions = PersistentMap.setOf(input.descriptions());
+return new Conclusions(closure, descriptions,
                 input.illTyped(),
                 input.incomplete(),
                 derived.diagnostics(),
-                entailed.map(graph -> factGraph(run.inference().view().apply(graph), closure, run.facts())));
+                entailed.map(run.inference().view()).map(graph -> new FactGraph(
+                        new FactGraph.Contents(graph, descriptions, new Versions(synonyms()).with(List.of(), input.descriptions(), graph), own),
+                        closure, this, run.facts())));
     }
 
     Reasoning.WholeRun run(FactInput input, int facts, MemoryBudget memory, Optional<Consumer<Triple>> entailed) {
         try {
-            return reasoning.derive(ontologies, stated.scope(), input, terms, memory, entailed);
+            return reasoning.derive(ontologies, stated.scope(), input, terms, Optional.of(hierarchy), memory, entailed);
         } catch (InvalidArgument e) {
             throw withFactCount(e, facts);
         }
@@ -161,11 +172,28 @@ public final class TagReasoner {
         return Closure.withFacts(ontologies, stated.scope(), derived, types, facts);
     }
 
-    FactGraph factGraph(Graph graph, Closure closure, long facts) {
-        return new FactGraph(graph, closure, ontologies, reasoning, facts);
+    SharedFacts sharedAmong(Collection<String> facts) {
+        return new SharedFacts(facts, readsPredicate, synonyms());
     }
 
-    Reasoning reasoning() {
+    RegistryHierarchy hierarchy() {
+        return hierarchy;
+    }
+
+    /** Other reasoners have their own rules for equivalence. */
+    Synonyms synonyms() {
+        return reasoning.isRdfs() ? hierarchy.synonyms() : Synonyms.NONE;
+    }
+
+    OntologyFacts ontologyFacts() {
+        return ontologyFacts;
+    }
+
+    boolean isInOntology(Triple triple) {
+        return ontologies.stream().anyMatch(ontology -> ontology.graph().contains(triple));
+    }
+
+Reasoning reasoning() {
         return reasoning;
     }
 

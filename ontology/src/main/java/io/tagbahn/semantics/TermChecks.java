@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.semantics.view.SchemaOrg;
+import io.tagbahn.semantics.view.Synonyms;
 import io.tagbahn.model.Diagnostic;
 import io.tagbahn.model.Iri;
 import io.tagbahn.semantics.description.Facts;
 import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.semantics.local.DescriptionGraph;
-import io.tagbahn.semantics.sparql.ProviderIriCheck;
 import io.tagbahn.text.TermWarnings;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,9 +33,6 @@ import org.jspecify.annotations.Nullable;
 /** Finds the likely mistakes in the terms of a selector, for one {@link FactGraph}. Thread-safe. */
 final class TermChecks {
 
-    /** The most links whose checks pass from one version of the graph to the next. */
-    private static final int INHERITED_LINKS_MAX = 1_000;
-
     /**
      * @param unknownTerms see {@link Providers#unknownTerms}
      * @param inFacts whether the facts had each term that was looked up in them
@@ -55,34 +53,26 @@ final class TermChecks {
     private final Graph graph;
     private final Closure closure;
     private final Set<String> ruleTerms;
-    private final IgnoredEquivalences equivalences;
+    private final Synonyms synonyms;
 
-    // These checks scan all instances of a class, so their results are kept for the terms that the graph has.
-    private final Map<String, Boolean> originalNames = new ConcurrentHashMap<>();
+    /** Empty for RDFS, which follows equivalences and both schemes of schema.org. */
+    private final Optional<IgnoredEquivalences> equivalences;
+
+    /** This check scans all instances of a class, so its results are kept for the terms that the graph has. */
     private final Map<Node, Boolean> classesLackingInstances = new ConcurrentHashMap<>();
-    private final Map<ProviderIriCheck, Optional<Node>> missedProviders = new ConcurrentHashMap<>();
 
-    /** Built on first use. No lock is needed, because all threads build equal ones. */
+/** Built on first use. No lock is needed, because all threads build equal ones. */
     private volatile @Nullable TermSuggester suggester;
 
-    TermChecks(Graph graph, Closure closure, Reasoning reasoning) {
+    TermChecks(Graph graph, Closure closure, TagReasoner reasoner) {
         this.graph = graph;
         this.closure = closure;
-        this.ruleTerms = reasoning.ruleTerms();
-        this.equivalences = new IgnoredEquivalences(graph, closure, reasoning.isRdfs());
+        this.ruleTerms = reasoner.reasoning().ruleTerms();
+        this.synonyms = reasoner.synonyms();
+        this.equivalences = reasoner.reasoning().isRdfs() ? Optional.empty() : Optional.of(new IgnoredEquivalences(graph, closure));
     }
 
     void inherit(TermChecks earlier, List<Triple> added) {
-        earlier.missedProviders.entrySet().stream().limit(INHERITED_LINKS_MAX).forEach(check -> {
-            Optional<Node> missed = check.getKey()
-                    .missedAmong(
-                            Stream.concat(
-                                    check.getValue().stream(), added.stream().map(Triple::getObject)),
-                            graph);
-            if (missed.isPresent() || check.getValue().isEmpty()) {
-                missedProviders.put(check.getKey(), missed);
-            }
-        });
         TermSuggester known = earlier.suggester;
         if (known != null && added.stream().allMatch(earlier::knowsVocabularyOf)) {
             suggester = known;
@@ -97,34 +87,26 @@ final class TermChecks {
                         .allMatch(term -> OwnedIri.parse(term).isPresent() || knows(term));
     }
 
-    /** @param factTerms the IRIs in the facts, including those that the reasoner has not read */
-    Findings of(SparqlSelector selector, Binding values, Set<String> factTerms) {
+    /**
+     * @param factTerms the IRIs in the facts, including those that the reasoner has not read
+     * @param knowsHosts see {@link DisputableFacts#isComplete}
+     */
+    Findings of(SparqlSelector selector, Binding values, Set<String> factTerms, boolean knowsHosts) {
         List<Diagnostic> diagnostics = new ArrayList<>();
         Map<String, String> unknownTerms = new TreeMap<>();
         Map<String, Boolean> inFacts = new HashMap<>();
         Predicate<String> isInFacts = term -> inFacts.computeIfAbsent(term, factTerms::contains);
         Set<String> terms = selector.terms();
         for (String term : terms) {
-            equivalences
-                    .warnings(IgnoredEquivalences.Kind.PROPERTY, term, terms)
-                    .forEach(diagnostics::add);
-            underOtherScheme(term)
-                    .filter(other -> !terms.contains(other) && (isInFacts.test(other) || isUsed(other)))
+            equivalences.flatMap(any -> underOtherScheme(term)).filter(other -> !terms.contains(other) && (isInFacts.test(other) || isUsed(other)))
                     .ifPresent(
                             other -> diagnostics.add(
                                     Diagnostic.about(
                                             term,
                                             "does not match the facts that use <" + other
                                                     + ">; use one scheme for schema.org everywhere (its JSON-LD context gives http), or ask for both terms")));
-            if (!isInFacts.test(term) && !knows(term)) {
+            if (synonyms.spellingsOf(Vocabulary.node(term)).stream().map(Node::getURI).noneMatch(isInFacts.or(this::knows))) {
                 unknownTerms.put(term, unknown(term, factTerms, isInFacts));
-            } else if (!terms.contains(Facts.SPECIALIZATION_OF.value())
-                    && isObject(Vocabulary.node(term))
-                    && originalNames.computeIfAbsent(term, this::isOriginalName)) {
-                diagnostics.add(Diagnostic.about(
-                        term,
-                        "has a generated IRI in each of its descriptions; to match it, write ?provider "
-                                + Facts.SPECIALIZATION_OF.ntriples() + " <" + term + ">"));
             } else if (closure.defines(term) && !Vocabulary.isReserved(term)) {
                 closure.concepts()
                         .deprecation(new Iri(term))
@@ -132,41 +114,26 @@ final class TermChecks {
             }
         }
         List<Node> classes = selector.query().classes(values);
-        for (Node type : classes) {
-            equivalences
-                    .warnings(IgnoredEquivalences.Kind.CLASS, type.getURI(), terms)
-                    .forEach(diagnostics::add);
-        }
-        classes.stream()
+        equivalences.ifPresent(ignored -> classes.forEach(type -> ignored.warning(type, terms).ifPresent(diagnostics::add)));
+classes.stream()
                 .filter(type -> isObject(type)
                         && classesLackingInstances.computeIfAbsent(type, this::lacksInstancesOfSubclasses))
                 .forEach(type -> diagnostics.add(Diagnostic.about(
                         type.getURI(),
                         "has subclasses whose instances the query misses; add @include <RDFS>. to the rules")));
-        selector.query()
-                .iriChecks(values)
-                .filter(link -> link.mayApply(graph)
-                        && missedProviders
-                                .computeIfAbsent(link, first -> link.missedProvider(graph))
-                                .isPresent())
-                .collect(Collectors.toMap(
-                        ProviderIriCheck::link, ProviderIriCheck::warning, (first, next) -> first, LinkedHashMap::new))
-                .values()
-                .forEach(diagnostics::add);
-        return new Findings(diagnostics, unknownTerms, inFacts);
+        if (!knowsHosts) {
+            diagnostics.add(Diagnostic.hint("the query reads more than " + DisputeFinder.STATEMENTS_MAX
+                    + " plain statements on which hosts can disagree, so some count for all hosts; register descriptions instead"));
+        }
+return new Findings(diagnostics, unknownTerms, inFacts);
     }
 
     /** Schema.org publishes its terms with both schemes, which RDF treats as different IRIs. */
     private static Optional<String> underOtherScheme(String iri) {
-        if (iri.startsWith("http://schema.org/")) {
-            return Optional.of("https" + iri.substring("http".length()));
-        }
-        return iri.startsWith("https://schema.org/")
-                ? Optional.of("http" + iri.substring("https".length()))
-                : Optional.empty();
-    }
+        return SchemaOrg.spellingsOf(Vocabulary.node(iri)).stream().map(Node::getURI).filter(other -> !other.equals(iri)).findFirst();
+}
 
-    /** A term that an ontology merely defines does not count. */
+/** A term that an ontology merely defines does not count. */
     private boolean isUsed(String iri) {
         Node term = Vocabulary.node(iri);
         return !closure.defines(iri) && (graph.contains(Node.ANY, term, Node.ANY) || isObject(term));
@@ -206,10 +173,6 @@ final class TermChecks {
                                 .filter(meant -> isInFacts.test(meant) || knows(meant))
                                 .map(meant -> "; did you mean " + meant + "?")
                                 .orElse(""));
-    }
-
-    private boolean isOriginalName(String iri) {
-        return graph.contains(Node.ANY, Vocabulary.node(Facts.SPECIALIZATION_OF.value()), Vocabulary.node(iri));
     }
 
     /** Tries one instance of each subclass, which shows whether the rules know the hierarchy. */

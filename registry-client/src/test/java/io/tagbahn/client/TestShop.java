@@ -72,9 +72,15 @@ public final class TestShop {
 
     /** Returns the tags of a description in Turtle. */
     public static String[] describe(String turtle) {
-        return Description.read("offer.ttl", utf8(turtle)).tags().stream()
-                .map(tag -> tag.spelling())
-                .toArray(String[]::new);
+        return tagsOf(Description.read("offer.ttl", utf8(turtle)));
+    }
+
+    public static String[] describe(String turtle, String provider) {
+        return tagsOf(Description.read("offer.ttl", utf8(turtle), provider));
+    }
+
+    private static String[] tagsOf(Description description) {
+        return description.tags().stream().map(tag -> tag.spelling()).toArray(String[]::new);
     }
 
     public static SparqlSelector selector(String where) {

@@ -39,16 +39,6 @@ public final class EditedTags {
                 statements.add(statement);
             }
         }
-        return first != null && statements.size() >= first.statements() && !hasDigestOf(first, statements);
-    }
-
-    private static boolean hasDigestOf(OwnedIri node, List<Statement> statements) {
-        Stream<String> spellings = statements.stream()
-                .filter(statement -> !Facts.isLinkToOriginal(statement))
-                .map(statement -> statement.spelling().replace(node.description(), DescriptionEncoder.BASE.value()))
-                .distinct();
-        return node.description()
-                .equals(OwnedIri.ofProvider(
-                        node.originalProvider(), DescriptionEncoder.digest(spellings), node.statements()));
+        return first != null && statements.size() >= first.statements() && !NamedParts.areWhole(first.description(), statements.stream().map(Statement::spelling).toList(), List.of());
     }
 }

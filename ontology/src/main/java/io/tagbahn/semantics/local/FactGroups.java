@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.local;
 
+import java.util.function.Predicate;
 import io.tagbahn.annotation.Internal;
 import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.semantics.description.WholeDescriptions;
@@ -107,10 +108,16 @@ public final class FactGroups {
         return size;
     }
 
-    public List<String> all() {
+    public Set<String> shared() {
+return Collections.unmodifiableSet(shared);
+}
+
+/** Returns all facts, except those of some descriptions. */
+public List<String> without(Predicate<String> isLeftOut) {
         List<String> all = new ArrayList<>(shared);
-        new TreeMap<>(described).values().forEach(all::addAll); // nearly sorted, which spares a run most comparisons
-        return all;
+        // Nearly sorted, which spares a run most comparisons.
+        new TreeMap<>(described).forEach((description, owned) -> all.addAll(isLeftOut.test(description) ? List.of() : owned));
+return all;
     }
 
     public boolean hasDescriptions() {

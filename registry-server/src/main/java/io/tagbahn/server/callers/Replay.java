@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.callers;
 
+import io.tagbahn.semantics.HostGroup;
 import io.tagbahn.model.Availability;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceId;
@@ -324,7 +325,7 @@ public final class Replay {
         Principal lister = principal.withoutFallback();
         IntStream reported = report.tags().stream()
                 .filter(tag -> lister.has(Scope.READ))
-                .flatMapToInt(tag -> under(view, lister, tag));
+                .flatMapToInt(entry -> reported(view, lister, entry));
         Stream<InstanceView> ofConcept = report.question().concept().stream()
                 .filter(query -> !view.closure()
                         .concepts()
@@ -334,7 +335,14 @@ public final class Replay {
         return IntStream.concat(reported, numbers(ofConcept));
     }
 
-    /** A service hides the concept of the same name, even while none of its instances is available. */
+    private IntStream reported(View view, Principal lister, String entry) {
+        IntStream groups = under(view, lister, HostGroup.Condition.tagIn(entry));
+        return HostGroup.Condition.in(entry)
+                .map(condition -> groups.filter(group -> condition.isMetBy(visibleTags(group(group), view.closure(), lister))))
+                .orElse(groups);
+    }
+
+/** A service hides the concept of the same name, even while none of its instances is available. */
     private IntStream serviceOrConcept(String name, View view, Principal principal) {
         BitSet service = setOf(get(byFoldedService, view.namespace(), name)
                 .filter(group -> isVisible(group(group), view.closure(), principal)));

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import java.util.Map;
+import io.tagbahn.model.Match;
+import io.tagbahn.semantics.HostGroup;
 import io.tagbahn.semantics.HostQuery;
 import io.tagbahn.semantics.Providers;
 import io.tagbahn.semantics.SelectionReport;
@@ -26,14 +29,28 @@ record Consulted(NamespaceTags source, Providers providers, int tagsMax, Persist
 
     /** Returns the matching tags. Those that the answer has passed over come last, because they have no host to call. Thread-safe. */
     List<String> tags(HostQuery query, Set<String> called) {
-        int count = (int) Math.min(Integer.MAX_VALUE, (long) tagsMax + SelectionReport.ENTRIES_MAX);
-        List<String> tags = new ArrayList<>(Matches.of(source.index().orElseThrow(), query, providers, count)
-                .tags());
+        List<String> tags = new ArrayList<>(matches(query).tags());
         int passed = IntStream.range(0, tags.size())
                 .filter(i -> called.contains(tags.get(i)))
                 .max()
                 .orElse(0);
         Collections.rotate(tags, -passed);
         return tags;
+    }
+
+private Matches matches(HostQuery query) {
+        int count = (int) Math.min(Integer.MAX_VALUE, (long) tagsMax + SelectionReport.ENTRIES_MAX);
+        return Matches.of(source.index().orElseThrow(), query, providers, count);
+    }
+
+    /** Adds the entries of a report that stand for each tag, if only some hosts of a tag qualify. Thread-safe. */
+    void addEntries(HostQuery query, Map<String, List<String>> entriesByTag) {
+        if (!providers.groups().isEmpty()) {
+            for (Match match : matches(query).result().matches()) {
+                HostGroup group = providers.groups().get(match.distance() - 1);
+                entriesByTag.computeIfAbsent(match.tag(), first -> new ArrayList<>())
+                        .add(group == null ? match.tag() : group.condition().entryFor(match.tag()));
+            }
+        }
     }
 }

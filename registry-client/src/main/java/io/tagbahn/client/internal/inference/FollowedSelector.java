@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import io.tagbahn.semantics.Disputes;
 import io.tagbahn.client.internal.inference.ProviderState.Hosts;
 import io.tagbahn.client.internal.inference.ProviderState.Status;
 import io.tagbahn.model.Instance;
@@ -48,11 +49,15 @@ final class FollowedSelector {
         this.tags = tags;
         this.states = states;
         this.listener = listener;
-        this.result = tags.selectors().follow(selector, () -> states.state().map(ProviderState::graph));
+        this.result = tags.selectors().follow(selector, () -> states.state().filter(this::hasQuery).map(ProviderState::graph));
         states.follow(selector);
     }
 
-    /**
+    private boolean hasQuery(ProviderState state) {
+return state.queries().contains(selector.text());
+}
+
+/**
      * Returns the answer, or empty if data is still on its way.
      *
      * @throws RegistryException if the query fails, or if the registry fails and no host is known
@@ -75,7 +80,7 @@ final class FollowedSelector {
         }
         Function<String, Hosts> hostsOf = result.providersRun() == state.graph().run()
                 ? state::hostsOf
-                : tag -> carryOver(listing.hosts().getOrDefault(tag, Hosts.UNKNOWN), state.hostsOf(tag), lag);
+                : tag -> carryOver(listing.hosts().getOrDefault(tag, Hosts.UNKNOWN), state.hostsOf(tag), state.graph().facts().disputes(), lag);
         ProviderScan scan = new ProviderScan(selector, providers.get(), tags, listing.tags(), hostsOf, lag);
         states.repin(pinned, scan.examinedTags());
         pinned = scan.examinedTags();
@@ -97,7 +102,8 @@ final class FollowedSelector {
         return hasAnswered && result.providersRun() != graph.run();
     }
 
-    private Hosts carryOver(Hosts former, Hosts present, Lag lag) {
+    /** A new host that disagrees with others waits for the next graph, because the former one would judge it by their statements. */
+private Hosts carryOver(Hosts former, Hosts present, Disputes disputes, Lag lag) {
         if (former.equals(present) || former.status() == Status.UNKNOWN) {
             return present;
         }
@@ -105,7 +111,7 @@ final class FollowedSelector {
         Stream.concat(
                         former.found().instances().stream()
                                 .flatMap(host -> states.changes().watches().find(host.id()).stream()),
-                        present.found().instances().stream())
+                        present.found().instances().stream().filter(host -> !disputes.involves(host.id())))
                 .forEach(host -> hosts.put(host.id(), host));
         if (!former.found().instances().stream().map(Instance::id).allMatch(hosts::containsKey)) {
             lag.isStaleSince(tags.client().nanos().getAsLong()); // only the next graph may have its successor

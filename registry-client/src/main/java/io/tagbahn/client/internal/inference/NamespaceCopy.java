@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticCopy;
 import io.tagbahn.client.internal.transport.CoalescingTask;
@@ -66,6 +67,7 @@ final class NamespaceCopy implements NamespaceTags.Listener {
         this.statusListener = statusListener;
         this.watches = new HostWatches(tags.client(), tags.thread());
         this.barrier = new ReadBarrier(tags, watches);
+tags.runs().withheld().watchWith(watches);
         this.graphRelease = new CoalescingTask(tags.thread(), tags.client().timer(), this::releaseGraph);
     }
 
@@ -240,6 +242,11 @@ final class NamespaceCopy implements NamespaceTags.Listener {
     }
 
     @Override
+public List<InstanceId> movingHosts() {
+return states.map(known -> known.changes().movingHosts()).orElse(List.of());
+}
+
+@Override
     public void providersChanged(SparqlSelector selector) {
         listener.accept(selector);
     }

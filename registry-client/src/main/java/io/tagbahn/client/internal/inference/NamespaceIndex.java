@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import io.tagbahn.client.internal.inference.QueryQueue.Urgency;
+import io.tagbahn.semantics.FactGraph;
+import io.tagbahn.semantics.Disputes;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticIndex;
@@ -62,9 +65,7 @@ final class NamespaceIndex {
         return tagsRead.thenComposeAsync(
                 done -> {
                     tags.applyOntologies();
-                    return tags.runs().await(lag);
-                },
-                tags.thread());
+                    return tags.runs().withheld().recheck().thenCompose(checked -> tags.runs().await(lag)); }, tags.thread());
     }
 
     /** @param tagsRead a {@linkplain CatalogMirror#refresh refresh} that began after the lookup did */
@@ -101,6 +102,15 @@ final class NamespaceIndex {
         private TagPeers hosts = new TagPeers(Map.of(), false);
         private Providers providers = Providers.NONE;
         private Providers examined = Providers.NONE;
+
+        /** The query's result if no hosts disagree. */
+        private Providers undisputed = Providers.NONE;
+
+        private Optional<FactGraph> graph = Optional.empty();
+
+        /** Present until the hosts of the query's statements are known. */
+        private Optional<FactHosts> unjudged = Optional.empty();
+
         private int tagsMax;
         private int rechecks;
 
@@ -119,6 +129,10 @@ final class NamespaceIndex {
                     .map(result -> result.await(lag).thenCompose(done -> {
                         providers =
                                 result.latest(lag).orElseThrow(() -> new Unreachable("the copy of the tags is closed"));
+                        undisputed = providers;
+                        graph = tags.runs().graph().map(ReasonerRuns.Graph::facts);
+                        unjudged = graph.map(facts -> FactHosts.of((SparqlSelector) query, facts, new ProviderTags(tags.indexOfGraph(), tags.runs().descriptions())))
+                                .filter(facts -> !facts.isEmpty());
                         return match();
                     }))
                     .orElseGet(this::match);
@@ -129,14 +143,19 @@ final class NamespaceIndex {
             TagIndex index = index();
             DegradedReason catalogReason = tags.entries().degradedReason();
             tags.runs().failure().ifPresent(lag::reasoningFailed);
+tags.runs().withheld().noteLag(lag);
             Matches matches = Matches.of(index, query, providers, tagsMax);
             examined = matches.examined();
             lag.consulted(new Consulted(tags, matches));
-            List<String> unknown = Stream.concat(matches.tags().stream(), explainedFacts(matches))
+            List<String> unknown = Stream.of(matches.tags().stream(), explainedFacts(matches), unjudged.stream().flatMap(FactHosts::tags)).flatMap(some -> some)
                     .filter(fetched::add)
                     .toList();
             return new TagHosts(tags.client(), deadline).fetch(unknown).thenCompose(found -> {
                 hosts = TagHosts.union(hosts, found);
+                Disputes disputes = findDisputes();
+                if (!disputes.equals(Disputes.NONE)) {
+                    return selectAmong(disputes).thenCompose(done -> matchAgain());
+                }
                 SemanticAnswer answer = markForeignFacts(matches.answer(hosts, catalogReason));
                 if (matches.isTooNarrowFor(answer)) {
                     tagsMax = matches.widerTagsMax();
@@ -146,7 +165,25 @@ final class NamespaceIndex {
             });
         }
 
-        private Stream<String> explainedFacts(Matches matches) {
+        private Disputes findDisputes() {
+            List<FactHosts> facts = unjudged.stream().toList();
+            unjudged = Optional.empty();
+            return facts.isEmpty()
+                    ? Disputes.NONE
+                    : FactHosts.disputes(facts, graph.orElseThrow(), tag -> Optional.of(new HostWatches.Hosts(
+                            hosts.instances().getOrDefault(tag, List.of()), hosts.degradedReason(), Optional.empty())));
+        }
+
+        private CompletableFuture<Void> selectAmong(Disputes disputes) {
+            SparqlSelector selector = (SparqlSelector) query;
+            long askedNanos = tags.client().nanos().getAsLong();
+            return tags.selectors()
+                    .queue()
+                    .submit(selector.text(), Urgency.AWAITED, () -> tags.selectors().select(selector, graph.orElseThrow().with(disputes), askedNanos))
+                    .thenAccept(found -> providers = found);
+        }
+
+private Stream<String> explainedFacts(Matches matches) {
             return tags.explainsFacts(query)
                     ? matches.result().matches().stream()
                             .flatMap(match -> ForeignFacts.candidates(match.tag(), match.explanation(), tags.entries()))
@@ -217,7 +254,7 @@ final class NamespaceIndex {
             Set<InstanceId> ids = SemanticAnswers.ids(corrected);
             boolean isCurrent = tags.selectors()
                     .of(query)
-                    .map(result -> result.current().equals(Optional.of(providers)))
+                    .map(result -> result.current().equals(Optional.of(undisputed)))
                     .orElse(true);
             boolean isUndecided = ids.addAll(records.unknown());
             for (ListedInstance host : records.available().values()) {

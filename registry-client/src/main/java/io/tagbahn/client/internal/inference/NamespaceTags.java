@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import io.tagbahn.model.InstanceId;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.watches.ClientContext;
@@ -38,6 +39,9 @@ public final class NamespaceTags implements CatalogMirror.Listener {
 
         /** Returns whether facts will probably be removed in a moment. */
         boolean expectsRemovals();
+
+/** Returns the hosts whose tags are changing. */
+List<InstanceId> movingHosts();
 
         /** Called after entries have been added to the index or removed from it. */
         void tagsChanged(Closure closure, List<String> added, List<String> removed);
@@ -170,6 +174,7 @@ public final class NamespaceTags implements CatalogMirror.Listener {
         runs.failure().ifPresent(lag::reasoningFailed);
         entries.behindSinceNanos().ifPresent(lag::lacksChange);
         runs.backlog().map(Backlog::sinceNanos).ifPresent(lag::lacksChange);
+runs.withheld().noteLag(lag);
     }
 
     /** Throws the reasoner's failure if every run over the tags has failed. Thread-safe. */
@@ -248,7 +253,11 @@ public final class NamespaceTags implements CatalogMirror.Listener {
         return listener.filter(Listener::expectsRemovals).isPresent();
     }
 
-    private void apply(List<String> added, List<String> removed) {
+    List<InstanceId> movingHosts() {
+return listener.map(Listener::movingHosts).orElse(List.of());
+}
+
+private void apply(List<String> added, List<String> removed) {
         thread.assertCurrent();
         applyOntologies(); // first, so that the new tags are indexed only once
         List<String> tags = new ArrayList<>();

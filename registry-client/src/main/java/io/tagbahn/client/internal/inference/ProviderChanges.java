@@ -82,7 +82,11 @@ final class ProviderChanges {
         return Optional.ofNullable(moves.get(id));
     }
 
-    boolean isCurrent(String tag, InstanceId id) {
+    List<InstanceId> movingHosts() {
+        return moves.values().stream().filter(move -> move.departure().isEmpty()).map(move -> move.instance().id()).toList();
+    }
+
+boolean isCurrent(String tag, InstanceId id) {
         return tags.entries().contains(tag)
                 && watches.isWatched(tag)
                 && !watches.omits(tag, id)

@@ -37,6 +37,7 @@ final class ProviderScan {
     private final Lag lag;
     private final long nowNanos;
     private final Set<String> examined = new HashSet<>();
+private final Set<String> taken = new HashSet<>();
     private final List<ProviderRanking.Version> versions = new ArrayList<>();
     private final List<SemanticMatch> matches = new ArrayList<>();
     private ProviderRanking ranking = ProviderRanking.NONE;
@@ -77,12 +78,17 @@ final class ProviderScan {
     private void examine(int position) {
         ProviderTags.Selected selected = tags.of(providers.iris().get(position));
         int rank = providers.ranks().get(position);
+boolean isGroup = providers.groups().containsKey(position);
         List<SemanticMatch> found = new ArrayList<>(2);
         for (Match match : selected.tags().matches()) {
-            List<Instance> hosts = examined.contains(match.tag()) ? List.of() : read(match.tag(), rank);
-            if (!selected.tags().serviceNames().isEmpty()) {
+            // Each group of a provider's hosts has the same tags.
+            List<Instance> hosts = taken.contains(match.tag()) ? List.of() : read(match.tag(), rank);
+            if (!isGroup) {
+                taken.add(match.tag());
+            }
+            if (isGroup || !selected.tags().serviceNames().isEmpty()) {
                 hosts = hosts.stream()
-                        .filter(host -> selected.tags().admits(match, host))
+                        .filter(host -> selected.tags().admits(match, host) && providers.admits(position, host))
                         .toList();
             }
             if (!hosts.isEmpty()) {

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import io.tagbahn.client.internal.inference.WithheldDescriptions.Records;
+import java.util.function.Function;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.semantics.Disputes;
 import io.tagbahn.client.internal.transport.CoalescingTask;
 import io.tagbahn.client.internal.transport.OntologyBudget;
 import io.tagbahn.client.internal.watches.ClientContext;
@@ -51,13 +55,14 @@ final class ReasonerRuns {
     private record Run(Backlog backlog, CompletableFuture<Void> done) {}
 
     /**
-     * @param run the number of the run that built the graph
+     * @param run the number of the run that built the graph, or a negative one that identifies a graph {@linkplain #with with disputes}
      * @param changedNanos since when answers may have lacked the oldest change that this run was the first to read
      * @param queried the predicates that a query may use on this graph
      */
     record Graph(FactGraph facts, long run, long changedNanos, PredicateSet queried) {}
 
-    private record Result(TagIndex index, TagReasoner.Conclusions conclusions) {}
+    /** @param withheld a tag of each description whose named parts are still unknown */
+private record Result(TagIndex index, TagReasoner.Conclusions conclusions, List<String> withheld, Records records) {}
 
     private final ClientContext client;
     private final OwnerThread thread;
@@ -75,6 +80,7 @@ final class ReasonerRuns {
 
     private final FactCounts counts = new FactCounts();
     private final FactDemand demand;
+private final WithheldDescriptions withheld;
     private final Set<String> facts = new HashSet<>();
 
     /** The facts that have changed since the last run began, and whether each exists now. */
@@ -89,6 +95,7 @@ final class ReasonerRuns {
     private @Nullable Run running;
     private @Nullable Run queued;
     private long ended;
+private long disputedGraphs;
     private PersistentMap<String, String> descriptions = PersistentMap.empty();
     private boolean keepsGraph;
     private Optional<Graph> graph = Optional.empty();
@@ -107,6 +114,7 @@ final class ReasonerRuns {
         this.pace = pace;
         this.target = target;
         this.demand = new FactDemand(client.nanos(), counts);
+this.withheld = new WithheldDescriptions(target, this::enqueue);
         this.warnings = new FactWarnings(client.polling(), log::warn);
         this.startTask = new CoalescingTask(thread, client.timer(), this::start);
     }
@@ -226,7 +234,17 @@ final class ReasonerRuns {
         return graph;
     }
 
-    /** Returns why the last run failed, if it did. Thread-safe. */
+    /** Returns a graph in which some hosts disagree. To a query, it is a new graph. */
+    Graph with(Graph built, Disputes disputes, long changedNanos) {
+        thread.assertCurrent();
+        return new Graph(built.facts().with(disputes), Long.MIN_VALUE + disputedGraphs++, changedNanos, built.queried());
+    }
+
+    WithheldDescriptions withheld() {
+        return withheld;
+    }
+
+/** Returns why the last run failed, if it did. Thread-safe. */
     Optional<InvalidArgument> failure() {
         return failure;
     }
@@ -321,9 +339,19 @@ final class ReasonerRuns {
         TagIndex tags = target.runStarted();
         boolean withGraph = keepsGraph;
         RunCost cost = new RunCost(client);
+        List<InstanceId> moving = target.movingHosts();
+        Function<Records, Result> conclude = records -> conclude(current, records, tags, withGraph);
         CompletionStage<Result> work = CompletableFuture.supplyAsync(
-                () -> cost.measure(() -> conclude(current, input, tags, withGraph)), worker);
-        client.addCloseAction(closeAction); // only during the run, because nobody closes an index
+                        () -> cost.measure(() -> {
+                            List<String> wanted = incremental.attribute(current, withGraph, input);
+                            return wanted.isEmpty()
+                                    ? CompletableFuture.completedFuture(conclude.apply(Records.NONE))
+                                    : withheld.read(wanted, moving)
+                                            .thenApplyAsync(records -> cost.measure(() -> conclude.apply(records)), worker);
+                        }),
+                        worker)
+                .thenCompose(result -> result);
+client.addCloseAction(closeAction); // only during the run, because nobody closes an index
         work.whenComplete((result, error) -> {
             client.removeCloseAction(closeAction);
             new CoalescingTask(thread, client.timer(), () -> {
@@ -368,13 +396,14 @@ final class ReasonerRuns {
         }
     }
 
-    private Result conclude(TagReasoner current, Map<String, Boolean> input, TagIndex tags, boolean withGraph) {
-        TagReasoner.Conclusions conclusions = incremental.conclude(current, withGraph, input, keptBytes -> {
+    private Result conclude(TagReasoner current, Records records, TagIndex tags, boolean withGraph) {
+records.facts().forEach(incremental::learn);
+        TagReasoner.Conclusions conclusions = incremental.conclude(current, withGraph, Map.of(), keptBytes -> {
             OntologyBudget memory = OntologyBudget.forTagReasoner();
             memory.keep(keptBytes);
             return memory;
         });
-        return new Result(tags.on(conclusions.closure()), conclusions);
+        return new Result(tags.on(conclusions.closure()), conclusions, incremental.awaitedTags(), records);
     }
 
     private void finish(Run run, TagReasoner used, RunCost cost, @Nullable Result result, @Nullable Throwable error) {
@@ -392,6 +421,7 @@ final class ReasonerRuns {
             failure = Optional.empty();
             client.calls().counters().failingReasoners.remove(this);
             warnings.update(result.conclusions());
+withheld.update(result.withheld(), result.records());
             descriptions = result.conclusions().descriptions();
             graph = result.conclusions()
                     .graph()

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import io.tagbahn.semantics.SparqlSelector;
+import io.tagbahn.semantics.Providers;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticIndex;
 import io.tagbahn.client.internal.cache.DiscoveryCache;
@@ -69,24 +71,26 @@ public final class RegistryIndex {
     /** Explains an answer for some hosts of the client's namespace. That needs the graph, even if the query does not. */
     public CompletableFuture<List<String>> explain(
             HostQuery query, Set<InstanceId> selected, List<ListedInstance> hosts) {
-        NamespaceTags tags = own.tags();
-        return CompletableFuture.runAsync(
+        NamespaceTags tags = own.tags(); Lag lag = new Lag(); return CompletableFuture.runAsync(
                         () -> SelectionExplanation.requestFacts(tags.runs(), query, hosts), tags.thread())
                 .thenComposeAsync(done -> tags.runs().awaitAll(), tags.thread())
-                .thenCompose(done -> rankingOf(query))
+                .thenCompose(done -> rankingOf(query, lag))
                 .thenApplyAsync(
                         ranking -> {
                             tags.runs().failure().ifPresent(failure -> {
                                 throw failure;
                             });
-                            return new SelectionExplanation(tags, query, selected, ranking).of(hosts);
+                            Providers providers = lag.consulted().stream()
+                                    .filter(found -> found.source().equals(tags))
+                                    .map(Consulted::providers)
+                                    .findFirst()
+                                    .orElse(Providers.NONE);
+                            return new SelectionExplanation(tags, query, selected, providers, ranking).of(hosts);
                         },
                         tags.thread());
     }
 
-    private CompletableFuture<ProviderRanking> rankingOf(HostQuery query) {
-        return ProviderRanking.hasLimit(query)
-                ? infer(query, new Lag()).thenApply(found -> found.ranking().orElseThrow())
+    private CompletableFuture<ProviderRanking> rankingOf(HostQuery query, Lag lag) { return query instanceof SparqlSelector ? infer(query, lag).thenApply(found -> ProviderRanking.hasLimit(query) ? found.ranking().orElseThrow() : ProviderRanking.NONE)
                 : CompletableFuture.completedFuture(ProviderRanking.NONE);
     }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import java.util.HashMap;
+import java.util.Map;
 import io.tagbahn.client.SemanticMatch;
 import io.tagbahn.client.internal.transport.SemanticAnswers;
 import io.tagbahn.model.Instance;
@@ -57,7 +59,10 @@ final class ReportWriter {
         for (int i = consulted.size() - 1; i >= 0 && tags.size() < SelectionReport.ENTRIES_MAX; i--) {
             tags.addAll(consulted.get(i).tags(query, tags));
         }
-        List<ServiceName> services = selected.matches().stream()
+        Map<String, List<String>> entriesByTag = new HashMap<>();
+        consulted.forEach(found -> found.addEntries(query, entriesByTag));
+        List<String> entries = tags.stream().flatMap(tag -> entriesByTag.getOrDefault(tag, List.of(tag)).stream()).distinct().toList();
+List<ServiceName> services = selected.matches().stream()
                 .flatMap(match -> match.instances().stream())
                 .filter(Instance::canTakeCalls)
                 .map(Instance::serviceName)
@@ -66,7 +71,7 @@ final class ReportWriter {
                 .toList();
         return new Content(
                 new SelectionReport(
-                        question(query), SelectionReport.cut(List.copyOf(tags)), terms(query), judged(consulted)),
+                        question(query), SelectionReport.cut(entries), terms(query), judged(consulted)),
                 services);
     }
 

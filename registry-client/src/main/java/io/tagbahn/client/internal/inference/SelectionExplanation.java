@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Says why inference in the client selects the instances of a service, or does not. Confined to the thread of the tags. */
-record SelectionExplanation(NamespaceTags tags, HostQuery query, Set<InstanceId> selected, ProviderRanking ranking) {
+record SelectionExplanation(NamespaceTags tags, HostQuery query, Set<InstanceId> selected, Providers providers, ProviderRanking ranking) {
 
     /** Asks the reasoner for all facts, and for those with the hosts' own predicates in case that is too much. */
     static void requestFacts(ReasonerRuns runs, HostQuery query, List<ListedInstance> hosts) {
@@ -39,10 +39,6 @@ record SelectionExplanation(NamespaceTags tags, HostQuery query, Set<InstanceId>
     /** Returns a sentence about each host. The facts follow once for all hosts that have the same tags. */
     List<String> of(List<ListedInstance> hosts) {
         Closure closure = tags.index().orElseThrow().closure();
-        Providers providers = tags.selectors()
-                .of(query)
-                .flatMap(result -> result.latest(new Lag()))
-                .orElse(Providers.NONE);
         Set<InstanceId> matching = SemanticAnswers.ids(Matches.amongRecords(hosts, query, providers, closure));
         PredicateSet queried =
                 tags.runs().graph().map(ReasonerRuns.Graph::queried).orElse(PredicateSet.ALL);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import java.util.HashSet;
+import io.tagbahn.semantics.Disputes;
 import io.tagbahn.client.internal.cache.MissingHosts.Finding;
 import io.tagbahn.client.internal.inference.ProviderState.Hosts;
 import io.tagbahn.client.internal.inference.ProviderState.Status;
@@ -44,9 +46,16 @@ final class StatePublisher {
         final ProviderTags providers;
         final long sinceNanos;
         final Map<String, Set<String>> candidateTags = new HashMap<>();
+        final Map<String, FactHosts> factHosts = new HashMap<>();
+
+        /** The graph with the disputes among {@link #judgedHosts}, which is null if they have to be found again. */
+        ReasonerRuns.Graph judged;
+
+        @Nullable PersistentMap<String, Hosts> judgedHosts;
 
         Stage(ReasonerRuns.Graph graph, TagIndex index, long sinceNanos) {
             this.graph = graph;
+this.judged = current != null && current.graph.run() == graph.run() ? current.judged : graph;
             this.index = index;
             this.sinceNanos = sinceNanos;
             PersistentMap<String, Hosts> hosts = watches.snapshot();
@@ -71,13 +80,40 @@ final class StatePublisher {
                     .flatMap(provider -> providers.of(provider).tags().matches().stream())
                     .map(Match::tag)
                     .collect(Collectors.toSet());
-            Set<String> followed = found.size() <= CANDIDATE_TAGS_MAX ? found : Set.of();
+            Set<String> followed = new HashSet<>(found.size() <= CANDIDATE_TAGS_MAX ? found : Set.of());
+            FactHosts facts = FactHosts.of(selector, graph.facts(), providers);
+            if (!facts.isEmpty()) {
+                facts.tags().limit(CANDIDATE_TAGS_MAX).forEach(followed::add);
+                factHosts.put(selector.text(), facts);
+                judgedHosts = null;
+            }
             candidateTags.put(selector.text(), followed);
             watches.repin(Set.of(), followed, /* isOnDemand= */ false);
         }
 
         void remove(String text) {
             repin(Objects.requireNonNull(candidateTags.remove(text)), Set.of());
+            factHosts.remove(text);
+        }
+
+        /** Returns the graph in which each of these hosts is judged by its own statements. */
+        ReasonerRuns.Graph graphFor(PersistentMap<String, Hosts> hosts) {
+            if (!hosts.equals(judgedHosts)) {
+                judgedHosts = hosts;
+                Disputes found = FactHosts.disputes(factHosts.values(), graph.facts(), tag -> Optional.of(hosts.getOrDefault(tag, Hosts.UNKNOWN))
+                        .filter(listed -> listed.status() != Status.UNKNOWN)
+                        .map(Hosts::found));
+                if (!found.equals(judged.facts().disputes())) {
+                    boolean isPublished = state.filter(known -> known.graph().equals(judged)).isPresent();
+                    judged = tags.runs().with(graph, found, isPublished ? tags.client().nanos().getAsLong() : judged.changedNanos());
+                }
+            }
+            return judged;
+        }
+
+        /** Returns whether the hosts of a query's statements are on their way, without which it could choose a wrong host. */
+        boolean lacksFactHosts(String text) {
+            return factHosts.containsKey(text) && hostsOf(text).anyMatch(hosts -> hosts.status() == Status.UNKNOWN);
         }
 
         Stream<Hosts> hostsOf(String text) {
@@ -267,18 +303,20 @@ final class StatePublisher {
         if (next != null) {
             lag.lacksChange(next.sinceNanos);
         }
-        changes.dropDeparted(lag, followed.stream().anyMatch(selector -> selector.isBehind(stage.graph)));
+        ReasonerRuns.Graph latest = stage.factHosts.isEmpty() ? stage.judged : stage.graphFor(watches.snapshot());
+        changes.dropDeparted(lag, followed.stream().anyMatch(selector -> selector.isBehind(latest)));
+        PersistentMap<String, Hosts> hosts = watches.snapshot();
+        Set<String> ready = queries.keySet().stream()
+                .filter(text -> tags.entries().failure().isPresent() || !stage.lacksFactHosts(text))
+                .collect(Collectors.toUnmodifiableSet());
         Optional<ProviderState> before = state;
         ProviderState after = new ProviderState(
-                stage.graph,
-                stage.providers,
-                watches.snapshot(),
-                Set.copyOf(queries.keySet()),
+                stage.graphFor(hosts), stage.providers, hosts, ready,
                 tags.entries().degradedReason(),
                 lag);
         state = Optional.of(after);
         vanished.dropReturned(after, changes);
-        return before.filter(known -> known.tags().equals(after.tags())
+        return before.filter(known -> known.tags().equals(after.tags()) && known.graph().equals(after.graph()) && known.queries().equals(ready)
                         && known.hosts().equals(after.hosts())
                         && known.lag().marksLike(lag))
                 .isEmpty();

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.transport;
 
+import java.util.stream.IntStream;
+import java.util.HashMap;
 import io.tagbahn.client.SemanticAnswer;
 import io.tagbahn.client.SemanticMatch;
 import io.tagbahn.client.ServicePeers;
@@ -145,16 +147,27 @@ public sealed interface LookupQuery<A>
         @Override
         public Map<String, List<Instance>> instances(SemanticAnswer result) {
             return result.matches().stream()
-                    .collect(Collectors.toMap(SemanticMatch::tag, SemanticMatch::instances, (one, other) -> one));
+                    .collect(Collectors.toMap(SemanticMatch::tag, SemanticMatch::instances, LookupQuery::merge));
         }
 
         @Override
         public SemanticAnswer merge(SemanticAnswer fresh, SemanticAnswer cached) {
-            Map<String, SemanticMatch> all = new LinkedHashMap<>();
-            fresh.matches().forEach(match -> all.put(match.tag(), match));
-            cached.matches().forEach(match -> all.merge(match.tag(), match, Semantic::union));
-            List<SemanticMatch> bestFirst = all.values().stream()
-                    .sorted(Comparator.comparing(SemanticMatch::degree)
+            // A selector's answer repeats a tag for each group of hosts that disagree. A missing host joins the last group.
+            List<SemanticMatch> all = new ArrayList<>(fresh.matches());
+            Map<String, Integer> lastOfTag = new HashMap<>();
+            IntStream.range(0, all.size()).forEach(i -> lastOfTag.put(all.get(i).tag(), i));
+            Map<String, List<Instance>> listed = instances(fresh);
+            for (SemanticMatch match : cached.matches()) {
+                Integer last = lastOfTag.get(match.tag());
+                if (last == null) {
+                    all.add(match);
+                } else {
+                    Set<InstanceId> ids = listed.getOrDefault(match.tag(), List.of()).stream().map(Instance::id).collect(Collectors.toSet());
+                    all.set(last, SemanticAnswers.withInstances(all.get(last), LookupQuery.merge(all.get(last).instances(), others(match.instances(), ids))));
+                }
+            }
+            List<SemanticMatch> bestFirst = all.stream()
+.sorted(Comparator.comparing(SemanticMatch::degree)
                             .thenComparingInt(SemanticMatch::distance)
                             .thenComparing(SemanticMatch::tag))
                     .toList();
@@ -163,10 +176,6 @@ public sealed interface LookupQuery<A>
                     fresh.ontologyVersion(),
                     true,
                     fresh.diagnostics());
-        }
-
-        private static SemanticMatch union(SemanticMatch fresh, SemanticMatch cached) {
-            return SemanticAnswers.withInstances(fresh, LookupQuery.merge(fresh.instances(), cached.instances()));
         }
 
         @Override

@@ -21,6 +21,7 @@ import io.tagbahn.client.internal.watches.WatchDelivery;
 import io.tagbahn.concurrent.Scheduler;
 import io.tagbahn.model.Namespace;
 import io.tagbahn.semantics.HostQuery;
+import io.tagbahn.semantics.Ontology;
 import io.tagbahn.semantics.Reasoning;
 import io.tagbahn.semantics.SparqlSelector;
 import java.time.Duration;
@@ -73,6 +74,10 @@ final class SimulatedInference implements ClientContext {
     private CompletableFuture<Void> started = new CompletableFuture<>();
 
     SimulatedInference(Reasoning reasoning) {
+        this(reasoning, List.of());
+    }
+
+    SimulatedInference(Reasoning reasoning, List<Ontology> documents) {
         SplittableRandom random = new SplittableRandom(1);
         NodePicker picker = new NodePicker(
                 Map.of(node.address(), 0), address -> node, Duration.ZERO, Duration.ofSeconds(1), timer, random);
@@ -85,7 +90,7 @@ final class SimulatedInference implements ClientContext {
                 new ClientCounters());
         polling = new PollingContext(calls, timer, timer, random, () -> false);
         missingHosts = new MissingHosts(polling);
-        ontologies = new OntologySource.Fixed(List.of(), reasoning.withTags());
+        ontologies = new OntologySource.Fixed(documents, reasoning.withTags());
         tags = new NamespaceTags(this, ontologies, new OwnerThread(timer));
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.server.callers.report;
 
+import io.tagbahn.semantics.HostGroup;
 import io.tagbahn.model.Instance;
 import io.tagbahn.model.InstanceQuery;
 import io.tagbahn.model.InvalidArgument;
@@ -79,8 +80,7 @@ final class FindableRecords {
         } else if (query instanceof RecordedQuery.Semantic semantic) {
             addSemantic(semantic.query());
         } else if (query instanceof RecordedQuery.Inferred inferred) {
-            inferred.report().tags().forEach(filter::addEntry);
-            inferred.report().question().concept().ifPresent(this::addMatches);
+            inferred.report().tags().forEach(entry -> filter.addEntry(HostGroup.Condition.tagIn(entry))); inferred.report().question().concept().ifPresent(this::addMatches);
         } else if (query instanceof RecordedQuery.Compound compound) {
             addCompound(compound.query(), row.lastFound());
         } else if (query instanceof RecordedQuery.DnsLabel dns) {

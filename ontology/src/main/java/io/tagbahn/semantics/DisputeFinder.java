@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import org.apache.jena.vocabulary.RDF;
+import org.apache.jena.graph.Triple;
+import org.apache.jena.graph.Graph;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
+import io.tagbahn.semantics.view.Synonyms;
+import io.tagbahn.model.InstanceId;
+import io.tagbahn.semantics.view.Versions;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.jena.graph.Node;
+
+/** Decides which statements need their hosts to be known, and finds the {@link Disputes} among those hosts. Thread-safe. */
+final class DisputeFinder {
+
+    /** The most statements whose hosts one query needs. */
+    static final int STATEMENTS_MAX = 5_000;
+
+    private static final int QUERIES_MAX = 100;
+
+private final Graph graph;
+private final OwnStatements own;
+    private final SharedFacts shared;
+    private final Versions versions;
+
+    /** The resources on which hosts can disagree. Those with several values for a property come first. */
+    private final List<Node> open;
+
+    private final Map<String, DisputableFacts> byQuery = new ConcurrentHashMap<>();
+
+DisputeFinder(Graph graph, OwnStatements own, Versions versions) {
+this.graph = graph;
+        this.own = own;
+        this.shared = own.shared();
+        this.versions = versions;
+        Set<Node> named = new HashSet<>();
+        Set<Node> explained = new HashSet<>();
+        own.parts().forEach((description, statements) -> shared.byResource(statements)
+                .forEach((part, stated) -> (shared.areAll(part, stated) ? explained : named).add(part)));
+        this.open = shared.resources().stream()
+                .filter(resource -> versions.find(resource) != null
+                        || (!explained.contains(resource)
+                                && (named.contains(resource)
+                                        || shared.readAbout(resource).size()
+                                                        + shared.unreadAbout(resource).size()
+                                                > 1)))
+                .collect(Collectors.partitioningBy(this::hasOneValueEach))
+                .entrySet()
+                .stream()
+                .sorted(Map.Entry.comparingByKey())
+                .flatMap(some -> some.getValue().stream().sorted(Comparator.comparing(Node::getURI)))
+                .toList();
+    }
+
+    private boolean hasOneValueEach(Node resource) {
+        List<String> statements = shared.readAbout(resource);
+        return statements.stream().map(FactInput::predicateOf).distinct().count() == statements.size();
+    }
+
+    DisputableFacts disputable(SparqlSelector selector) {
+        if (open.isEmpty()) {
+            return DisputableFacts.NONE;
+        }
+        if (byQuery.size() >= QUERIES_MAX) {
+            byQuery.clear();
+        }
+        return byQuery.computeIfAbsent(selector.text(), text -> disputable(selector.query().patterns()));
+    }
+
+    /** Returns whether a pattern, with any values, matches a statement about a resource. */
+    private boolean reads(Triple pattern, Node resource) {
+        Synonyms synonyms = versions.synonyms();
+        Node predicate = pattern.getPredicate().isURI() ? synonyms.nameOf(pattern.getPredicate()) : Node.ANY;
+        Node object = pattern.getObject().isURI() && predicate.equals(RDF.Nodes.type) ? pattern.getObject() : Node.ANY;
+        List<Node> predicates = new ArrayList<>(synonyms.inverses().getOrDefault(predicate, List.of()));
+        predicates.add(predicate);
+        List<Node> subjects = new ArrayList<>(synonyms.spellingsOf(resource));
+        // A plain tag's host must not get what a version states.
+        Optional.ofNullable(versions.find(resource)).ifPresent(provider -> subjects.addAll(provider.versions()));
+        return subjects.stream().anyMatch(subject -> predicates.stream()
+                .flatMap(name -> synonyms.spellingsOf(name).stream())
+                .anyMatch(link -> synonyms.spellingsOf(object).stream().anyMatch(value -> graph.contains(subject, link, value))));
+    }
+
+    private DisputableFacts disputable(List<Triple> patterns) {
+Set<String> statements = new LinkedHashSet<>();
+        List<String> resources = new ArrayList<>();
+        boolean isComplete = true;
+        for (Node resource : open) {
+            if (patterns.stream().anyMatch(pattern -> reads(pattern, resource))) {
+                if (statements.size() + shared.readAbout(resource).size() > STATEMENTS_MAX) {
+                    isComplete = false;
+                } else {
+                    resources.add(resource.getURI());
+                    statements.addAll(shared.readAbout(resource));
+                    statements.addAll(shared.unreadAbout(resource));
+                }
+            }
+        }
+        return new DisputableFacts(statements, resources, isComplete);
+    }
+
+    Disputes find(Map<String, Set<InstanceId>> hostsByStatement, Map<String, Set<InstanceId>> hostsByProvider) {
+        Map<InstanceId, List<String>> statementsByHost = new HashMap<>();
+        hostsByStatement.forEach((statement, hosts) -> hosts.forEach(host ->
+                statementsByHost.computeIfAbsent(host, first -> new ArrayList<>()).add(statement)));
+        Map<Node, Set<String>> known = shared.byResource(hostsByStatement.keySet());
+        Map<String, Set<Disputes.Group>> groups = new HashMap<>();
+        Map<Node, List<String>> statements = new HashMap<>();
+        hostsByProvider.forEach((provider, hosts) -> {
+            Map<InstanceId, Map<Node, Set<String>>> stated = new HashMap<>();
+            hosts.forEach(host -> stated.put(host, shared.byResource(statementsByHost.getOrDefault(host, List.of()))));
+            Set<Node> disputed = disputedAmong(stated, shared.byResource(own.of(provider)), known);
+            if (!disputed.isEmpty()) {
+                disputed.forEach(resource -> statements.computeIfAbsent(
+                        resource,
+                        first -> known.getOrDefault(resource, Set.of()).stream().sorted().toList()));
+                groups.put(provider, groupsOf(stated, disputed));
+            }
+        });
+        return groups.isEmpty() ? Disputes.NONE : new Disputes(groups, statements);
+    }
+
+    /** A resource is disputed if neither the common view nor that of the description shows a host what it states. */
+    private Set<Node> disputedAmong(
+            Map<InstanceId, Map<Node, Set<String>>> stated,
+            Map<Node, Set<String>> described,
+            Map<Node, Set<String>> known) {
+        Set<Node> disputed = new HashSet<>();
+        stated.values().forEach(ofHost -> ofHost.forEach((resource, statements) -> {
+            Set<String> inDescription = described.get(resource);
+            if (inDescription != null
+                    ? !inDescription.containsAll(statements)
+                    : versions.find(resource) != null || !statements.equals(known.get(resource))) {
+                disputed.add(resource);
+            }
+        }));
+        return disputed;
+    }
+
+    private Set<Disputes.Group> groupsOf(Map<InstanceId, Map<Node, Set<String>>> stated, Set<Node> disputed) {
+        Map<Map<Node, Set<String>>, Set<InstanceId>> byStatements = new HashMap<>();
+        stated.forEach((host, ofHost) -> {
+            ofHost.keySet().retainAll(disputed);
+            byStatements.computeIfAbsent(ofHost, first -> new HashSet<>()).add(host);
+        });
+        List<String> contested = byStatements.keySet().stream()
+                .flatMap(ofGroup -> flatten(ofGroup).stream())
+                .toList();
+        return byStatements.entrySet().stream()
+                .map(group -> new Disputes.Group(
+                        group.getKey(),
+                        new HostGroup(group.getValue(), HostGroup.Condition.of(contested, flatten(group.getKey())))))
+                .collect(Collectors.toSet());
+    }
+
+    private static List<String> flatten(Map<Node, Set<String>> statements) {
+        return statements.values().stream().flatMap(Set::stream).toList();
+    }
+}

@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics;
+
+import io.tagbahn.model.MatchMode;
+import io.tagbahn.semantics.description.Facts;
+import io.tagbahn.semantics.local.TransitiveGraph;
+import io.tagbahn.semantics.rules.PredicateSet;
+import io.tagbahn.semantics.view.SchemaOrg;
+import io.tagbahn.semantics.view.Synonyms;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.jena.graph.Node;
+import org.apache.jena.graph.Triple;
+import org.apache.jena.vocabulary.RDF;
+
+/** Applies the hierarchy by which the registry matches tags to triples, so that a selector finds what a lookup finds. Immutable. */
+final class RegistryHierarchy {
+
+    private final Closure closure;
+    private final Synonyms synonyms;
+
+    RegistryHierarchy(Closure closure) {
+        this.closure = closure;
+        Map<Node, List<Node>> groups = equivalentTerms();
+        this.synonyms = new Synonyms(groups, inverses(new Synonyms(groups, Map.of())));
+    }
+
+    Synonyms synonyms() {
+        return synonyms;
+    }
+
+    /** Returns the terms under which a lookup finds a type. */
+    Set<Node> aboveType(Node type) {
+        return above(type, closure.terms());
+    }
+
+    Set<Node> aboveProperty(Node property) {
+        return above(property, closure.predicates());
+    }
+
+    private Set<Node> above(Node term, Hierarchy order) {
+        Set<Node> found = new HashSet<>();
+        SchemaOrg.spellingsOf(term).forEach(spelling -> addAbove(spelling, order, found));
+        // One ontology may continue the hierarchy of another with the other scheme.
+        for (Set<Node> added = Set.copyOf(found); !added.isEmpty(); ) {
+            Set<Node> more = new HashSet<>();
+            added.stream()
+                    .flatMap(upper -> SchemaOrg.spellingsOf(upper).stream())
+                    .filter(spelling -> !found.contains(spelling))
+                    .forEach(spelling -> addAbove(spelling, closure.predicates(), more));
+            more.removeAll(found);
+            found.addAll(more);
+            added = more;
+        }
+        found.remove(term);
+        return found;
+    }
+
+    private void addAbove(Node term, Hierarchy order, Set<Node> found) {
+        int node = term.isURI() ? closure.node(term.getURI()) : -1;
+        if (node >= 0) {
+            order.forEachAbove(node, above -> {
+                if (above < closure.names().size() && isIri(above)) {
+                    found.add(termOf(above));
+                }
+            });
+        }
+    }
+
+    private boolean isIri(int node) {
+        return !Axiom.isBlank(closure.names().get(node));
+    }
+
+    private Node termOf(int node) {
+        return Vocabulary.node(closure.names().get(node));
+    }
+
+    /** Returns a triple, and those that follow from it by the hierarchy. */
+    Stream<Triple> implied(Triple fact) {
+        Node subject = fact.getSubject();
+        return Stream.concat(Stream.of(fact.getPredicate()), aboveProperty(fact.getPredicate()).stream())
+                .flatMap(predicate -> Stream.concat(
+                                Stream.of(fact.getObject()),
+                                predicate.equals(RDF.Nodes.type) ? aboveType(fact.getObject()).stream() : Stream.empty())
+                        .map(object -> Triple.create(subject, predicate, object)));
+    }
+
+    /** Adds the predicates whose statements match one of these. */
+    PredicateSet withSources(PredicateSet predicates) {
+        PatternTerms terms = new PatternTerms(closure);
+        Set<String> found = new HashSet<>();
+        for (String predicate : predicates.iris()) {
+            TransitiveGraph.reachable(
+                            Vocabulary.node(predicate),
+                            upper -> SchemaOrg.spellingsOf(upper).stream()
+                                    .flatMap(spelling -> Concepts.iri(spelling.getURI()).stream())
+                                    .flatMap(iri -> terms.matchingPredicate(iri, MatchMode.SPECIALISE))
+                                    .filter(name -> !Axiom.isBlank(name))
+                                    .map(Vocabulary::node)
+                                    .iterator())
+                    .forEach(source -> found.add(source.getURI()));
+        }
+        return predicates.union(PredicateSet.of(found));
+    }
+
+    private Map<Node, List<Node>> equivalentTerms() {
+        Hierarchy order = closure.terms();
+        BitSet seen = new BitSet();
+        BitSet repeated = new BitSet();
+        for (int node = 0; node < closure.names().size(); node++) {
+            (seen.get(order.classOf(node)) ? repeated : seen).set(order.classOf(node));
+        }
+        Map<Integer, Set<Node>> classes = new HashMap<>();
+        for (int node = 0; node < closure.names().size(); node++) {
+            String name = closure.names().get(node);
+            if (repeated.get(order.classOf(node)) && isIri(node) && !Facts.isStandard(name) && !PlainNames.isTerm(name)) {
+                classes.computeIfAbsent(order.classOf(node), first -> new HashSet<>())
+                        .addAll(SchemaOrg.spellingsOf(termOf(node)));
+            }
+        }
+        Map<Node, List<Node>> groups = new HashMap<>();
+        for (Set<Node> members : classes.values()) {
+            List.copyOf(members).forEach(member -> members.addAll(groups.getOrDefault(member, List.of())));
+            List<Node> group = members.stream()
+                    .sorted(Comparator.comparing(this::isFormerName).thenComparing(Node::getURI))
+                    .toList();
+            if (group.size() > 1) {
+                group.forEach(member -> groups.put(member, group));
+            }
+        }
+        return groups;
+    }
+
+    private boolean isFormerName(Node term) {
+        return Concepts.iri(term.getURI()).flatMap(closure.concepts()::renamedTo).isPresent();
+    }
+
+    private Map<Node, List<Node>> inverses(Synonyms names) {
+        Map<Node, List<Node>> inverses = new HashMap<>();
+        int count = closure.names().size();
+        for (int node = 0; closure.hasSwaps() && node < count; node++) {
+            if (isIri(node) && closure.hasNameSwapped(closure.predicates().classOf(node))) {
+                Node property = names.nameOf(termOf(node));
+                closure.predicates().forEachAbove(node, above -> {
+                    if (above >= count && isIri(above - count)) {
+                        inverses.computeIfAbsent(names.nameOf(termOf(above - count)), first -> new ArrayList<>())
+                                .add(property);
+                    }
+                });
+            }
+        }
+        return inverses;
+    }
+}

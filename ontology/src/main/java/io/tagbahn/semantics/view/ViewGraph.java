@@ -1,0 +1,332 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.semantics.view;
+
+import io.tagbahn.annotation.Internal;
+import io.tagbahn.semantics.description.Facts;
+import io.tagbahn.semantics.local.GraphView;
+import io.tagbahn.semantics.local.TransitiveGraph;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.jena.atlas.iterator.Iter;
+import org.apache.jena.graph.Graph;
+import org.apache.jena.graph.Node;
+import org.apache.jena.graph.NodeFactory;
+import org.apache.jena.graph.Triple;
+import org.apache.jena.graph.impl.GraphBase;
+import org.apache.jena.util.iterator.ExtendedIterator;
+import org.apache.jena.util.iterator.NiceIterator;
+import org.apache.jena.util.iterator.WrappedIterator;
+import org.apache.jena.vocabulary.OWL2;
+import org.apache.jena.vocabulary.RDF;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One of the {@link Views} of a reasoner's graph, for one run of a query. Not thread-safe.
+ *
+ * <p>A query that uses {@code prov:specializationOf} asks about versions. It also sees the other versions of the judged provider, under
+ * their generated IRIs, and each provider is a specialization of itself.
+ *
+ * @hidden
+ */
+@Internal
+public final class ViewGraph extends GraphBase implements GraphView {
+
+    /** The pattern {@code ?provider JUDGED JUDGED} matches the providers that the view judges. The common view can only test them. */
+    public static final Node JUDGED = NodeFactory.createURI("urn:tagbahn:reasoning:judged");
+
+    private static final Node VERSION_OF = NodeFactory.createURI(Facts.SPECIALIZATION_OF.value());
+    private static final Node DEPRECATED = OWL2.deprecated.asNode();
+    private static final List<Node> ANY = List.of(Node.ANY);
+
+    private final Graph stored;
+    private final Views views;
+    private final Synonyms synonyms;
+    private final Optional<Set<Node>> readThroughVersions;
+    private final Runnable meter;
+    private @Nullable HostView view;
+    private Map<Node, HostView.Own> own = Map.of();
+
+    /**
+     * Starts with the common view.
+     *
+     * @param patterns those of the query
+     * @param meter runs for each search, triple and followed edge, because a query can read for a long time without producing a row
+     */
+    public ViewGraph(Graph stored, Views views, List<Triple> patterns, Runnable meter) {
+        this(TransitiveGraph.metered(stored, meter), views, readThroughVersions(patterns, views), meter);
+    }
+
+    private ViewGraph(Graph stored, Views views, Optional<Set<Node>> readThroughVersions, Runnable meter) {
+        this.stored = stored;
+        this.views = views;
+        this.synonyms = views.synonyms();
+        this.readThroughVersions = readThroughVersions;
+        this.meter = meter;
+    }
+
+    /** Returns the predicates that a query reads at the end of a link to an original IRI, or empty if it has no such link. */
+    private static Optional<Set<Node>> readThroughVersions(List<Triple> patterns, Views views) {
+        Set<Node> originals = new HashSet<>();
+        for (Triple pattern : patterns) {
+            if (pattern.getPredicate().equals(VERSION_OF)) {
+                originals.add(pattern.getObject());
+            }
+        }
+        if (originals.isEmpty()) {
+            return Optional.empty();
+        }
+        Set<Node> predicates = new HashSet<>();
+        patterns.stream()
+                .filter(pattern -> originals.contains(pattern.getSubject()))
+                .forEach(pattern -> predicates.add(views.nameOf(pattern.getPredicate())));
+        return Optional.of(predicates);
+    }
+
+    /** Changes the view. No search may be open. */
+    public void show(HostView next) {
+        view = next;
+        own = next.own();
+    }
+
+    @Override
+    public Graph base() {
+        return stored;
+    }
+
+    @Override
+    public Graph over(Graph base) {
+        return new ViewGraph(base, views, readThroughVersions, meter);
+    }
+
+    @Override
+    protected ExtendedIterator<Triple> graphBaseFind(Triple pattern) {
+        meter.run();
+        if (JUDGED.equals(pattern.getPredicate())) {
+            return judged(pattern.getSubject());
+        }
+        Node subject = synonyms.nameOf(pattern.getSubject());
+        Node predicate = synonyms.nameOf(pattern.getPredicate());
+        Node object = synonyms.nameOf(pattern.getObject());
+        Map<Node, List<Node>> inverses = synonyms.inverses();
+        if (inverses.isEmpty() || (predicate.isConcrete() && !inverses.containsKey(predicate))) {
+            return new Search(subject, predicate, object);
+        }
+        Iterator<Node> exchangeable = predicate.isConcrete() ? Iter.of(predicate) : inverses.keySet().iterator();
+        Iterator<Triple> exchanged = Iter.flatMap(exchangeable, name -> exchanged(subject, name, object));
+        return new Search(subject, predicate, object).andThen(Iter.distinct(exchanged));
+    }
+
+    /** Returns the matches that only the statements of inverse properties yield. */
+    private Iterator<Triple> exchanged(Node subject, Node predicate, Node object) {
+        return Iter.iter(synonyms.inverses().getOrDefault(predicate, List.of()).iterator())
+                .flatMap(inverse -> new Search(/* subject= */ object, inverse, /* object= */ subject))
+                .map(triple -> Triple.create(triple.getObject(), predicate, triple.getSubject()))
+                .filter(triple -> !triple.getSubject().isLiteral()
+                        && !new Search(triple.getSubject(), predicate, triple.getObject()).hasNext());
+    }
+
+    private ExtendedIterator<Triple> judged(Node provider) {
+        HostView present = view;
+        boolean isJudged = present == null
+                ? !views.commonProvidersOf(provider).isEmpty()
+                : !provider.isConcrete() || provider.equals(present.name());
+        return isJudged
+                ? WrappedIterator.create(
+                        Iter.of(Triple.create(present == null ? provider : present.name(), JUDGED, JUDGED)))
+                : NiceIterator.emptyIterator();
+    }
+
+    /** Returns whether a term is a version that the view shows under its generated IRI, if at all. */
+    private boolean isOtherVersion(Node term, Node name) {
+        HostView.Own described = own.get(name);
+        return described != null && !described.subjects().contains(term) && views.isVersion(term);
+    }
+
+    /** Returns whether a triple about an original IRI counts although the hosts have statements of their own about it. */
+    private boolean isShared(Node predicate, Node object, Node name, HostView.Own described) {
+        boolean isAxiom = predicate.equals(RDF.Nodes.type)
+                ? !object.isURI() || Facts.isSchemaTerm(object.getURI())
+                : !predicate.isURI() || Facts.isSchemaTerm(predicate.getURI());
+        return (isAxiom && described.hasAxioms())
+                || (readThroughVersions.isPresent()
+                        && view != null
+                        && view.version().isPresent()
+                        && view.name().equals(name)
+                        && (!predicate.isConcrete() || readThroughVersions.get().contains(predicate)));
+    }
+
+    /** Finds the matches of one pattern. Only the triples that several stored ones can yield are remembered, to skip duplicates. */
+    private final class Search extends NiceIterator<Triple> {
+
+        private final Node subject;
+        private final Node predicate;
+        private final Node object;
+        private final List<Node> subjects;
+        private final List<Node> predicates;
+        private final List<Node> objects;
+        private final boolean hasDuplicates;
+        private int searches;
+        private Iterator<Triple> candidates;
+        private boolean areCandidatesOwn = true;
+        private @Nullable Set<Triple> seen;
+        private @Nullable Triple next;
+
+        Search(Node subject, Node predicate, Node object) {
+            this.subject = subject;
+            this.predicate = predicate;
+            this.object = object;
+            this.subjects = subject.isURI() ? subjectsFor(subject) : List.of(subject);
+            this.predicates = synonyms.spellingsOf(predicate);
+            List<Node> spellings = object.isURI() ? objectsFor(object) : List.of(object);
+            this.objects = subject.isConcrete() && spellings.size() > 2 ? ANY : spellings;
+            this.hasDuplicates = subjects.size() > 1 || predicates.size() > 1;
+            this.candidates = own.isEmpty() ? Iter.nullIterator() : ownTriples();
+        }
+
+        private List<Node> subjectsFor(Node name) {
+            HostView.Own described = own.get(name);
+            if (described != null) {
+                return isShared(predicate, object, name, described)
+                        ? union(described.subjects(), synonyms.spellingsOf(name))
+                        : described.subjects();
+            }
+            Versions.Provider provider = views.versions().find(name);
+            if (provider == null || !provider.name().equals(name)) {
+                return synonyms.spellingsOf(name);
+            }
+            return provider.isStated() ? union(provider.versions(), synonyms.spellingsOf(name)) : provider.versions();
+        }
+
+        private List<Node> objectsFor(Node name) {
+            Versions.Provider provider = views.versions().find(name);
+            List<Node> versions = provider != null && provider.name().equals(name) ? provider.versions() : List.of();
+            // A search with a subject scans its triples instead of trying many copies.
+            List<Node> copies = views.copiesOf(name);
+            return union(
+                    union(synonyms.spellingsOf(name), versions),
+                    subject.isConcrete() && copies.size() > 2 ? copies.subList(0, 2) : copies);
+        }
+
+        private Iterator<Triple> ownTriples() {
+            return Iter.iter(own.values().iterator())
+                    .flatMap(described -> described.triples().iterator())
+                    .filter(triple -> !object.isLiteral()
+                            || (triple.getObject().isLiteral()
+                                    && object.getLiteral()
+                                            .sameValueAs(triple.getObject().getLiteral())));
+        }
+
+        @Override
+        public boolean hasNext() {
+            while (next == null) {
+                if (candidates.hasNext()) {
+                    meter.run();
+                    next = shown(candidates.next());
+                } else if (searches < subjects.size() * predicates.size() * objects.size()) {
+                    int search = searches++;
+                    areCandidatesOwn = false;
+                    candidates = stored.find(
+                            subjects.get(search % subjects.size()),
+                            predicates.get(search / subjects.size() % predicates.size()),
+                            objects.get(search / subjects.size() / predicates.size()));
+                } else {
+                    return false;
+                }
+            }
+            return true;
+        }
+
+        @Override
+        public Triple next() {
+            ensureHasNext();
+            Triple found = Objects.requireNonNull(next);
+            next = null;
+            return found;
+        }
+
+        /** Returns a stored triple as the view shows it, or null if it is hidden, a duplicate or no match. */
+        private @Nullable Triple shown(Triple triple) {
+            Node from = views.nameOf(triple.getSubject());
+            Node link = synonyms.nameOf(triple.getPredicate());
+            Node to = views.nameOf(triple.getObject());
+            boolean isLinkToOriginal = from.equals(to) && link.equals(VERSION_OF) && views.isVersion(triple.getSubject());
+            if (isLinkToOriginal && readThroughVersions.isEmpty()) {
+                return null;
+            }
+            if (isOtherVersion(triple.getObject(), to)) {
+                if (readThroughVersions.isEmpty()) {
+                    return null;
+                }
+                to = triple.getObject();
+            }
+            if (subject.equals(triple.getSubject()) && views.isVersion(subject)) {
+                from = subject;
+            } else if (readThroughVersions.isPresent() && isOtherVersion(triple.getSubject(), from)) {
+                from = triple.getSubject();
+            } else if (!areCandidatesOwn && !counts(triple, from, link)) {
+                return null;
+            }
+            if (object.isURI() && object.equals(triple.getObject())) {
+                to = views.isVersion(object) ? object : to;
+            }
+            if ((subject.isConcrete() && !subject.equals(from))
+                    || (predicate.isConcrete() && !predicate.equals(link))
+                    || (object.isConcrete() && !object.isLiteral() && !object.equals(to))) {
+                return null;
+            }
+            Triple named = Triple.create(from, link, to);
+            if (mayRepeat(triple, named)) {
+                seen = seen == null ? new HashSet<>() : seen;
+                return seen.add(named) ? named : null;
+            }
+            return named;
+        }
+
+        private boolean counts(Triple triple, Node name, Node link) {
+            Node source = triple.getSubject();
+            if (link.equals(DEPRECATED) && synonyms.hasOthers(source) && !source.equals(name)) {
+                return false; // it concerns a former name, and not what the name stands for
+            }
+            HostView.Own described = own.get(name);
+            if (described == null) {
+                return !views.isCopy(source);
+            }
+            return described.subjects().contains(source)
+                    || (!views.isCopy(source)
+                            && !views.isVersion(source)
+                            && isShared(link, triple.getObject(), name, described));
+        }
+
+        private boolean mayRepeat(Triple triple, Triple named) {
+            if (hasDuplicates || own.containsKey(named.getSubject())) {
+                return true;
+            }
+            Node to = named.getObject();
+            if (to.isURI()
+                    && (synonyms.hasOthers(to)
+                            || views.versions().find(to) != null
+                            || !views.copiesOf(to).isEmpty())) {
+                return true;
+            }
+            return (!predicate.isConcrete() && synonyms.hasOthers(triple.getPredicate()))
+                    || (!subject.isConcrete()
+                            && (synonyms.hasOthers(named.getSubject())
+                                    || views.versions().isMerged(named.getSubject())));
+        }
+    }
+
+    private static List<Node> union(List<Node> some, List<Node> others) {
+        if (others.isEmpty()) {
+            return some;
+        }
+        List<Node> both = new ArrayList<>(some);
+        both.addAll(others);
+        return both;
+    }
+}

@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tagbahn.client.internal.inference;
+
+import static io.tagbahn.client.internal.inference.SimulatedInference.answer;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tagbahn.client.SelectorOracle;
+import io.tagbahn.client.SemanticAnswer;
+import io.tagbahn.client.TestShop;
+import io.tagbahn.client.SimulatedClient;
+import io.tagbahn.model.InstanceStatus;
+import io.tagbahn.model.Unreachable;
+import io.tagbahn.semantics.Reasoning;
+import io.tagbahn.semantics.SparqlSelector;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Selectors choose the hosts that the {@link SelectorOracle} does, with new, repeated and stored values, while providers start, change,
+ * drain and leave, and during an outage. Run other seeds with {@code -Doracle.seed=N -Doracle.markets=N}.
+ */
+final class OracleSimulationTest {
+
+    private static final long SEED = Long.getLong("oracle.seed", 1);
+    private static final int MARKETS = Integer.getInteger("oracle.markets", 6);
+    private static final int QUERIES = 4;
+    private static final int STEPS = 8;
+
+    /** A query with values. */
+    private record Asked(String where, String currency, String other, String limit) {
+
+        SparqlSelector selector() {
+            return TestShop.selector(where + " ORDER BY ?fee" + limit)
+                    .withTurtle("currency", currency)
+                    .withTurtle("other", other);
+        }
+
+        String withValues() {
+            return where.replace("?currency", currency).replace("?other", other);
+        }
+    }
+
+    private final Map<Integer, DrawnMarket.Host> hosts = new TreeMap<>();
+    private final Set<Integer> drained = new HashSet<>();
+    private final Map<Asked, LiveQuery> followed = new LinkedHashMap<>();
+    private final Random random = new Random();
+    private DrawnMarket market;
+    private SimulatedInference inference;
+    private SelectorOracle.Verdicts verdicts;
+    private int lastPort;
+
+    static LongStream seeds() {
+        return LongStream.range(SEED, SEED + MARKETS);
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void everyAnswerEqualsTheOracles(long seed) {
+        random.setSeed(seed * 7919);
+        market = new DrawnMarket(random);
+        inference = new SimulatedInference(Reasoning.rdfs(), market.ontologies());
+        inference.runTime = Duration.ofMillis(20);
+        inference.queryTime = Duration.ofMillis(1);
+        for (int i = 0; i < 5; i++) {
+            start(market.host(++lastPort));
+        }
+        for (int i = 0; i < QUERIES; i++) {
+            Asked asked = new Asked(market.where(), market.currency(), ":p9", i % 2 == 0 ? " LIMIT 1" : "");
+            followed.put(asked, inference.follow(asked.selector()));
+        }
+        inference.node.tagDelays = () -> Duration.ofMillis(random.nextInt(100));
+        RegistryIndex index = inference.newIndex();
+        for (int step = 0; step < STEPS; step++) {
+            verdicts = market.oracle()
+                    .judge(hosts.values().stream().map(DrawnMarket.Host::written).toList());
+            checkCopy();
+            for (Asked asked : followed.keySet()) {
+                check("the index", asked, inference.await(index.answer(asked.selector())));
+            }
+            if (step == STEPS / 2) {
+                inference.node.rejection = Optional.of(new Unreachable("down"));
+                inference.timer.run(Duration.ofSeconds(5));
+                checkCopy();
+                inference.node.rejection = Optional.empty();
+                inference.timer.run(Duration.ofMinutes(1));
+            }
+            change();
+            inference.timer.run(Duration.ofSeconds(3));
+        }
+    }
+
+    private void start(DrawnMarket.Host host) {
+        int port = host.written().port();
+        hosts.put(port, host);
+        drained.remove(port);
+        inference.node.withdrawn.remove(port);
+        inference.node.register(port, host.tags().toArray(String[]::new));
+    }
+
+    private void change() {
+        int port = List.copyOf(hosts.keySet()).get(random.nextInt(hosts.size()));
+        switch (random.nextInt(hosts.size() > 2 ? 6 : 4)) {
+            case 0, 1 -> start(market.host(++lastPort));
+            case 2 -> start(DrawnMarket.replica(hosts.get(port), ++lastPort));
+            case 3 -> start(market.host(port));
+            case 4 -> {
+                drained.add(port);
+                inference.node.withdrawn.add(port);
+                inference.node.register(
+                        SimulatedClient.instance("pay", port).withStatus(InstanceStatus.DRAINING),
+                        hosts.get(port).tags().toArray(String[]::new));
+            }
+            default -> {
+                hosts.remove(port);
+                inference.node.withdrawn.add(port);
+                inference.node.remove(port);
+            }
+        }
+    }
+
+    /** Rows are stored after four runs, so the later values are answered from them. */
+    private void checkCopy() {
+        followed.forEach((asked, live) -> {
+            check("a repeated value", asked, answer(live));
+            String currency = market.currency();
+            for (int other = 0; other < 7; other++) {
+                Asked next = new Asked(asked.where(), currency, ":p" + other % 5, asked.limit());
+                check(
+                        "a new value",
+                        next,
+                        inference
+                                .await(inference.selectOnce(next.selector()))
+                                .orElseThrow()
+                                .answer());
+                inference.timer.run(Duration.ofMillis(2));
+            }
+        });
+    }
+
+    private void check(String source, Asked asked, SemanticAnswer answer) {
+        Map<Integer, Double> fees = verdicts.fees(asked.withValues());
+        fees.keySet().removeAll(drained);
+        List<String> state = new ArrayList<>(List.of(source + " for " + asked, market.toString(), "oracle: " + fees));
+        hosts.forEach((port, host) -> state.add(port + (drained.contains(port) ? " drained " : " ") + host.text()));
+        String text = String.join("\n", state) + "\n";
+        List<Integer> ports = answer.matches().stream()
+                .flatMap(match -> match.instances().stream())
+                .map(host -> host.port())
+                .distinct()
+                .toList();
+        if (asked.limit().isEmpty() || fees.isEmpty()) {
+            assertThat(ports).as(text).containsExactlyInAnyOrderElementsOf(fees.keySet());
+            assertThat(ports.stream().map(fees::get).toList()).as(text).isSorted();
+        } else {
+            double lowest = Collections.min(fees.values());
+            assertThat(ports).as(text).isNotEmpty().allMatch(port -> Double.valueOf(lowest).equals(fees.get(port)));
+        }
+    }
+}
