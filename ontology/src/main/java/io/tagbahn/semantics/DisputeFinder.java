@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.semantics.description.NamedParts;
 import org.apache.jena.vocabulary.RDF;
 import org.apache.jena.graph.Triple;
 import org.apache.jena.graph.Graph;
@@ -45,17 +46,11 @@ this.graph = graph;
         this.shared = own.shared();
         this.versions = versions;
         Set<Node> named = new HashSet<>();
-        Set<Node> explained = new HashSet<>();
-        own.parts().forEach((description, statements) -> shared.byResource(statements)
-                .forEach((part, stated) -> (shared.areAll(part, stated) ? explained : named).add(part)));
+        Set<Node> agreed = agreedParts(named);
         this.open = shared.resources().stream()
                 .filter(resource -> versions.find(resource) != null
-                        || (!explained.contains(resource)
-                                && (named.contains(resource)
-                                        || shared.readAbout(resource).size()
-                                                        + shared.unreadAbout(resource).size()
-                                                > 1)))
-                .collect(Collectors.partitioningBy(this::hasOneValueEach))
+                        || (!agreed.contains(resource) && (named.contains(resource) || shared.about(resource).size() > 1)))
+.collect(Collectors.partitioningBy(this::hasOneValueEach))
                 .entrySet()
                 .stream()
                 .sorted(Map.Entry.comparingByKey())
@@ -63,7 +58,34 @@ this.graph = graph;
                 .toList();
     }
 
-    private boolean hasOneValueEach(Node resource) {
+    /**
+     * Returns the named parts of which one description has all statements, and to which no plain tag leads.
+     *
+     * @param named receives all named parts
+     */
+    private Set<Node> agreedParts(Set<Node> named) {
+        Set<String> described = new HashSet<>();
+        Set<Node> agreed = new HashSet<>();
+        own.parts().forEach((description, statements) -> {
+            described.addAll(statements);
+            statements.stream().collect(Collectors.groupingBy(shared::nameOf, Collectors.toSet())).forEach((part, stated) -> {
+                named.add(part);
+                if (stated.size() >= shared.readAbout(part).size() && stated.containsAll(shared.about(part))) {
+                    agreed.add(part);
+                }
+            });
+        });
+        if (!agreed.isEmpty()) {
+            shared.resources().stream()
+                    .flatMap(resource -> shared.readAbout(resource).stream())
+                    .filter(fact -> !described.contains(fact))
+                    .flatMap(fact -> NamedParts.objectOf(fact).stream())
+                    .forEach(object -> agreed.remove(versions.synonyms().nameOf(Vocabulary.node(object))));
+        }
+        return agreed;
+    }
+
+private boolean hasOneValueEach(Node resource) {
         List<String> statements = shared.readAbout(resource);
         return statements.stream().map(FactInput::predicateOf).distinct().count() == statements.size();
     }
@@ -85,10 +107,7 @@ this.graph = graph;
         Node object = pattern.getObject().isURI() && predicate.equals(RDF.Nodes.type) ? pattern.getObject() : Node.ANY;
         List<Node> predicates = new ArrayList<>(synonyms.inverses().getOrDefault(predicate, List.of()));
         predicates.add(predicate);
-        List<Node> subjects = new ArrayList<>(synonyms.spellingsOf(resource));
-        // A plain tag's host must not get what a version states.
-        Optional.ofNullable(versions.find(resource)).ifPresent(provider -> subjects.addAll(provider.versions()));
-        return subjects.stream().anyMatch(subject -> predicates.stream()
+        return synonyms.spellingsOf(resource).stream().anyMatch(subject -> predicates.stream()
                 .flatMap(name -> synonyms.spellingsOf(name).stream())
                 .anyMatch(link -> synonyms.spellingsOf(object).stream().anyMatch(value -> graph.contains(subject, link, value))));
     }
@@ -98,13 +117,13 @@ Set<String> statements = new LinkedHashSet<>();
         List<String> resources = new ArrayList<>();
         boolean isComplete = true;
         for (Node resource : open) {
-            if (patterns.stream().anyMatch(pattern -> reads(pattern, resource))) {
+            // Any pattern may match what a version of a provider states, which must not count for its other hosts.
+if (versions.find(resource) != null || patterns.stream().anyMatch(pattern -> reads(pattern, resource))) {
                 if (statements.size() + shared.readAbout(resource).size() > STATEMENTS_MAX) {
                     isComplete = false;
                 } else {
                     resources.add(resource.getURI());
-                    statements.addAll(shared.readAbout(resource));
-                    statements.addAll(shared.unreadAbout(resource));
+                    statements.addAll(shared.about(resource));
                 }
             }
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import java.util.stream.Stream;
 import io.tagbahn.semantics.description.OwnedIri;
 import io.tagbahn.semantics.view.Synonyms;
 import java.util.ArrayList;
@@ -69,9 +70,10 @@ final class SharedFacts {
         return read.getOrDefault(resource, List.of());
     }
 
-    List<String> unreadAbout(Node resource) {
-        return unread.getOrDefault(resource, List.of());
-    }
+    /** Like {@link #readAbout}, with some of the other statements. */
+List<String> about(Node resource) {
+return Stream.concat(readAbout(resource).stream(), unread.getOrDefault(resource, List.of()).stream()).toList();
+}
 
     /** Returns the statements that the reasoner reads, by resource. A resource with only other statements has none. */
     Map<Node, Set<String>> byResource(Collection<String> statements) {

@@ -49,7 +49,8 @@ public final class NamedParts {
         return fact.startsWith(TYPE, fact.indexOf('>') + 1);
     }
 
-    private static Optional<String> objectOf(String fact) {
+    /** Returns the object of a statement, if it is an IRI. */
+public static Optional<String> objectOf(String fact) {
         int predicateEnd = fact.indexOf('>', fact.indexOf('>') + 1);
         return fact.startsWith("> <", predicateEnd)
                 ? Optional.of(fact.substring(predicateEnd + "> <".length(), fact.length() - 1))

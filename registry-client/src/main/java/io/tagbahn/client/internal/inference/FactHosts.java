@@ -58,17 +58,17 @@ record FactHosts(Set<String> statements, Map<String, MatchResult> providers) {
      *
      * @param hostsOf returns empty if the registry has not responded
      */
-    static Disputes disputes(Collection<FactHosts> all, FactGraph graph, Function<String, Optional<HostWatches.Hosts>> hostsOf) {
+    static Disputes disputes(Collection<FactHosts> all, FactGraph graph, Function<String, Optional<List<Instance>>> hostsOf) {
         Map<String, Set<InstanceId>> byStatement = new HashMap<>();
         Map<String, Set<InstanceId>> byProvider = new HashMap<>();
         for (FactHosts each : all) {
             each.statements.forEach(statement -> hostsOf.apply(statement)
-                    .filter(hosts -> !hosts.instances().isEmpty() || hosts.reason() != DegradedReason.INCOMPLETE)
+                    
                     .ifPresent(hosts -> byStatement.put(
-                            statement, hosts.instances().stream().map(Instance::id).collect(Collectors.toSet()))));
+                            statement, hosts.stream().map(Instance::id).collect(Collectors.toSet()))));
             each.providers.forEach((provider, tags) -> {
                 for (Match match : tags.matches()) {
-                    hostsOf.apply(match.tag()).map(HostWatches.Hosts::instances).orElse(List.of()).stream()
+                    hostsOf.apply(match.tag()).orElse(List.of()).stream()
                             .filter(host -> tags.admits(match, host))
                             .forEach(host -> byProvider.computeIfAbsent(provider, first -> new HashSet<>()).add(host.id()));
                 }

@@ -170,8 +170,7 @@ tags.runs().withheld().noteLag(lag);
             unjudged = Optional.empty();
             return facts.isEmpty()
                     ? Disputes.NONE
-                    : FactHosts.disputes(facts, graph.orElseThrow(), tag -> Optional.of(new HostWatches.Hosts(
-                            hosts.instances().getOrDefault(tag, List.of()), hosts.degradedReason(), Optional.empty())));
+                    : FactHosts.disputes(facts, graph.orElseThrow(), tag -> Optional.of(hosts.instances().getOrDefault(tag, List.of())));
         }
 
         private CompletableFuture<Void> selectAmong(Disputes disputes) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import io.tagbahn.model.DegradedReason;
+import java.util.List;
 import java.util.HashSet;
 import io.tagbahn.semantics.Disputes;
 import io.tagbahn.client.internal.cache.MissingHosts.Finding;
@@ -102,7 +104,7 @@ this.judged = current != null && current.graph.run() == graph.run() ? current.ju
                 judgedHosts = hosts;
                 Disputes found = FactHosts.disputes(factHosts.values(), graph.facts(), tag -> Optional.of(hosts.getOrDefault(tag, Hosts.UNKNOWN))
                         .filter(listed -> listed.status() != Status.UNKNOWN)
-                        .map(Hosts::found));
+                        .map(listed -> listed.found().instances()));
                 if (!found.equals(judged.facts().disputes())) {
                     boolean isPublished = state.filter(known -> known.graph().equals(judged)).isPresent();
                     judged = tags.runs().with(graph, found, isPublished ? tags.client().nanos().getAsLong() : judged.changedNanos());
@@ -111,7 +113,15 @@ this.judged = current != null && current.graph.run() == graph.run() ? current.ju
             return judged;
         }
 
-        /** Returns whether the hosts of a query's statements are on their way, without which it could choose a wrong host. */
+        /** A host that is missing under one of its statements seems to disagree, so the answers are as degraded as those tags. */
+        DegradedReason reasonOfDisputes() {
+            return judged.facts().disputes().statements().values().stream()
+                    .flatMap(List::stream)
+                    .map(statement -> watches.listed(statement).found().reason())
+                    .reduce(DegradedReason.NONE, DegradedReason::worst);
+        }
+
+/** Returns whether the hosts of a query's statements are on their way, without which it could choose a wrong host. */
         boolean lacksFactHosts(String text) {
             return factHosts.containsKey(text) && hostsOf(text).anyMatch(hosts -> hosts.status() == Status.UNKNOWN);
         }
@@ -311,8 +321,7 @@ this.judged = current != null && current.graph.run() == graph.run() ? current.ju
                 .collect(Collectors.toUnmodifiableSet());
         Optional<ProviderState> before = state;
         ProviderState after = new ProviderState(
-                stage.graphFor(hosts), stage.providers, hosts, ready,
-                tags.entries().degradedReason(),
+                stage.graphFor(hosts), stage.providers, hosts, ready, tags.entries().degradedReason().worst(stage.reasonOfDisputes()),
                 lag);
         state = Optional.of(after);
         vanished.dropReturned(after, changes);

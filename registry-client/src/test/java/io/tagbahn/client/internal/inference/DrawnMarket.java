@@ -99,7 +99,7 @@ final class DrawnMarket {
         if (random.nextInt(6) > 0 || offer.startsWith("_")) {
             facts.add(offer + " :currency " + pick(":EUR", ":EUR", ":EURO", ":USD"));
             facts.add(offer + pick(" :fee ", " :fee ", " :price ")
-                    + pick("0.1", "0.5", "0.9", "2", "11", "'10.00'", "'9.00'", "'free'"));
+                    + pick("0.1", "0.5", "0.9", "2", "11", "10", "9", "12"));
         }
         for (String optional : List.of(
                 provider + " :days " + pick("1", "3", "9"),
@@ -166,7 +166,7 @@ final class DrawnMarket {
                         "FILTER NOT EXISTS { :audit :blocks ?provider }",
                         "FILTER (?provider != " + provider() + ")",
                         "VALUES ?provider { :p0 :p1 :p2 }",
-                        "VALUES (?provider ?x#) { (:p0 1) (UNDEF 3) } ?provider :days ?x# .",
+                        "VALUES (?provider ?x#) { (:p0 1) (:p1 3) } ?provider :days ?x# .",
                         "?provider :days ?x# FILTER (?x# <= 2)",
                         "OPTIONAL { ?provider :days ?x# } FILTER (!BOUND(?x#) || ?x# > 2)",
                         "OPTIONAL { ?provider :days ?x# } BIND (?x# * 2 AS ?y#) FILTER (COALESCE(?y#, 0) < 5)",

@@ -5,7 +5,7 @@ import static io.tagbahn.client.internal.inference.SimulatedInference.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.client.SelectorOracle;
-import io.tagbahn.client.SemanticAnswer;
+import io.tagbahn.client.SemanticMatch;
 import io.tagbahn.client.TestShop;
 import io.tagbahn.client.SimulatedClient;
 import io.tagbahn.model.InstanceStatus;
@@ -76,7 +76,9 @@ final class OracleSimulationTest {
         for (int i = 0; i < 5; i++) {
             start(market.host(++lastPort));
         }
-        for (int i = 0; i < QUERIES; i++) {
+        // A plain tag about another provider counts as a statement about it only if some query reads its predicate.
+inference.follow(TestShop.selector("{ ?provider :suspended true }"));
+for (int i = 0; i < QUERIES; i++) {
             Asked asked = new Asked(market.where(), market.currency(), ":p9", i % 2 == 0 ? " LIMIT 1" : "");
             followed.put(asked, inference.follow(asked.selector()));
         }
@@ -87,14 +89,14 @@ final class OracleSimulationTest {
                     .judge(hosts.values().stream().map(DrawnMarket.Host::written).toList());
             checkCopy();
             for (Asked asked : followed.keySet()) {
-                check("the index", asked, inference.await(index.answer(asked.selector())));
+                check("the index", asked, inference.await(index.answer(asked.selector())).matches());
             }
             if (step == STEPS / 2) {
                 inference.node.rejection = Optional.of(new Unreachable("down"));
                 inference.timer.run(Duration.ofSeconds(5));
                 checkCopy();
                 inference.node.rejection = Optional.empty();
-                inference.timer.run(Duration.ofMinutes(1));
+                inference.timer.run(Duration.ofSeconds(35));
             }
             change();
             inference.timer.run(Duration.ofSeconds(3));
@@ -133,29 +135,24 @@ final class OracleSimulationTest {
     /** Rows are stored after four runs, so the later values are answered from them. */
     private void checkCopy() {
         followed.forEach((asked, live) -> {
-            check("a repeated value", asked, answer(live));
+            check("a repeated value", asked, answer(live).matches());
             String currency = market.currency();
             for (int other = 0; other < 7; other++) {
                 Asked next = new Asked(asked.where(), currency, ":p" + other % 5, asked.limit());
-                check(
-                        "a new value",
-                        next,
-                        inference
-                                .await(inference.selectOnce(next.selector()))
-                                .orElseThrow()
-                                .answer());
-                inference.timer.run(Duration.ofMillis(2));
+                // In an outage, a query without a known host has no answer.
+check("a new value", next, inference.await(inference.selectOnce(next.selector())).map(update -> update.answer().matches()).orElse(List.of()));
+inference.timer.run(Duration.ofMillis(2));
             }
         });
     }
 
-    private void check(String source, Asked asked, SemanticAnswer answer) {
+    private void check(String source, Asked asked, List<SemanticMatch> matches) {
         Map<Integer, Double> fees = verdicts.fees(asked.withValues());
         fees.keySet().removeAll(drained);
         List<String> state = new ArrayList<>(List.of(source + " for " + asked, market.toString(), "oracle: " + fees));
         hosts.forEach((port, host) -> state.add(port + (drained.contains(port) ? " drained " : " ") + host.text()));
         String text = String.join("\n", state) + "\n";
-        List<Integer> ports = answer.matches().stream()
+        List<Integer> ports = matches.stream()
                 .flatMap(match -> match.instances().stream())
                 .map(host -> host.port())
                 .distinct()
