@@ -33,6 +33,7 @@ class AlternativesTest {
             { ?provider :accepts ?c FILTER (?c = :EUR || ?c != :GBP) } GROUP BY ?provider HAVING (COUNT(*) = 2)   ; giro
             { ?provider :accepts ?c FILTER (?c IN (:EUR, :EUR, :USD, :CHF)) } GROUP BY ?provider HAVING (COUNT(*) = 2) ; giro
             { ?provider :accepts ?c FILTER (?c IN (:USD, :GBP) && (?c = :CHF || isIRI(?c))) }                     ; giro
+            { { SELECT ?provider ?c { ?provider :accepts ?c } ORDER BY ?c LIMIT 2 } FILTER (?c IN (:EUR, :USD)) } ; acme
             """)
     void onlyMatchingProvidersAreSelected(String where, String expected) {
         assertThat(TestFacts.names(TestFacts.select(SHOP, where))).containsExactly(expected);
@@ -74,11 +75,17 @@ class AlternativesTest {
             strings = {
                 "{ ?provider :a ?x } UNION { ?provider :b ?x } FILTER (?x IN (:c1, :c2))",
                 "?provider :a ?x FILTER (?x IN (:c1, :c2, :c1))",
-                "?provider :a ?x ; :b ?y FILTER (?x = :c1 || sameTerm(?y, :c2))"
+                "?provider :a ?x ; :b ?y FILTER (?x = :c1 || sameTerm(?y, :c2))",
+                "?provider :name ?x FILTER (?x IN ('n1', CONCAT('n', '2')))",
+                "?provider :a|:b ?x VALUES ?x { :c1 :c2 }",
+                "?provider :a+ ?x FILTER (?x IN (:c1, :c2))",
+                "{ SELECT ?provider ?x { ?provider :a ?x } } FILTER (?x IN (:c1, :c2))",
+                "VALUES ?y { :c1 :c2 } ?provider :a ?x FILTER (?x = ?y)",
+                "VALUES ?x { :c1 :c2 } { SELECT DISTINCT ?provider ?x { ?provider :a ?x } }"
             })
     void alternativesAreLookedUpWithoutAScan(String where) {
         FactGraph graph = TestFacts.graphOf(IntStream.range(0, 300)
-                .mapToObj(":p%1$d a :card ; :a :c%1$d ; :b :c%1$d ."::formatted)
+                .mapToObj(":p%1$d a :card ; :a :c%1$d ; :b :c%1$d ; :name 'n%1$d' ."::formatted)
                 .toList());
         Budget budget =
                 new Budget(100_000, () -> 0, Duration.ofSeconds(1), () -> new InvalidArgument("query", "too slow"));

@@ -130,7 +130,7 @@ class StoredRowsTest {
         try {
             graph.store(selector, budget, memory);
         } catch (InvalidArgument e) {
-            assertThat(e).hasMessageMatching(".*(too slow|too many rows|derived type).*");
+            assertThat(e).hasMessageMatching(".*(too slow|too many rows).*");
         }
         return budget.steps();
     }

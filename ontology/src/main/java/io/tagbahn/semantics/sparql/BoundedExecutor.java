@@ -10,21 +10,27 @@ import java.util.TreeMap;
 import org.apache.jena.graph.Node;
 import org.apache.jena.sparql.algebra.Op;
 import org.apache.jena.sparql.algebra.op.OpAntiJoin;
+import org.apache.jena.sparql.algebra.op.OpConditional;
 import org.apache.jena.sparql.algebra.op.OpDistinct;
 import org.apache.jena.sparql.algebra.op.OpGroup;
 import org.apache.jena.sparql.algebra.op.OpJoin;
+import org.apache.jena.sparql.algebra.op.OpLabel;
 import org.apache.jena.sparql.algebra.op.OpLeftJoin;
 import org.apache.jena.sparql.algebra.op.OpMinus;
 import org.apache.jena.sparql.algebra.op.OpOrder;
 import org.apache.jena.sparql.algebra.op.OpSemiJoin;
+import org.apache.jena.sparql.algebra.op.OpTable;
 import org.apache.jena.sparql.core.Var;
 import org.apache.jena.sparql.engine.ExecutionContext;
 import org.apache.jena.sparql.engine.QueryIterator;
 import org.apache.jena.sparql.engine.binding.Binding;
 import org.apache.jena.sparql.engine.binding.BindingComparator;
+import org.apache.jena.sparql.engine.iterator.QueryIterDefaulting;
 import org.apache.jena.sparql.engine.iterator.QueryIterPlainWrapper;
+import org.apache.jena.sparql.engine.iterator.QueryIterSingleton;
 import org.apache.jena.sparql.engine.iterator.QueryIteratorWrapper;
 import org.apache.jena.sparql.engine.main.OpExecutor;
+import org.apache.jena.sparql.engine.main.QC;
 import org.apache.jena.sparql.expr.ExprAggregator;
 import org.apache.jena.sparql.expr.aggregate.AggAvg;
 import org.apache.jena.sparql.expr.aggregate.AggCount;
@@ -72,6 +78,9 @@ final class BoundedExecutor extends OpExecutor {
         use = useBy(operation);
         groupedBy = operation instanceof OpGroup group ? group.getGroupVars().getVars() : List.of();
         QueryIterator rows = super.exec(operation, input);
+        if (operation instanceof OpJoin || operation instanceof OpLeftJoin || operation instanceof OpTable) {
+            boolean unused = rows.hasNext(); // ARQ's hash join throws if it is closed before it has started
+        }
         use = byParent;
         groupedBy = groupedByParent;
         // DISTINCT keeps exactly the rows that it emits.
@@ -92,6 +101,22 @@ final class BoundedExecutor extends OpExecutor {
         }
         return QueryIterPlainWrapper.create(
                 sorted.values().stream().flatMap(List::stream).iterator(), execCxt);
+    }
+
+    @Override
+    protected QueryIterator execute(OpLabel label, QueryIterator input) {
+        return label.getObject() instanceof Access access
+                ? access.execute(label.getSubOp(), input, execCxt)
+                : super.execute(label, input);
+    }
+
+    /** ARQ would also substitute each row into a copy of the right side, which is slower and changes what some operations mean. */
+    @Override
+    protected QueryIterator execute(OpConditional optional, QueryIterator input) {
+        return Access.forEach(exec(optional.getLeft(), input), execCxt, row -> {
+            QueryIterator matches = QC.execute(optional.getRight(), QueryIterSingleton.create(row, execCxt), execCxt);
+            return new QueryIterDefaulting(matches, row, execCxt);
+        });
     }
 
     private static Use useBy(Op operation) {

@@ -89,7 +89,9 @@ public final class Budget {
 
     /** Creates an execution context that disables all external access and enforces the budget. */
     public Context newContext() {
-        return newContext(ExactOptimizer::new);
+        Context context = newContext(PatternOrder.ASSUMED::optimizer);
+        context.set(ARQ.stageGenerator, PatternOrder.ASSUMED.stages());
+        return context;
     }
 
     Context newContext(RewriteFactory optimizers) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.sparql;
 
-import io.tagbahn.model.InvalidArgument;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -39,7 +38,6 @@ import org.apache.jena.sparql.expr.ExprVar;
 import org.apache.jena.sparql.expr.NodeValue;
 import org.apache.jena.sparql.function.FunctionEnv;
 import org.apache.jena.sparql.function.FunctionEnvBase;
-import org.apache.jena.sparql.util.NodeUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -140,15 +138,6 @@ final class Comparisons {
         return transform.transform(
                 (ExprFunctionN) operator,
                 new ExprList(operator.getArgs().stream().map(argument).toList()));
-    }
-
-    /** ARQ looks up a string that {@code =} compares, and so misses an equal value of a derived type such as {@code xsd:token}. */
-    static NodeValue checkOperand(NodeValue operand, Budget budget) {
-        if (operand.isString() && !NodeUtils.isSimpleString(operand.asNode())) {
-            throw budget.fail(
-                    new InvalidArgument("query", "compares strings of a derived type, so its rows are not stored"));
-        }
-        return operand;
     }
 
     /** Returns a test of a row's operands, for one thread. ARQ evaluates it, with the same errors as in a filter. */

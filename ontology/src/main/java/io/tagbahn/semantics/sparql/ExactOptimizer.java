@@ -1,137 +1,355 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics.sparql;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Set;
-import org.apache.jena.graph.Node;
+import io.tagbahn.semantics.sparql.Scopes.Scope;
+import io.tagbahn.semantics.sparql.Scopes.Variables;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.jena.query.SortCondition;
 import org.apache.jena.sparql.algebra.Op;
-import org.apache.jena.sparql.algebra.OpVars;
-import org.apache.jena.sparql.algebra.Transform;
-import org.apache.jena.sparql.algebra.TransformCopy;
 import org.apache.jena.sparql.algebra.op.Op1;
-import org.apache.jena.sparql.algebra.op.Op2;
 import org.apache.jena.sparql.algebra.op.OpBGP;
-import org.apache.jena.sparql.algebra.op.OpDisjunction;
+import org.apache.jena.sparql.algebra.op.OpConditional;
+import org.apache.jena.sparql.algebra.op.OpDistinct;
+import org.apache.jena.sparql.algebra.op.OpExtend;
 import org.apache.jena.sparql.algebra.op.OpFilter;
+import org.apache.jena.sparql.algebra.op.OpGraph;
+import org.apache.jena.sparql.algebra.op.OpGroup;
 import org.apache.jena.sparql.algebra.op.OpJoin;
+import org.apache.jena.sparql.algebra.op.OpLabel;
 import org.apache.jena.sparql.algebra.op.OpLeftJoin;
-import org.apache.jena.sparql.algebra.op.OpN;
+import org.apache.jena.sparql.algebra.op.OpMinus;
+import org.apache.jena.sparql.algebra.op.OpOrder;
 import org.apache.jena.sparql.algebra.op.OpPath;
+import org.apache.jena.sparql.algebra.op.OpProject;
 import org.apache.jena.sparql.algebra.op.OpSequence;
+import org.apache.jena.sparql.algebra.op.OpSlice;
+import org.apache.jena.sparql.algebra.op.OpTable;
+import org.apache.jena.sparql.algebra.op.OpTopN;
 import org.apache.jena.sparql.algebra.op.OpUnion;
-import org.apache.jena.sparql.algebra.optimize.OptimizerStd;
-import org.apache.jena.sparql.algebra.optimize.TransformFilterDisjunction;
-import org.apache.jena.sparql.algebra.optimize.TransformFilterEquality;
+import org.apache.jena.sparql.algebra.optimize.Rewrite;
+import org.apache.jena.sparql.algebra.optimize.TransformScopeRename;
+import org.apache.jena.sparql.core.BasicPattern;
 import org.apache.jena.sparql.core.Var;
-import org.apache.jena.sparql.expr.E_Equals;
-import org.apache.jena.sparql.expr.E_LogicalNot;
-import org.apache.jena.sparql.expr.E_LogicalOr;
-import org.apache.jena.sparql.expr.E_SameTerm;
+import org.apache.jena.sparql.core.VarExprList;
+import org.apache.jena.sparql.engine.binding.BindingFactory;
 import org.apache.jena.sparql.expr.Expr;
+import org.apache.jena.sparql.expr.ExprAggregator;
 import org.apache.jena.sparql.expr.ExprFunction;
+import org.apache.jena.sparql.expr.ExprFunctionOp;
 import org.apache.jena.sparql.expr.ExprList;
-import org.apache.jena.sparql.expr.ExprVar;
 import org.apache.jena.sparql.expr.NodeValue;
+import org.apache.jena.sparql.expr.Unstable;
+import org.apache.jena.sparql.expr.aggregate.AggCountDistinct;
+import org.apache.jena.sparql.expr.aggregate.Aggregator;
+import org.apache.jena.sparql.function.FunctionEnv;
+import org.apache.jena.sparql.function.FunctionEnvBase;
 import org.apache.jena.sparql.util.Context;
-import org.apache.jena.sparql.util.NodeUtils;
+import org.jspecify.annotations.Nullable;
 
 /**
- * ARQ's optimizer, which here turns {@code ||} and {@code IN} into several lookups only if the rows stay the same. ARQ's own rewrite
- * repeats a row for each alternative that it meets, and admits the rows of a {@code UNION} branch that lacks the compared variable.
+ * Plans a query in one pass, and keeps the rows that ARQ gives without an optimizer. Confined to the query's thread.
+ *
+ * <p>ARQ's own rewrites substitute values into subqueries, {@code BIND} and nested filters, and treat a variable as bound that may
+ * not be. This class has only the following ones, each where the {@link Scopes} prove it exact:
+ *
+ * <ul>
+ *   <li>The right side of a join or {@code OPTIONAL} runs on the rows of the left side.
+ *   <li>A condition is tested as early as possible, and functions of constants are evaluated once.
+ *   <li>{@link PatternBlocks} orders patterns, and looks up equalities.
+ *   <li>{@code ORDER BY} keeps only the rows that {@code DISTINCT} and {@code LIMIT} let through.
+ * </ul>
  */
-class ExactOptimizer extends OptimizerStd {
+final class ExactOptimizer implements Rewrite {
 
-    ExactOptimizer(Context context) {
-        super(context);
+    /** Beyond this, all rows are sorted, which the budget counts. */
+    private static final long TOP_ROWS_MAX = 1_000;
+
+    private final Scopes scopes = new Scopes();
+    private final PatternBlocks blocks;
+    private final FunctionEnv environment;
+
+    /** {@code COUNT(DISTINCT *)} would see the variables between the steps of a path. */
+    private boolean keepsPaths;
+
+    ExactOptimizer(Context context, PatternOrder order) {
+        this.blocks = new PatternBlocks(scopes, order);
+        this.environment = new FunctionEnvBase(context);
     }
 
     @Override
-    protected Op transformFilterDisjunction(Op operation) {
-        return apply(new ExclusiveLookups(), operation);
+    public Op rewrite(Op operation) {
+        return plan(operation, InputRows.NONE, List.of());
     }
 
-    private static final class ExclusiveLookups extends TransformCopy {
-        @Override
-        public Op transform(OpFilter filter, Op rows) {
-            Op rewritten = rows;
-            ExprList kept = new ExprList();
-            for (Expr condition : filter.getExprs()) {
-                Map<Var, Map<Node, Expr>> lookups = new LinkedHashMap<>();
-                if (condition instanceof E_LogicalOr
-                        && collect(condition, lookups)
-                        && canLookUp(lookups.keySet(), rewritten)) {
-                    rewritten = lookUp(lookups, rewritten);
-                } else {
-                    kept.add(condition);
-                }
+    /** Returns an operation with the rows of the given one that meet the conditions. */
+    private Op plan(Op operation, InputRows input, List<Condition> conditions) {
+        if (PatternBlocks.isBlock(operation)) {
+            return planBlock(operation, input, conditions);
+        }
+        List<Condition> last = new ArrayList<>(conditions);
+        Op rows = operation;
+        if (operation instanceof OpJoin join) {
+            rows = planJoin(join, input, last);
+        } else if (operation instanceof OpLeftJoin optional) {
+            rows = planOptional(optional, input, last);
+        } else if (operation instanceof OpUnion union) {
+            // Copies of nested EXISTS would multiply.
+            List<Condition> early =
+                    Condition.take(last, condition -> !condition.reads().readsGraph());
+            rows = OpUnion.create(plan(union.getLeft(), input, early), plan(union.getRight(), input, early));
+        } else if (operation instanceof OpMinus minus) {
+            rows = minus.copy(
+                    plan(minus.getLeft(), input, Condition.take(last, any -> true)), rewrite(minus.getRight()));
+        } else if (operation instanceof OpFilter filter) {
+            last.addAll(0, conditionsOf(filter.getExprs(), input.after(scopes.of(filter.getSubOp()))));
+            rows = plan(filter.getSubOp(), input, Condition.take(last, ExactOptimizer::isMovable));
+        } else if (operation instanceof Op1 unary) {
+            rows = planUnary(unary, input, last);
+        }
+        return Condition.filter(last, rows);
+    }
+
+    private static boolean isMovable(Condition condition) {
+        return condition.reads().isStable();
+    }
+
+    private Op planBlock(Op block, InputRows input, List<Condition> conditions) {
+        List<Op> parts = !keepsPaths
+                ? blocks.spellOut(block, input.possible())
+                : block instanceof OpSequence sequence ? sequence.getElements() : List.of(block);
+        Variables all = scopes.of(block).possible();
+        List<Condition> pending = new ArrayList<>(conditions);
+        InputRows rows = input;
+        Op plan = OpTable.unit();
+        for (Op part : parts) {
+            InputRows after = rows.after(scopes.of(part).certain());
+            List<Condition> settled = Condition.take(pending, condition -> condition.isSettled(after, all));
+            Op next = part instanceof OpBGP patterns
+                    ? blocks.plan(patterns.getPattern().getList(), rows, settled)
+                    : part instanceof OpPath path
+                            ? blocks.plan(path.getTriplePath(), rows, settled)
+                            : plan(part, rows, settled);
+            plan = PatternBlocks.sequence(plan, next);
+            rows = after;
+        }
+        return Condition.filter(pending, plan);
+    }
+
+    /** @param last the conditions, from which it removes those that it has placed */
+    private Op planJoin(OpJoin join, InputRows input, List<Condition> last) {
+        boolean isFirst = input.possible().isEmpty();
+        BasicPattern merged = isFirst && !keepsPaths ? merge(join) : null;
+        if (merged != null) {
+            return blocks.plan(merged.getList(), input, Condition.take(last, any -> true));
+        }
+        boolean isSwapped = isFirst
+                && join.getRight() instanceof OpTable
+                && scopes.of(join.getLeft()).accepts(scopes.of(join.getRight()).possible());
+        Op left = isSwapped ? join.getRight() : join.getLeft();
+        Op right = isSwapped ? join.getLeft() : join.getRight();
+        InputRows between = input.after(scopes.of(left));
+        Scope scope = scopes.of(right);
+        Op first = plan(left, input, Condition.take(last, test -> test.isSettled(between, scope.possible())));
+        // Joining a table keeps the left rows in memory, which the budget counts only for a join.
+        if (scope.accepts(between.possible()) && !(right instanceof OpTable)) {
+            return PatternBlocks.sequence(first, plan(right, between.asJoined(), Condition.take(last, any -> true)));
+        }
+        List<Condition> own =
+                Condition.take(last, test -> test.reads().variables().isWithin(scope.certain()));
+        Optional<Op> subquery = planSubquery(right, between, own);
+        return subquery.isPresent()
+                ? PatternBlocks.sequence(first, subquery.get())
+                : OpJoin.create(first, plan(right, InputRows.NONE, own));
+    }
+
+    /** Returns a join of blocks as one block of patterns, so that any of them can be matched first. */
+    private @Nullable BasicPattern merge(Op operation) {
+        if (operation instanceof OpJoin join) {
+            BasicPattern right = merge(join.getRight());
+            BasicPattern left = right == null ? null : merge(join.getLeft());
+            if (left == null || right == null || !PatternBlocks.canMerge(left, right)) {
+                return null;
             }
-            return kept.isEmpty() ? rewritten : OpFilter.filterDirect(kept, rewritten);
+            left.addAll(right);
+            return left;
         }
+        List<Op> parts = blocks.spellOut(operation, Variables.NONE);
+        return PatternBlocks.isBlock(operation) && parts.size() == 1 && parts.get(0) instanceof OpBGP patterns
+                ? patterns.getPattern()
+                : null;
     }
 
-    /** Adds each distinct alternative under its variable and term. Returns false unless all compare a variable with an IRI or a string. */
-    private static boolean collect(Expr condition, Map<Var, Map<Node, Expr>> lookups) {
-        if (condition instanceof E_LogicalOr either) {
-            return collect(either.getArg1(), lookups) && collect(either.getArg2(), lookups);
+    /** Plans a subquery that has no modifier but {@code DISTINCT} to run for each row, if both always bind a variable. */
+    private Optional<Op> planSubquery(Op subquery, InputRows input, List<Condition> conditions) {
+        Op selected = subquery instanceof OpDistinct distinct ? distinct.getSubOp() : subquery;
+        Variables shared = scopes.of(selected).certain().among(input.certain());
+        if (!(selected instanceof OpProject project)
+                || shared.isEmpty()
+                || !scopes.of(project.getSubOp()).accepts(shared)) {
+            return Optional.empty();
         }
-        if (!(condition instanceof E_Equals || condition instanceof E_SameTerm)) {
-            return false;
-        }
-        ExprFunction equality = condition.getFunction();
-        boolean isVariableFirst = equality.getArg(1).isVariable();
-        Expr variable = equality.getArg(isVariableFirst ? 1 : 2);
-        Expr constant = equality.getArg(isVariableFirst ? 2 : 1);
-        if (!variable.isVariable() || !constant.isConstant()) {
-            return false;
-        }
-        Node term = constant.getConstant().asNode();
-        lookups.computeIfAbsent(variable.asVar(), first -> new LinkedHashMap<>())
-                .putIfAbsent(term, condition);
-        return term.isURI() || NodeUtils.isSimpleString(term);
+        List<Var> variables = project.getVars().stream()
+                .filter(variable -> scopes.of(variable).overlaps(shared))
+                .toList();
+        Op rows = project.copy(plan(project.getSubOp(), new InputRows(shared, shared, shared), List.of()));
+        return Optional.of(Condition.filter(
+                conditions,
+                OpLabel.create(
+                        new Access.Subquery(variables), subquery instanceof OpDistinct ? new OpDistinct(rows) : rows)));
     }
 
-    private static boolean canLookUp(Set<Var> variables, Op rows) {
-        return (variables.size() == 1 && !hasUnion(rows))
-                || variables.stream().allMatch(variable -> alwaysBinds(rows, variable));
+    private Op planOptional(OpLeftJoin optional, InputRows input, List<Condition> last) {
+        Op right = optional.getRight();
+        Scope scope = scopes.of(right);
+        InputRows between = input.after(scopes.of(optional.getLeft()));
+        Op left = plan(
+                optional.getLeft(), input, Condition.take(last, test -> test.isSettled(between, scope.possible())));
+        List<Condition> own = conditionsOf(optional.getExprs(), between.after(scope));
+        if (scope.accepts(between.possible())) {
+            Op rows = plan(right, between.asJoined(), Condition.take(own, ExactOptimizer::isMovable));
+            return new OpConditional(left, Condition.filter(own, rows));
+        }
+        Optional<Op> subquery = planSubquery(right, between, own);
+        if (subquery.isPresent()) {
+            return new OpConditional(left, subquery.get());
+        }
+        ExprList tests = new ExprList(own.stream().map(Condition::expression).toList());
+        return OpLeftJoin.createLeftJoin(left, rewrite(right), own.isEmpty() ? null : tests);
     }
 
-    /** The lookups of each variable leave out the rows that those of the earlier variables have found. */
-    private static Op lookUp(Map<Var, Map<Node, Expr>> lookups, Op rows) {
-        OpDisjunction all = OpDisjunction.create();
-        ExprList isNew = new ExprList();
-        lookups.forEach((variable, terms) -> {
-            Expr any = terms.values().stream().reduce(E_LogicalOr::new).orElseThrow();
-            Transform rewrite = terms.size() > 1 ? new TransformFilterDisjunction() : new TransformFilterEquality();
-            Op found = rewrite.transform(OpFilter.filterDirect(new ExprList(any), rows), rows);
-            all.add(isNew.isEmpty() ? found : OpFilter.filterDirect(ExprList.copy(isNew), found));
-            for (Node term : terms.keySet()) {
-                isNew.add(new E_LogicalNot(new E_SameTerm(new ExprVar(variable), NodeValue.makeNode(term))));
+    private Op planUnary(Op1 operation, InputRows input, List<Condition> last) {
+        Op rows = operation.getSubOp();
+        InputRows seen = input.after(scopes.of(rows));
+        if (operation instanceof OpExtend bind) {
+            Variables assigned = scopes.of(bind.getVarExprList().getVars());
+            List<Condition> early =
+                    Condition.take(last, test -> !test.reads().variables().overlaps(assigned));
+            return OpExtend.create(plan(rows, input, early), plan(bind.getVarExprList(), seen));
+        } else if (operation instanceof OpGroup group) {
+            return planGroup(group, input, seen);
+        } else if (operation instanceof OpOrder order) {
+            List<SortCondition> keys = order.getConditions().stream()
+                    .map(key -> new SortCondition(plan(key.getExpression(), seen), key.getDirection()))
+                    .toList();
+            return new OpOrder(plan(rows, input, Condition.take(last, any -> true)), keys);
+        } else if (operation instanceof OpSlice slice) {
+            return limit(slice, plan(rows, input, List.of()));
+        }
+        // A projection hides variables, and GRAPH changes the graph and sets a variable.
+        Variables visible = scopes.of(operation).possible();
+        Variables passed = operation instanceof OpGraph graph ? visible.minus(scopes.of(graph.getNode())) : visible;
+        Op planned = plan(
+                rows,
+                input,
+                Condition.take(
+                        last,
+                        test -> !test.reads().readsGraph()
+                                && test.reads().variables().isWithin(passed)));
+        return operation instanceof OpDistinct ? distinct(planned) : operation.copy(planned);
+    }
+
+    private Op planGroup(OpGroup group, InputRows input, InputRows seen) {
+        List<ExprAggregator> aggregates = new ArrayList<>();
+        boolean keptPaths = keepsPaths;
+        for (ExprAggregator aggregate : group.getAggregators()) {
+            Aggregator function = aggregate.getAggregator();
+            keepsPaths |= function instanceof AggCountDistinct;
+            ExprList arguments = function.getExprList();
+            aggregates.add(
+                    arguments == null
+                            ? aggregate
+                            : new ExprAggregator(aggregate.getVar(), function.copy(plan(arguments.getList(), seen))));
+        }
+        Op rows = plan(group.getSubOp(), input, List.of());
+        keepsPaths = keptPaths;
+        return OpGroup.create(rows, plan(group.getGroupVars(), seen), aggregates);
+    }
+
+    /** Removes duplicates before sorting, if the rows keep their sort keys. */
+    private Op distinct(Op rows) {
+        if (rows instanceof OpProject project
+                && project.getSubOp() instanceof OpOrder order
+                && order.getConditions().stream()
+                        .map(key -> scopes.readBy(key.getExpression()))
+                        .allMatch(key -> !key.readsGraph() && key.variables().isWithin(scopes.of(project.getVars())))) {
+            return order.copy(new OpDistinct(project.copy(order.getSubOp())));
+        }
+        return new OpDistinct(rows);
+    }
+
+    private static Op limit(OpSlice slice, Op rows) {
+        Op sorted = rows instanceof OpProject project ? project.getSubOp() : rows;
+        long offset = Math.max(0, slice.getStart());
+        // ARQ's operation would merge DISTINCT into itself, and tell rows apart by their blank nodes.
+        if (sorted instanceof OpOrder order
+                && !(order.getSubOp() instanceof OpDistinct distinct && !(distinct.getSubOp() instanceof OpProject))
+                && slice.getLength() > 0
+                && slice.getLength() < TOP_ROWS_MAX - offset) {
+            Op top = new OpTopN(order.getSubOp(), (int) (offset + slice.getLength()), order.getConditions());
+            return slice.copy(rows instanceof OpProject project ? project.copy(top) : top);
+        }
+        return slice.copy(rows);
+    }
+
+    private List<Condition> conditionsOf(@Nullable ExprList filter, InputRows rows) {
+        List<Condition> conditions = new ArrayList<>();
+        if (filter != null) {
+            for (Expr conjunct : ExprList.splitConjunction(filter)) {
+                conditions.add(new Condition(plan(conjunct, rows), scopes.readBy(conjunct)));
+            }
+        }
+        return conditions;
+    }
+
+    private VarExprList plan(VarExprList assignments, InputRows rows) {
+        VarExprList planned = new VarExprList();
+        InputRows seen =
+                new InputRows(rows.certain(), rows.possible().plus(scopes.of(assignments.getVars())), rows.joined());
+        assignments.forEachVarExpr((variable, expression) -> {
+            if (expression == null) {
+                planned.add(variable);
+            } else {
+                planned.add(variable, plan(expression, seen));
             }
         });
-        return all.size() == 1 ? all.get(0) : all;
+        return planned;
     }
 
-    private static boolean alwaysBinds(Op operation, Var variable) {
-        if (operation instanceof OpUnion union) {
-            return alwaysBinds(union.getLeft(), variable) && alwaysBinds(union.getRight(), variable);
-        } else if (operation instanceof OpJoin join) {
-            return alwaysBinds(join.getLeft(), variable) || alwaysBinds(join.getRight(), variable);
-        } else if (operation instanceof OpSequence sequence) {
-            return sequence.getElements().stream().anyMatch(element -> alwaysBinds(element, variable));
-        } else if (operation instanceof OpLeftJoin optional) {
-            return alwaysBinds(optional.getLeft(), variable);
-        } else if (operation instanceof OpFilter filter) {
-            return alwaysBinds(filter.getSubOp(), variable);
+    private ExprList plan(List<Expr> expressions, InputRows rows) {
+        ExprList planned = new ExprList();
+        for (Expr expression : expressions) {
+            planned.add(plan(expression, rows));
         }
-        return (operation instanceof OpBGP || operation instanceof OpPath)
-                && OpVars.visibleVars(operation).contains(variable);
+        return planned;
     }
 
-    private static boolean hasUnion(Op operation) {
-        return operation instanceof OpUnion
-                || (operation instanceof Op1 unary && hasUnion(unary.getSubOp()))
-                || (operation instanceof Op2 binary && (hasUnion(binary.getLeft()) || hasUnion(binary.getRight())))
-                || (operation instanceof OpN list && list.getElements().stream().anyMatch(ExactOptimizer::hasUnion));
+    private Expr plan(Expr expression, InputRows rows) {
+        if (expression instanceof ExprFunctionOp exists) {
+            // ARQ passes the whole row to a subquery here, so the subquery's own variables need new names.
+            Op pattern = exists.getGraphPattern();
+            if (!scopes.of(pattern).isLinear()) {
+                pattern = ((Op1) TransformScopeRename.transform(OpLabel.create("exists", pattern))).getSubOp();
+            }
+            return exists.copy(new ExprList(), plan(pattern, rows.asConstants(), List.of()));
+        } else if (expression instanceof ExprFunction function && function.numArgs() > 0) {
+            return fold(Expressions.withArguments(
+                    function, plan(function.getArgs(), rows).getList()));
+        }
+        return expression;
+    }
+
+    private Expr fold(Expr call) {
+        if (call instanceof Unstable || !call.getFunction().getArgs().stream().allMatch(Expr::isConstant)) {
+            return call;
+        }
+        try {
+            NodeValue value = call.eval(BindingFactory.empty(), environment);
+            ComparableValues.check(value);
+            return BoundedFunctions.digits(value) <= Budget.VALUE_CHARS_MAX ? value : call;
+        } catch (RuntimeException e) {
+            return call; // each row gets the error
+        }
     }
 }

@@ -2,19 +2,13 @@
 package io.tagbahn.semantics.sparql;
 
 import io.tagbahn.semantics.local.TripleCounts;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.jena.graph.Node;
-import org.apache.jena.query.ARQ;
-import org.apache.jena.sparql.algebra.Op;
-import org.apache.jena.sparql.algebra.op.Op1;
-import org.apache.jena.sparql.algebra.op.Op2;
-import org.apache.jena.sparql.algebra.op.OpBGP;
-import org.apache.jena.sparql.algebra.op.OpConditional;
-import org.apache.jena.sparql.algebra.op.OpN;
-import org.apache.jena.sparql.algebra.op.OpSequence;
+import org.apache.jena.graph.Triple;
 import org.apache.jena.sparql.algebra.optimize.Rewrite;
 import org.apache.jena.sparql.core.BasicPattern;
+import org.apache.jena.sparql.core.Var;
 import org.apache.jena.sparql.engine.ExecutionContext;
 import org.apache.jena.sparql.engine.QueryIterator;
 import org.apache.jena.sparql.engine.main.StageGenerator;
@@ -22,8 +16,10 @@ import org.apache.jena.sparql.engine.main.StageGeneratorGeneric;
 import org.apache.jena.sparql.engine.optimizer.reorder.PatternElements;
 import org.apache.jena.sparql.engine.optimizer.reorder.PatternTriple;
 import org.apache.jena.sparql.engine.optimizer.reorder.ReorderTransformationSubstitution;
+import org.apache.jena.sparql.expr.Expr;
 import org.apache.jena.sparql.sse.Item;
 import org.apache.jena.sparql.util.Context;
+import org.apache.jena.vocabulary.RDF;
 
 /** Makes ARQ match the most selective triple pattern first, by weighting each with the rows that it is expected to produce. */
 final class PatternOrder extends ReorderTransformationSubstitution {
@@ -33,6 +29,9 @@ final class PatternOrder extends ReorderTransformationSubstitution {
 
     private static final double VALUES_PER_PROPERTY = 2;
     private static final double TRIPLES_PER_SUBJECT = 20;
+
+    /** The order for the graphs of a node. */
+    static final PatternOrder ASSUMED = new PatternOrder(new AssumedCounts());
 
     private final TripleCounts counts;
 
@@ -61,18 +60,29 @@ final class PatternOrder extends ReorderTransformationSubstitution {
         return term.isNode() && term.getNode().isConcrete();
     }
 
-    /**
-     * Returns ARQ's optimizer with this order. The patterns are ordered before the filters are placed, because a filter
-     * divides them into blocks whose order is final. Each block is ordered again when it runs and its input is known.
-     */
+    /** Returns the rows that a pattern is expected to produce for each row in which some variables have values. */
+    double rows(Triple pattern, Predicate<Var> isKnown) {
+        Function<Node, Item> item = term ->
+                term instanceof Var variable && isKnown.test(variable) ? PatternElements.TERM : Item.createNode(term);
+        return weight(new PatternTriple(
+                item.apply(pattern.getSubject()), item.apply(pattern.getPredicate()), item.apply(pattern.getObject())));
+    }
+
+    double rows(Lookup lookup, Predicate<Var> isKnown) {
+        double rows = 0;
+        for (Expr key : lookup.keys()) {
+            Node term = key.isVariable() ? key.asVar() : key.getConstant().asNode();
+            rows += Math.max(ROWS_OF_TEST, rows(lookup.with(lookup.pattern(), term), isKnown));
+        }
+        return rows;
+    }
+
+    boolean isForSelector() {
+        return !(counts instanceof AssumedCounts);
+    }
+
     Rewrite optimizer(Context context) {
-        context.set(ARQ.optReorderBGP, true);
-        return new ExactOptimizer(context) {
-            @Override
-            protected Op transformReorder(Op operation) {
-                return reorderWithoutInput(operation);
-            }
-        };
+        return new ExactOptimizer(context, this);
     }
 
     StageGenerator stages() {
@@ -84,22 +94,16 @@ final class PatternOrder extends ReorderTransformationSubstitution {
         };
     }
 
-    /** Leaves the patterns alone that run once for each row of others, because their best order depends on that row. */
-    private Op reorderWithoutInput(Op operation) {
-        if (operation instanceof OpBGP patterns) {
-            return new OpBGP(reorder(patterns.getPattern()));
-        } else if (operation instanceof Op1 unary) {
-            return unary.copy(reorderWithoutInput(unary.getSubOp()));
-        } else if (operation instanceof Op2 binary) {
-            Op right = binary instanceof OpConditional ? binary.getRight() : reorderWithoutInput(binary.getRight());
-            return binary.copy(reorderWithoutInput(binary.getLeft()), right);
-        } else if (operation instanceof OpN list) {
-            List<Op> parts = new ArrayList<>();
-            for (Op part : list.getElements()) {
-                parts.add(list instanceof OpSequence && !parts.isEmpty() ? part : reorderWithoutInput(part));
-            }
-            return list.copy(parts);
+    /** Typical numbers, for the graphs of a node, which are not counted. */
+    private static final class AssumedCounts implements TripleCounts {
+        @Override
+        public long triples(Node predicate, Node object) {
+            return !object.isConcrete() ? 1_000_000 : predicate.equals(RDF.Nodes.type) ? 10_000 : 10;
         }
-        return operation;
+
+        @Override
+        public long objects(Node predicate) {
+            return 50_000;
+        }
     }
 }

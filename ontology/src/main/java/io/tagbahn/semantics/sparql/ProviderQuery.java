@@ -211,9 +211,7 @@ public final class ProviderQuery {
             memory.addRow(comparisons.operands.size() + order.keyCount());
             return new Row(
                     isProviderComputed ? memory.keep(provider).asNode() : provider,
-                    RowOrder.valuesOf(
-                            RowOrder.termsOf(row, comparisons.operands),
-                            term -> Comparisons.checkOperand(memory.keep(term), budget)));
+                    RowOrder.valuesOf(RowOrder.termsOf(row, comparisons.operands), memory::keep));
         });
         return new StoredRows(comparisons, order, groups, memory.bytes());
     }

@@ -190,7 +190,7 @@ class SparqlLimitsTest extends SparqlFixture {
                 "SELECT (REPLACE(\"aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa!\", \"(a|aa)+\\\\1b\", \"\") AS ?x) {}",
                 "SELECT (COUNT(*) AS ?n) { ?a ?b ?c . ?d ?e ?f . ?g ?h ?i . FILTER (?a != ?d && ?d != ?g) }",
                 "SELECT (COUNT(*) AS ?n) { ?a (!tb:nothing|^!tb:nothing)* ?b . ?c (!tb:nothing|^!tb:nothing)* ?d }",
-                "ASK { ?a ?b ?c . ?d ?e ?f . ?g ?h ?i . FILTER (?a = ?d && ?d = ?g && ?a != ?g) }",
+                "ASK { ?a ?b ?c . ?d ?e ?f . ?g ?h ?i . FILTER (STR(?a) = STR(?d) && STR(?d) = STR(?g) && STR(?a) != STR(?g)) }",
                 "SELECT ?s { ?s tb:id ?o } ORDER BY REGEX(\"aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa!\", \"^(a|a|aa)+\\\\1b$\")",
                 "SELECT ?x { ?s tb:id ?o } GROUP BY (REGEX(\"aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa!\", \"^(a|a|aa)+\\\\1b$\") AS ?x)",
                 "SELECT (MAX(REGEX(\"aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa!\", \"^(a|a|aa)+\\\\1b$\")) AS ?x) { ?s tb:id ?o }",
