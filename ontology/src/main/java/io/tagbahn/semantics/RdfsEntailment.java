@@ -229,7 +229,7 @@ this.registry = registry;
     private Iterator<Triple> inheritedInRegistry(RegistryHierarchy hierarchy) {
         Map<Node, Set<Node>> types = new HashMap<>();
         Map<Node, Set<Node>> properties = new HashMap<>();
-        return Iter.flatMap(stored.find(), fact -> {
+        return Iter.flatMap(data.find(), fact -> {
             Node subject = fact.getSubject();
             if (fact.getPredicate().equals(TYPE)) {
                 Set<Node> above = types.computeIfAbsent(

@@ -110,35 +110,35 @@ final class RegistryHierarchy {
         return predicates.union(PredicateSet.of(found));
     }
 
+    /** A cycle of subclasses needs no group, because its classes inherit each other's instances. */
     private Map<Node, List<Node>> equivalentTerms() {
-        Hierarchy order = closure.terms();
-        BitSet seen = new BitSet();
-        BitSet repeated = new BitSet();
-        for (int node = 0; node < closure.names().size(); node++) {
-            (seen.get(order.classOf(node)) ? repeated : seen).set(order.classOf(node));
-        }
-        Map<Integer, Set<Node>> classes = new HashMap<>();
-        for (int node = 0; node < closure.names().size(); node++) {
-            String name = closure.names().get(node);
-            if (repeated.get(order.classOf(node)) && isIri(node) && !Facts.isStandard(name) && !PlainNames.isTerm(name)) {
-                classes.computeIfAbsent(order.classOf(node), first -> new HashSet<>())
-                        .addAll(SchemaOrg.spellingsOf(termOf(node)));
+        Map<Node, List<Node>> equals = new HashMap<>();
+        for (Axiom axiom : closure.axioms()) {
+            if (axiom.kind().effect() == AxiomKind.Effect.EQUAL && hasSynonyms(axiom.subject()) && hasSynonyms(axiom.object())) {
+                Node one = SchemaOrg.spellingsOf(Vocabulary.node(axiom.subject())).get(0);
+                Node other = SchemaOrg.spellingsOf(Vocabulary.node(axiom.object())).get(0);
+                equals.computeIfAbsent(one, first -> new ArrayList<>()).add(other);
+                equals.computeIfAbsent(other, first -> new ArrayList<>()).add(one);
             }
         }
         Map<Node, List<Node>> groups = new HashMap<>();
-        for (Set<Node> members : classes.values()) {
-            List.copyOf(members).forEach(member -> members.addAll(groups.getOrDefault(member, List.of())));
-            List<Node> group = members.stream()
-                    .sorted(Comparator.comparing(this::isFormerName).thenComparing(Node::getURI))
-                    .toList();
-            if (group.size() > 1) {
+        for (Node term : equals.keySet()) {
+            if (!groups.containsKey(term)) {
+                List<Node> group = TransitiveGraph.reachable(term, member -> equals.getOrDefault(member, List.of()).iterator()).stream()
+                        .flatMap(member -> SchemaOrg.spellingsOf(member).stream())
+                        .sorted(Comparator.comparing(this::isFormerName).thenComparing(Node::getURI))
+                        .toList();
                 group.forEach(member -> groups.put(member, group));
             }
         }
         return groups;
     }
 
-    private boolean isFormerName(Node term) {
+    private static boolean hasSynonyms(String term) {
+        return !Axiom.isBlank(term) && !Facts.isStandard(term) && !PlainNames.isTerm(term);
+    }
+
+private boolean isFormerName(Node term) {
         return Concepts.iri(term.getURI()).flatMap(closure.concepts()::renamedTo).isPresent();
     }
 

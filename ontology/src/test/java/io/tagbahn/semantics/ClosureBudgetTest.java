@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.semantics;
 
+import io.tagbahn.semantics.description.Facts;
+import io.tagbahn.semantics.local.PersistentMap;
+import io.tagbahn.semantics.view.Versions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,7 +11,6 @@ import io.tagbahn.model.InvalidArgument;
 import io.tagbahn.semantics.local.DescriptionGraph;
 import io.tagbahn.semantics.local.TransitiveGraph;
 import io.tagbahn.semantics.sparql.Budget;
-import io.tagbahn.semantics.sparql.ProviderIriCheck;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -92,7 +94,7 @@ final class ClosureBudgetTest {
     void diagnosticsDoNotReadTheClosure(String where) {
         addChain();
         for (int i = 0; i + 2 < CLASSES; i += 2) {
-            edges.add(type(i), ProviderIriCheck.VERSION_OF, type(i + 1));
+            edges.add(type(i), Vocabulary.node(Facts.SPECIALIZATION_OF.value()), type(i + 1));
             edges.add(term("other"), term("label"), type(i));
         }
 
@@ -144,7 +146,9 @@ final class ClosureBudgetTest {
     }
 
     private static FactGraph factGraph(Graph graph) {
-        return new FactGraph(graph, Closure.empty(), List.of(), Reasoning.rdfs(), 0);
+        TagReasoner reasoner = new TagReasoner(Reasoning.rdfs(), List.of(), OntologyScope.EVERYTHING);
+        OwnStatements none = new OwnStatements(reasoner.sharedAmong(List.of()), PersistentMap.empty());
+        return new FactGraph(new FactGraph.Contents(graph, PersistentMap.empty(), new Versions(reasoner.synonyms()), none), Closure.empty(), reasoner, 0);
     }
 
     private Budget budget() {

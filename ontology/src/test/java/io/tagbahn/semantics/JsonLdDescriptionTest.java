@@ -78,8 +78,7 @@ final class JsonLdDescriptionTest {
     }
 
     @Test
-    void selectorLearnsOfFactsUnderTheOtherScheme() {
-        FactGraph facts = TestFacts.graphOf(List.of(
+    void selectorUnderOwlLearnsOfFactsUnderTheOtherScheme() { FactGraph facts = TestFacts.graphOf(Reasoning.owl(), List.of(), List.of(
                 ":acme a :payment ; <http://schema.org/price> 1 ; <http://schema.org/name> 'Acme' .",
                 ":giro a :payment ; <https://schema.org/price> 2 ."));
 

@@ -223,9 +223,7 @@ class SparqlSelectorTest {
                 .isEmpty();
         assertThat(select(selector("{ ?provider a :payment FILTER (?provider != :a) }"), UNDER_RDFS)
                         .diagnostics())
-                .singleElement()
-                .asString()
-                .contains("specializationOf");
+                .isEmpty();
         assertThat(select(selector("{ [] :offers ?provider }"), UNDER_RDFS).diagnostics())
                 .singleElement()
                 .asString()

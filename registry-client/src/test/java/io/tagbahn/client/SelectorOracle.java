@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client;
 
+import org.apache.jena.query.QueryFactory;
+import org.apache.jena.query.Query;
 import java.math.BigDecimal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -159,8 +161,8 @@ public record Host(int port, String provider, boolean hasDescription, Graph stat
          * @param where a group of patterns, with values in place of its parameters
          */
         public Map<Integer, Double> fees(String where) {
-            String query = "PREFIX : <" + TestShop.NS + "> SELECT * "
-                    + TERM.matcher(where).replaceAll(term -> Matcher.quoteReplacement("<" + rename(term.group()) + ">"));
+            Query query = QueryFactory.create("PREFIX : <" + TestShop.NS + "> SELECT * "
+                    + TERM.matcher(where).replaceAll(term -> Matcher.quoteReplacement("<" + rename(term.group()) + ">")));
             Map<Integer, Double> fees = new TreeMap<>();
             graphs.forEach((host, graph) -> {
                 Node provider = rename(":" + host.provider());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import io.tagbahn.client.internal.inference.SimulatedFleet.Form;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tagbahn.client.SemanticAnswer;
@@ -52,7 +53,7 @@ class DeploySimulationTest {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
     private static final int REFUSALS_MAX = 16;
     private static final String WHERE =
-            "{ ?provider a :payment ; :from ?from ; :to ?to ; :fee ?fee FILTER (?from <= ?key && ?key < ?to) } ORDER BY ?fee";
+            "{ ?provider a :payment ; %s :from ?from ; :to ?to ; :fee ?fee FILTER (?from <= ?key && ?key < ?to) } ORDER BY ?fee";
 
     enum Use {
         NAME,
@@ -95,6 +96,7 @@ class DeploySimulationTest {
         private final Random random;
         private final SimulatedFleet fleet;
         private final Use use;
+private final Form form;
         private final SparqlSelector selector;
         private final MatchQuery concept = MatchQuery.parse(TestShop.NS + "shard0");
         private final Duration timeout;
@@ -116,9 +118,10 @@ class DeploySimulationTest {
 
         Run(long seed) {
             random = new Random(new SplittableRandom(seed).nextLong());
-            fleet = new SimulatedFleet(timer, node, new Random(random.nextLong()));
+            form = Math.floorMod(seed, 3) == 2 ? Form.NAMED_OFFER : Form.OWNED;
+fleet = new SimulatedFleet(timer, node, new Random(random.nextLong()), form);
             use = List.of(Use.values()).get(Math.floorMod(seed, Use.values().length));
-            selector = TestShop.selector(WHERE + (random.nextBoolean() ? " LIMIT 1" : ""));
+            selector = TestShop.selector(WHERE.formatted(form == Form.OWNED ? "" : ":offers ?offer . ?offer") + (random.nextBoolean() ? " LIMIT 1" : ""));
             callTime = Duration.ofMillis(List.of(10, 10, 10, 500, 30_000).get(random.nextInt(5)));
             timeout = callTime.plusMillis(List.of(190, 1_000, 30_000, 30_000).get(random.nextInt(4)));
             hasSteadyChanges = random.nextInt(3) == 0;
@@ -259,6 +262,9 @@ class DeploySimulationTest {
                     .reduce((earlier, later) -> later)
                     .orElseThrow();
             long nowNanos = timer.getAsLong();
+            if (fleet.history.stream().noneMatch(life -> life.port == port && life.offer.serves(key))) {
+                violate("the call for " + key + " went to " + port + ", which has never served that key");
+            }
             if (last.covers(nowNanos)) {
                 if (isRestarting
                         && use.compareTo(Use.FIXED_VALUE) >= 0
@@ -359,9 +365,8 @@ class DeploySimulationTest {
 
         @Override
         public String toString() {
-            return "%s, limit %d, calls of %s, timeout %s, steady changes %s, limited token %s, reasoner %d, catalog %d, watches %d"
-                    .formatted(
-                            use,
+            return "%s, %s, limit %d, calls of %s, timeout %s, steady changes %s, limited token %s, reasoner %d, catalog %d, watches %d"
+                    .formatted(use, form,
                             selector.limit(),
                             callTime,
                             timeout,

@@ -166,7 +166,7 @@ final class DrawnMarket {
                         "FILTER NOT EXISTS { :audit :blocks ?provider }",
                         "FILTER (?provider != " + provider() + ")",
                         "VALUES ?provider { :p0 :p1 :p2 }",
-                        "VALUES (?provider ?x#) { (:p0 1) (:p1 3) } ?provider :days ?x# .",
+                        "VALUES (?provider ?x#) { (:p0 1) (UNDEF 3) } ?provider :days ?x# .",
                         "?provider :days ?x# FILTER (?x# <= 2)",
                         "OPTIONAL { ?provider :days ?x# } FILTER (!BOUND(?x#) || ?x# > 2)",
                         "OPTIONAL { ?provider :days ?x# } BIND (?x# * 2 AS ?y#) FILTER (COALESCE(?y#, 0) < 5)",

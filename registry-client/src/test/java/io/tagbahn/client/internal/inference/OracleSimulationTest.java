@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tagbahn.client.internal.inference;
 
+import org.junit.jupiter.api.Tag;
+import java.util.HashMap;
 import static io.tagbahn.client.internal.inference.SimulatedInference.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -31,18 +33,20 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Selectors choose the hosts that the {@link SelectorOracle} does, with new, repeated and stored values, while providers start, change,
  * drain and leave, and during an outage. Run other seeds with {@code -Doracle.seed=N -Doracle.markets=N}.
  */
+@Tag("extended")
 final class OracleSimulationTest {
 
     private static final long SEED = Long.getLong("oracle.seed", 1);
-    private static final int MARKETS = Integer.getInteger("oracle.markets", 6);
+    private static final int MARKETS = Integer.getInteger("oracle.markets", 8);
     private static final int QUERIES = 4;
     private static final int STEPS = 8;
 
-    /** A query with values. */
+    private static final Map<String, SparqlSelector> PARSED = new HashMap<>();
+
+/** A query with values. */
     private record Asked(String where, String currency, String other, String limit) {
 
-        SparqlSelector selector() {
-            return TestShop.selector(where + " ORDER BY ?fee" + limit)
+        SparqlSelector selector() { return PARSED.computeIfAbsent(where + " ORDER BY ?fee" + limit, TestShop::selector)
                     .withTurtle("currency", currency)
                     .withTurtle("other", other);
         }

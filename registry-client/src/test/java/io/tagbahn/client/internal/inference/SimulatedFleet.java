@@ -26,8 +26,16 @@ final class SimulatedFleet {
 
     static final int KEYS = 8;
 
-    /** One version of a provider. It serves the keys from {@code from} up to, but without, {@code to}. */
-    record Offer(String provider, int from, int to, int fee) {
+    /** Where a provider states its range and its fee. */
+    enum Form {
+        /** In its description, about itself. */
+        OWNED,
+        /** In its description, about an offer whose IRI all providers have copied. */
+        NAMED_OFFER
+    }
+
+/** One version of a provider. It serves the keys from {@code from} up to, but without, {@code to}. */
+    record Offer(String provider, int from, int to, int fee, Form form) {
         boolean serves(double key) {
             return from <= key && key < to;
         }
@@ -37,7 +45,7 @@ final class SimulatedFleet {
             String concepts =
                     IntStream.range(from, to).mapToObj(key -> ", :shard" + key).collect(Collectors.joining());
             String turtle =
-                    ":%s a :card%s ; :from %s ; :to %s ; :fee %s .".formatted(provider, concepts, from, to, fee);
+                    ":%s a :card%s ; %s :from %s ; :to %s ; :fee %s .".formatted(provider, concepts, form == Form.OWNED ? "" : ":offers :offer . :offer", from, to, fee);
             return Stream.concat(
                             Stream.of(TestShop.describe(turtle)),
                             IntStream.range(from, to).mapToObj(key -> key == 0 ? "pay" : "shard" + key))
@@ -71,13 +79,16 @@ final class SimulatedFleet {
     private final SteppedTimer timer;
     private final InMemoryNamespace node;
     private final Random random;
+private final Form form;
+
     /** Within this time, the client has read a change. */
     Duration settling = Duration.ZERO;
 
     private int ports;
     private int versions;
 
-    SimulatedFleet(SteppedTimer timer, InMemoryNamespace node, Random random) {
+    SimulatedFleet(SteppedTimer timer, InMemoryNamespace node, Random random, Form form) {
+this.form = form;
         this.timer = timer;
         this.node = node;
         this.random = random;
@@ -226,7 +237,7 @@ final class SimulatedFleet {
     }
 
     private Offer newOffer(String provider, int from, int to) {
-        return new Offer(provider, from, to, 1_000 * random.nextInt(10) + ++versions);
+        return new Offer(provider, from, to, 1_000 * random.nextInt(10) + ++versions, form);
     }
 
     private void deploy(Offer offer) {
