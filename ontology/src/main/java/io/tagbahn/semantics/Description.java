@@ -8,6 +8,7 @@ import io.tagbahn.model.Tag;
 import io.tagbahn.model.TagsWithAxioms;
 import io.tagbahn.semantics.description.DescriptionEncoder;
 import io.tagbahn.semantics.description.DescriptionText;
+import io.tagbahn.semantics.description.SourceStatements;
 import io.tagbahn.text.BadTextFile;
 import io.tagbahn.text.TextFile;
 import java.nio.file.Path;
@@ -64,11 +65,16 @@ public final class Description {
     private final List<Tag> tags;
     private final List<String> warnings;
 
+    /** Kept only if there are axioms. */
+    private final Optional<SourceStatements> source;
+
     private Description(DescriptionEncoder.Encoded encoded, List<String> parserWarnings) {
         this.provider = encoded.provider();
-        this.tags = encoded.source().axioms().isEmpty()
+        this.source = Optional.of(encoded.source())
+                .filter(statements -> !statements.axioms().isEmpty());
+        this.tags = source.isEmpty()
                 ? encoded.tags()
-                : new TagsWithAxioms(encoded.tags(), encoded.source().turtle());
+                : new TagsWithAxioms(encoded.tags(), source.get().turtle());
         this.warnings = Stream.concat(
                         parserWarnings.stream().map(DescriptionEncoder::withoutBase), encoded.warnings().stream())
                 .toList();
@@ -156,13 +162,7 @@ public final class Description {
 
     private static Description parse(String name, byte[] document, Optional<String> provider) {
         try {
-            return convert(
-                            document,
-                            SourceFormat.ofFileName(name),
-                            provider,
-                            BYTES_MAX,
-                            MemoryBudget.UNLIMITED,
-                            Optional.empty())
+            return convert(document, SourceFormat.ofFileName(name), provider, BYTES_MAX, MemoryBudget.UNLIMITED)
                     .logWarnings(name);
         } catch (InvalidArgument e) {
             throw e.at(name);
@@ -173,8 +173,7 @@ public final class Description {
      * Reads a document on behalf of another process, within a budget and without logging its warnings.
      *
      * @param expected the syntax to try if the content shows none
-     * @param ontologies the registry's, against which the document's axioms are checked
-     * @throws InvalidArgument with field {@code document}, or with {@link TagsWithAxioms#FIELD} if it needs one of its axioms
+     * @throws InvalidArgument with field {@code document}
      * @hidden
      */
     @Internal
@@ -183,30 +182,38 @@ public final class Description {
             Optional<SourceFormat> expected,
             Optional<String> provider,
             int bytesMax,
-            MemoryBudget memory,
-            Optional<Closure> ontologies) {
+            MemoryBudget memory) {
         OntologyReader reader = new OntologyReader(
                         new OntologyLimits(bytesMax, STATEMENTS_MAX, OntologyLimits.DEFAULT.nestingMax()))
                 .withIri(DescriptionEncoder.BASE)
                 .expecting(expected.orElse(SourceFormat.TURTLE));
-        Ontology parsed;
-        DescriptionEncoder.Encoded encoded;
         try {
             StorableOntology read = reader.read(document, memory);
             // An ontology can do without a malformed triple, but a rule may depend on any fact.
             read.source().mistake().ifPresent(mistake -> {
                 throw mistake.asInvalidArgument();
             });
-            parsed = read.ontology();
-            Map<String, String> prefixes = parsed.notes().prefixes();
-            Optional<Node> named = provider.map(text -> Vocabulary.node(expand(text.strip(), prefixes)));
-            encoded = DescriptionEncoder.encode(
-                    parsed.graph(), named, read.source().bases(), memory::charge);
+            Ontology parsed = read.ontology();
+            Optional<Node> named = provider.map(
+                    text -> Vocabulary.node(expand(text.strip(), parsed.notes().prefixes())));
+            return new Description(
+                    DescriptionEncoder.encode(
+                            parsed.graph(), named, read.source().bases(), memory::charge),
+                    parsed.warnings());
         } catch (InvalidArgument e) {
             throw new InvalidArgument("document", DescriptionEncoder.withoutBase(e.reason()));
         }
-        ontologies.ifPresent(closure -> LeftOutAxioms.check(encoded.source(), closure, memory));
-        return new Description(encoded, parsed.warnings());
+    }
+
+    /**
+     * Refuses this description if it needs one of its axioms, and the registry's ontologies do not say the same.
+     *
+     * @throws InvalidArgument with the field {@link TagsWithAxioms#FIELD}
+     * @hidden
+     */
+    @Internal
+    public void checkAxioms(Closure ontologies, MemoryBudget memory) {
+        source.ifPresent(statements -> LeftOutAxioms.check(statements, ontologies, memory));
     }
 
     private static String expand(String name, Map<String, String> prefixes) {

@@ -80,8 +80,10 @@ public final class DescriptionService implements AutoCloseable {
             Optional<Closure> ontologies = guard.closureIfCurrent();
             return submit(() -> {
                 Jena.startOffline();
-                return response(Description.convert(
-                        bytes, format, provider, DOCUMENT_BYTES_MAX, new Budget(endNanos), ontologies));
+                Budget budget = new Budget(endNanos);
+                Description description = Description.convert(bytes, format, provider, DOCUMENT_BYTES_MAX, budget);
+                ontologies.ifPresent(closure -> description.checkAxioms(closure, budget));
+                return response(description);
             });
         });
     }
